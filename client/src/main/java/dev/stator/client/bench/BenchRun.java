@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class BenchRun {
   private static final Duration DRAIN_PATIENCE = Duration.ofMinutes(1);
+
+  /** Sequence numbers begin with the time, so that no run writes what another did. */
+  private static final long WRITES_PER_MILLI_MAX = 100;
+
+  private static final long SEQUENCE_MAX = 900_000_000_000L;
+
   private static final Duration VERIFY_PATIENCE = Duration.ofSeconds(90);
 
   private final BenchPlan plan;
@@ -166,7 +172,8 @@ final class BenchRun {
             plan.workload(),
             KeyChooser.of(plan.distribution(), plan.keys()),
             plan.connections(),
-            plan.seed());
+            plan.seed(),
+            System.currentTimeMillis() * WRITES_PER_MILLI_MAX % SEQUENCE_MAX);
   }
 
   private static long scannedItems(Work work) {

@@ -14,17 +14,23 @@ final class PlainWork implements Work {
   private final long[] sequences;
   private final LongAdder scannedItems = new LongAdder();
 
-  PlainWork(Workload workload, KeyChooser chooser, int laneCount, long seed) {
+  /**
+   * @param writtenBefore sequence numbers begin behind it: what an earlier run with the same seed
+   *     wrote must change, or the writes do less than they say
+   */
+  PlainWork(Workload workload, KeyChooser chooser, int laneCount, long seed, long writtenBefore) {
     this.workload = workload;
     this.chooser = chooser;
     this.random = new SplittableRandom[laneCount];
     Arrays.setAll(random, lane -> new SplittableRandom(seed + lane));
     this.sequences = new long[laneCount];
+    Arrays.setAll(sequences, lane -> writtenBefore + lane);
   }
 
   @Override
   public boolean next(int lane, Operation operation) {
-    operation.set(workload.pick(random[lane]), chooser.next(random[lane]), ++sequences[lane]);
+    sequences[lane] += sequences.length;
+    operation.set(workload.pick(random[lane]), chooser.next(random[lane]), sequences[lane]);
     return true;
   }
 

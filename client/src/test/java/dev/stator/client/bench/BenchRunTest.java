@@ -64,6 +64,17 @@ class BenchRunTest {
   }
 
   @Test
+  void aSecondRunChangesWhatTheFirstOneWrote() throws IOException, InterruptedException {
+    try (var server = new TinyDynamo(TinyDynamo.Flaw.NONE)) {
+      run(server, "put");
+      long first = server.writes();
+      run(server, "put");
+      assertTrue(server.writes() > first);
+      assertEquals(0, server.unchanged());
+    }
+  }
+
+  @Test
   void lostWritesAreCounted() throws IOException, InterruptedException {
     try (var server = new TinyDynamo(TinyDynamo.Flaw.LOSES_WRITES)) {
       var report = run(server, "put", "--check");

@@ -48,6 +48,7 @@ final class TinyDynamo implements AutoCloseable {
   private final Set<String> known = ConcurrentHashMap.newKeySet();
   private final Set<String> failed = ConcurrentHashMap.newKeySet();
   private final AtomicLong writes = new AtomicLong();
+  private final AtomicLong unchanged = new AtomicLong();
   private volatile Flaw flaw;
 
   TinyDynamo(Flaw flaw) throws IOException {
@@ -74,6 +75,11 @@ final class TinyDynamo implements AutoCloseable {
 
   long writes() {
     return writes.get();
+  }
+
+  /** Writes of what was already there. */
+  long unchanged() {
+    return unchanged.get();
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -123,7 +129,12 @@ final class TinyDynamo implements AutoCloseable {
       items.merge(
           key,
           new Stored(sequence, update ? 1 : 0),
-          (old, fresh) -> new Stored(sequence, update ? old.count() + 1 : 0));
+          (old, fresh) -> {
+            if (!update && old.sequence().equals(sequence)) {
+              unchanged.incrementAndGet();
+            }
+            return new Stored(sequence, update ? old.count() + 1 : 0);
+          });
     }
     if (flawed && (flaw == Flaw.FORGETS_RETRIES || flaw == Flaw.DROPS_ANSWERS)) {
       exchange.close();
