@@ -21,6 +21,12 @@ public interface ReplicatedLog<R> {
   CompletableFuture<Proposal<R>> propose(byte[] command);
 
   /**
+   * The same for a command that nobody waits for: it may wait some milliseconds for others to
+   * travel with, which saves a round of Raft.
+   */
+  CompletableFuture<Proposal<R>> proposePatiently(byte[] command);
+
+  /**
    * The same, but the command travels in an entry of its own: behind what is in flight, before what
    * waits.
    */

@@ -1,25 +1,40 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.transport.PeerServer;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server as its peers meet it: what Ratis would answer, but for three things.
+ * A server as its peers meet it: what Ratis would answer, but for the following.
+ *
+ * <p>It refuses what is meant for another. A node that lost its disk comes back at the same address
+ * under a new id; it has forgotten the votes and entries of its former self, on which the sender
+ * counts.
+ *
+ * <p>It takes a group's entries from one request at a time, and from none that a later one of the
+ * same leader has overtaken. Ratis checks a request and appends it in two steps, and forgets
+ * changes of voters that lie behind the entries that it is sent.
  *
  * <p>It says that it holds entries when they are on its disk. Ratis waits for the entries that a
  * request adds to the log. Of those that an earlier request added it knows only that they are
@@ -34,38 +49,56 @@ import org.slf4j.LoggerFactory;
  * <p>For the same reason it goes on voting, and does not campaign, when it holds the entry by which
  * it leaves.
  */
-final class PeerAnswers {
+final class PeerAnswers implements PeerServer.Service {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAnswers.class);
   private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS);
+  private static final long FIRST_TERM = 1;
+  private static final long FOUNDING_LOOK_NANOS = 2_000_000;
+  private static final int FOUNDING_LOOKS_MAX = 100;
 
-  private PeerAnswers() {}
-
-  static RaftServer of(RaftServer server) {
-    return (RaftServer)
-        Proxy.newProxyInstance(
-            RaftServer.class.getClassLoader(),
-            new Class<?>[] {RaftServer.class},
-            (proxy, method, arguments) -> {
-              switch (method.getName()) {
-                case "appendEntriesAsync" -> {
-                  return append(server, (AppendEntriesRequestProto) arguments[0]);
-                }
-                case "requestVote" -> {
-                  return vote(server, (RequestVoteRequestProto) arguments[0]);
-                }
-                default -> {}
-              }
-              try {
-                return method.invoke(server, arguments);
-              } catch (InvocationTargetException failed) {
-                throw failed.getCause();
-              }
-            });
+  /** The latest request that brought a division entries. */
+  private static final class Latest {
+    long term;
+    long callId;
   }
 
-  private static RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request)
-      throws IOException {
-    var division = division(server, request.getServerRequest());
+  private final RaftServer server;
+  private final Map<RaftServer.Division, Latest> latestRequests =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  PeerAnswers(RaftServer server) {
+    this.server = server;
+  }
+
+  @Override
+  public CompletableFuture<byte[]> answer(int kind, byte[] request) throws IOException {
+    return switch (kind) {
+      case PeerCalls.APPEND_ENTRIES ->
+          append(AppendEntriesRequestProto.parseFrom(request)).thenApply(MessageLite::toByteArray);
+      case PeerCalls.REQUEST_VOTE -> atOnce(vote(RequestVoteRequestProto.parseFrom(request)));
+      case PeerCalls.INSTALL_SNAPSHOT -> {
+        var install = InstallSnapshotRequestProto.parseFrom(request);
+        checkAddressee(install.getServerRequest());
+        yield atOnce(server.installSnapshot(install));
+      }
+      case PeerCalls.START_ELECTION -> {
+        var election = StartLeaderElectionRequestProto.parseFrom(request);
+        checkAddressee(election.getServerRequest());
+        yield atOnce(server.startLeaderElection(election));
+      }
+      default -> throw new IOException("requests of kind " + kind + " are not known here");
+    };
+  }
+
+  private static CompletableFuture<byte[]> atOnce(MessageLite reply) {
+    return CompletableFuture.completedFuture(reply.toByteArray());
+  }
+
+  private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    if (request.getCandidateTerm() == FIRST_TERM && !request.getPreVote()) {
+      awaitFounding(request.getServerRequest());
+    }
+    var division = division(request.getServerRequest());
     var vote = DivisionBridge.voteAsNewcomer(division, request);
     if (vote == null) {
       vote = server.requestVote(request);
@@ -79,15 +112,38 @@ final class PeerAnswers {
     return vote;
   }
 
-  private static RaftServer.Division division(RaftServer server, RaftRpcRequestProto request)
-      throws IOException {
+  /** The first candidate of a group may be a little ahead: a refusal would cost it an election. */
+  private void awaitFounding(RaftRpcRequestProto request) throws IOException {
+    var group = RaftGroupId.valueOf(request.getRaftGroupId().getId());
+    for (int looks = 0; looks < FOUNDING_LOOKS_MAX && !runs(group); looks++) {
+      LockSupport.parkNanos(FOUNDING_LOOK_NANOS);
+    }
+  }
+
+  private boolean runs(RaftGroupId group) throws IOException {
+    for (var open : server.getGroupIds()) {
+      if (open.equals(group)) {
+        return server.getDivision(group).getInfo().getLifeCycleState().isRunning();
+      }
+    }
+    return false;
+  }
+
+  private void checkAddressee(RaftRpcRequestProto request) throws IOException {
+    if (!request.getReplyId().equals(server.getId().toByteString())) {
+      throw new IOException("this is not " + request.getReplyId().toStringUtf8());
+    }
+  }
+
+  private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
+    checkAddressee(request);
     return server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
   }
 
-  private static CompletableFuture<AppendEntriesReplyProto> append(
-      RaftServer server, AppendEntriesRequestProto request) throws IOException {
-    var reply = server.appendEntriesAsync(request);
-    var division = division(server, request.getServerRequest());
+  CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+      throws IOException {
+    var division = division(request.getServerRequest());
+    var reply = inTurn(division, request);
     DivisionBridge.letNoLeaverCampaign(division);
     if (request.getEntriesCount() == 0) {
       return reply;
@@ -100,6 +156,29 @@ final class PeerAnswers {
       look(division, answer, flushed);
       return flushed;
     });
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> inTurn(
+      RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+    if (!division.getInfo().isAlive() || division.getInfo().getCurrentRole() == null) {
+      throw new IOException(division.getMemberId() + " does not run"); // Ratis would log an error
+    }
+    var follower = (RaftServerAsynchronousProtocol) division;
+    if (request.getEntriesCount() == 0) {
+      return follower.appendEntriesAsync(request);
+    }
+    long callId = request.getServerRequest().getCallId();
+    var latest = latestRequests.computeIfAbsent(division, _ -> new Latest());
+    synchronized (latest) {
+      if (request.getLeaderTerm() == latest.term && callId < latest.callId) {
+        throw new IOException("request " + callId + " was overtaken");
+      }
+      if (request.getLeaderTerm() >= latest.term) {
+        latest.term = request.getLeaderTerm();
+        latest.callId = callId;
+      }
+      return follower.appendEntriesAsync(request);
+    }
   }
 
   /** Answers when the entries are on disk; fails when they will not be. */

@@ -1,13 +1,13 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.transport.Connection;
+import dev.stator.replication.transport.PeerClient;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,16 +44,13 @@ final class PeerWatch implements AutoCloseable {
 
   private final class Watched {
     private final String id;
-    private final String host;
-    private final int port;
+    private final String address;
     private volatile boolean refused;
     private volatile @Nullable Socket socket;
 
     Watched(String id, String address) {
       this.id = id;
-      int colon = address.lastIndexOf(':');
-      this.host = address.substring(0, colon);
-      this.port = Integer.parseInt(address.substring(colon + 1));
+      this.address = address;
     }
 
     Watched start() {
@@ -66,8 +63,8 @@ final class PeerWatch implements AutoCloseable {
       while (!closed) {
         try (var connection = new Socket()) {
           socket = connection;
-          connection.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
-          keepAlive(connection);
+          connection.connect(PeerClient.resolve(address), CONNECT_TIMEOUT_MILLIS);
+          Connection.keepAlive(connection);
           refused = false;
           wasThere = true;
           readUntilClosed(connection);
@@ -84,14 +81,6 @@ final class PeerWatch implements AutoCloseable {
       }
     }
 
-    /** Without these a connection to a machine that vanished would stay for ever. */
-    private static void keepAlive(Socket connection) throws IOException {
-      connection.setKeepAlive(true);
-      connection.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 5);
-      connection.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 2);
-      connection.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
-    }
-
     /**
      * Returns when the peer closed, orderly or by a reset; the next attempt to connect tells
      * whether it is gone.
@@ -100,7 +89,7 @@ final class PeerWatch implements AutoCloseable {
       try {
         var in = connection.getInputStream();
         while (in.read() >= 0) {
-          // A gRPC server greets with its settings; nothing else comes.
+          // Nothing comes unasked.
         }
       } catch (IOException reset) {
         // The same as an orderly end.

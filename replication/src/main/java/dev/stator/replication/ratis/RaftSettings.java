@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
@@ -74,7 +73,7 @@ final class RaftSettings {
     Log.Appender.setBufferByteLimit(properties, entryMax);
     Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryMax.getSize() + (8 << 10)));
     Log.setForceSyncNum(properties, 1024);
-    Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
+    Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
     Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16MB"));
     Log.setSegmentCacheNumMax(properties, 2);
     Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
@@ -99,14 +98,7 @@ final class RaftSettings {
 
   private static void transport(RaftProperties properties, ReplicationConfig config) {
     RaftConfigKeys.Rpc.setType(properties, new PeerRpc());
-    GrpcConfigKeys.Server.setHost(properties, config.host());
-    GrpcConfigKeys.Server.setPort(properties, config.raftPort());
-    GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 16);
-    GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
-    GrpcConfigKeys.Server.setWorkerGroupSize(properties, 2);
-    GrpcConfigKeys.Server.setBossGroupSize(properties, 1);
-    GrpcConfigKeys.Client.setWorkerGroupSize(properties, 2);
-    GrpcConfigKeys.Server.setLogMessageBatchDuration(properties, millis(5_000));
+    properties.set(PeerCalls.ADDRESS_KEY, config.host() + ":" + config.raftPort());
   }
 
   private static TimeDuration millis(long millis) {

@@ -79,6 +79,11 @@ final class RatisGroup<R> implements ReplicatedLog<R>, RatisStateMachine.Fate {
   }
 
   @Override
+  public CompletableFuture<Proposal<R>> proposePatiently(byte[] command) {
+    return replica.proposePatiently(command);
+  }
+
+  @Override
   public CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
     return replica.proposeAlone(command);
   }

@@ -22,8 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -71,13 +69,10 @@ public final class RatisProcess implements AutoCloseable {
             this::after,
             new SecureRandom()::nextLong);
     this.failover = new Failover(config.nodeId(), config.leaderSight(), groups::values);
-    var parameters = new Parameters();
-    GrpcConfigKeys.Server.setServicesCustomizer(parameters, new PeerPort(config.nodeId()));
     this.server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(config.nodeId()))
             .setProperties(RaftSettings.of(config, folders.log(), folders.trash()))
-            .setParameters(parameters)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(this::stateMachine)
             .build();
@@ -117,7 +112,7 @@ public final class RatisProcess implements AutoCloseable {
       throw new IOException("group " + groupId + " is open");
     }
     var id = RatisCalls.id(groupId);
-    var log = new RatisLog(server, id, calls, reads, this::after);
+    var log = new RatisLog(server, id, calls, reads);
     var replica = new Replica<>(state, log, context);
     var group =
         new RatisGroup<>(

@@ -18,6 +18,9 @@ final class Batch<R> {
   /** Its command changes what the group is. */
   boolean alone;
 
+  /** How many of its commands no client waits for. */
+  int patient;
+
   /** When the entry was handed to the log, monotonic. */
   long sentNanos;
 

@@ -33,12 +33,6 @@ public interface EntryLog {
    */
   default void committed() {}
 
-  /**
-   * An entry was applied here, and followers may not have heard that it is committed: tell them
-   * soon.
-   */
-  default void applied() {}
-
   /** Hears why an entry is not going to be applied here. */
   interface Receipt {
     /** The entry is surely not in the log. */

@@ -27,6 +27,16 @@ import org.jspecify.annotations.Nullable;
  * of the former round's time is over; and a second entry goes beside one in flight only when it
  * carries as many. After an entry of one command nothing is waited for.
  *
+ * <p><b>Congestion.</b> Commands that come one by one would have rounds follow each other as fast
+ * as the machines can, however light the load, and leave no processor for anything else. So after a
+ * round that stood in queues ({@link Congestion}) a few commands do not go beside an entry in
+ * flight; and when several clients are at work, they wait as long again. A lone client does not.
+ *
+ * <p><b>Patience.</b> A command that nobody waits for, such as rows of an index, goes with whatever
+ * goes next. If nothing else comes, it makes an entry go by itself, but not soon after another that
+ * carried such: so each partition has few of them however many there are, and the first is not
+ * late.
+ *
  * <p><b>Alone.</b> A command that changes what the group is travels in an entry of its own. It goes
  * before what waits, so that whoever proposed it knows the entries it comes behind, and is held
  * back like everything else while a lease is being given up.
@@ -37,10 +47,12 @@ import org.jspecify.annotations.Nullable;
 final class GroupCommit<R> {
   private static final class Waiting<R> {
     final byte[] command;
+    final boolean patient;
     final CompletableFuture<Proposal<R>> future = new CompletableFuture<>();
 
-    Waiting(byte[] command) {
+    Waiting(byte[] command, boolean patient) {
       this.command = command;
+      this.patient = patient;
     }
   }
 
@@ -53,12 +65,26 @@ final class GroupCommit<R> {
   private final ArrayDeque<Waiting<R>> alone = new ArrayDeque<>();
   private @Nullable Batch<R> release;
   private int queuedBytes;
+
+  /** How many of the queue are patient. */
+  private int patientQueued;
+
+  /** An entry that carried patient commands left only just now. */
+  private boolean patientLeft;
+
   private int entriesOut;
   private int commandsOut;
 
   /** How many commands are worth waiting for, until the timer numbered {@link #round} is over. */
   private int companyAwaited;
 
+  /** Whether a few wait, until the same timer. */
+  private boolean congested;
+
+  /** The last round stood in queues. */
+  private boolean slow;
+
+  private final Congestion congestion = new Congestion();
   private long round;
   private boolean emptyWanted;
   private boolean sending;
@@ -77,19 +103,24 @@ final class GroupCommit<R> {
   }
 
   CompletableFuture<Proposal<R>> propose(byte[] command) {
-    return await(command, queue);
+    return await(new Waiting<>(command, false), queue);
+  }
+
+  /** Proposes a command that may wait for others to travel with. */
+  CompletableFuture<Proposal<R>> proposePatiently(byte[] command) {
+    return await(new Waiting<>(command, true), queue);
   }
 
   /** Proposes a command in an entry of its own: behind what is in flight, before what waits. */
   CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
-    return await(command, alone);
+    return await(new Waiting<>(command, false), alone);
   }
 
-  private CompletableFuture<Proposal<R>> await(byte[] command, ArrayDeque<Waiting<R>> where) {
+  private CompletableFuture<Proposal<R>> await(Waiting<R> waiting, ArrayDeque<Waiting<R>> where) {
+    byte[] command = waiting.command;
     if (command.length > ReplicaLimits.COMMAND_BYTES_MAX) {
       throw new IllegalArgumentException("command of " + command.length + " bytes");
     }
-    var waiting = new Waiting<R>(command);
     synchronized (this) {
       var refusal = refusal(command);
       if (refusal != null) {
@@ -97,6 +128,7 @@ final class GroupCommit<R> {
       }
       where.add(waiting);
       queuedBytes += command.length;
+      patientQueued += waiting.patient ? 1 : 0;
     }
     pump();
     return waiting.future;
@@ -206,7 +238,8 @@ final class GroupCommit<R> {
       batch.alone = true;
       return batch;
     }
-    if (!emptyWanted && (queue.isEmpty() || queue.size() < commandsWorthAnEntry())) {
+    if (!emptyWanted
+        && (queue.isEmpty() || queue.size() < commandsWorthAnEntry() || fewMayWait())) {
       return null;
     }
     emptyWanted = false;
@@ -222,8 +255,35 @@ final class GroupCommit<R> {
       waiting.remove();
       queuedBytes -= next.command.length;
       batch.add(next.command, next.future);
+      if (next.patient) {
+        patientQueued--;
+        batch.patient++;
+        holdPatient();
+      }
     }
     return batch;
+  }
+
+  private boolean fewMayWait() {
+    return queue.size() < ReplicaLimits.WORTHWHILE_COMMANDS
+        && queuedBytes < ReplicaLimits.WORTHWHILE_BYTES
+        && ((entriesOut > 0 && slow)
+            || congested
+            || (patientLeft && patientQueued == queue.size()));
+  }
+
+  private void holdPatient() {
+    if (!patientLeft) {
+      patientLeft = true;
+      timers.after(ReplicaLimits.PATIENCE_NANOS, this::letPatientGo);
+    }
+  }
+
+  private void letPatientGo() {
+    synchronized (this) {
+      patientLeft = false;
+    }
+    pump();
   }
 
   private int commandsWorthAnEntry() {
@@ -235,19 +295,27 @@ final class GroupCommit<R> {
   private void awaitCompany(Batch<R> batch) {
     companyAwaited = batch.commands().size() / 2;
     long thisRound = ++round;
-    if (companyAwaited > 0) {
-      long roundNanos = nanoClock.getAsLong() - batch.sentNanos;
-      long patienceNanos = Math.min(roundNanos / 4, ReplicaLimits.COMPANY_PATIENCE_NANOS_MAX);
-      timers.after(patienceNanos, () -> goWithoutCompany(thisRound));
+    long roundNanos = nanoClock.getAsLong() - batch.sentNanos;
+    long companyNanos = Math.min(roundNanos / 4, ReplicaLimits.COMPANY_PATIENCE_NANOS_MAX);
+    long delayNanos = congestion.delayNanos(roundNanos);
+    int clients = batch.commands().size() - batch.patient + queue.size() - patientQueued;
+    slow = delayNanos > 0;
+    congested =
+        clients > 1
+            && companyAwaited < ReplicaLimits.WORTHWHILE_COMMANDS
+            && delayNanos > companyNanos;
+    if (congested || companyAwaited > 0) {
+      timers.after(congested ? delayNanos : companyNanos, () -> goWithoutCompany(thisRound));
     }
   }
 
   private void goWithoutCompany(long ofRound) {
     synchronized (this) {
-      if (round != ofRound || companyAwaited == 0) {
+      if (round != ofRound) {
         return;
       }
       companyAwaited = 0;
+      congested = false;
     }
     pump();
   }
@@ -258,6 +326,7 @@ final class GroupCommit<R> {
     alone.clear();
     queue.clear();
     queuedBytes = 0;
+    patientQueued = 0;
     emptyWanted = false;
     if (release != null) {
       release.applied.complete(false);
@@ -279,19 +348,23 @@ final class GroupCommit<R> {
     return batch != null && batch.alone;
   }
 
-  /**
-   * The entry of this sequence came back, one way or another: returns its batch once, then null.
-   */
-  @Nullable Batch<R> settle(long sequence) {
-    synchronized (this) {
-      var batch = inFlight.remove(sequence);
-      if (batch != null) {
-        entriesOut--;
-        commandsOut -= batch.commands().size();
-        awaitCompany(batch);
-      }
-      return batch;
+  /** The entry of this sequence was applied: returns its batch once, then null. */
+  synchronized @Nullable Batch<R> settle(long sequence) {
+    var batch = abandon(sequence);
+    if (batch != null) {
+      awaitCompany(batch);
     }
+    return batch;
+  }
+
+  /** The same for an entry that was refused or lost, which says nothing of how long rounds take. */
+  synchronized @Nullable Batch<R> abandon(long sequence) {
+    var batch = inFlight.remove(sequence);
+    if (batch != null) {
+      entriesOut--;
+      commandsOut -= batch.commands().size();
+    }
+    return batch;
   }
 
   /** The batch could not even be stamped. */

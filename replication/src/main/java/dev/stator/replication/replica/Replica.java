@@ -64,6 +64,11 @@ public final class Replica<R> {
     return commit.propose(command);
   }
 
+  /** The same, for a command that may wait for others to travel with. */
+  public CompletableFuture<Proposal<R>> proposePatiently(byte[] command) {
+    return commit.proposePatiently(command);
+  }
+
   /** The same, in an entry of its own: behind what is in flight, before what waits. */
   public CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
     return commit.proposeAlone(command);
@@ -136,7 +141,7 @@ public final class Replica<R> {
 
     @Override
     public void refused() {
-      var batch = commit.settle(sequence);
+      var batch = commit.abandon(sequence);
       if (batch != null) {
         synchronized (rule) {
           rule.releaseRefused(batch.releaseTerm);
@@ -149,7 +154,7 @@ public final class Replica<R> {
 
     @Override
     public void lost() {
-      var batch = commit.settle(sequence);
+      var batch = commit.abandon(sequence);
       if (batch != null) {
         batch.unknown(log.leader());
         reads.failed();
@@ -205,7 +210,6 @@ public final class Replica<R> {
 
   private void settle(LogPosition position, long sequence, List<R> results) {
     var batch = commit.settle(sequence);
-    log.applied();
     commit.pump();
     if (batch != null) {
       batch.applied.complete(true);

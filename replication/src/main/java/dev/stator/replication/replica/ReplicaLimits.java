@@ -16,6 +16,18 @@ public final class ReplicaLimits {
   /** How long commands wait for others at most, after an entry that carried many. */
   public static final long COMPANY_PATIENCE_NANOS_MAX = 2_000_000;
 
+  /** Between entries that leave for the sake of patient commands. */
+  public static final long PATIENCE_NANOS = 10_000_000;
+
+  /** How long few commands wait for others at most, while rounds are slower than they can be. */
+  public static final long CONGESTION_NANOS_MAX = 20_000_000;
+
+  /** So many commands cost about as much as the round that carries them; less are few. */
+  public static final int WORTHWHILE_COMMANDS = 16;
+
+  /** ... unless they have so many bytes. */
+  public static final int WORTHWHILE_BYTES = 16 << 10;
+
   public static final int QUEUED_COMMANDS_MAX = 8192;
   public static final int QUEUED_BYTES_MAX = 16 << 20;
 

@@ -276,6 +276,11 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
+  public CompletableFuture<Proposal<R>> proposePatiently(byte[] command) {
+    return whileAlive(replica.proposePatiently(command));
+  }
+
+  @Override
   public CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
     return whileAlive(replica.proposeAlone(command));
   }

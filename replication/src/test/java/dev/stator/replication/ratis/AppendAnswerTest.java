@@ -3,11 +3,13 @@ package dev.stator.replication.ratis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.Await;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicationConfig;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -27,7 +29,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -45,15 +46,17 @@ class AppendAnswerTest {
   @TempDir Path dir;
 
   private final RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
+  private long calls;
   private volatile CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
 
   @Test
   void aFollowerAnswersForNoEntryThatItDoesNotHold() throws Exception {
     try (var follower = follower()) {
       var log = follower.getDivision(group).getRaftLog();
+      var port = new PeerAnswers(follower);
       for (long last = -1, i = 0; i < ROUNDS; i++, last += 3) {
-        var first = send(follower, last, 2);
-        var longer = Await.get(send(follower, last, 3));
+        var first = send(port, last, 2);
+        var longer = Await.get(send(port, last, 3));
         assertEquals(AppendResult.SUCCESS, Await.get(first).getResult());
         assertEquals(AppendResult.SUCCESS, longer.getResult());
         assertEquals(last + 3, longer.getMatchIndex());
@@ -66,7 +69,7 @@ class AppendAnswerTest {
   void aFollowerAnswersForEntriesSentAgainWhenTheyAreOnDisk() throws Exception {
     try (var follower = follower()) {
       var log = follower.getDivision(group).getRaftLog();
-      var port = PeerAnswers.of(follower);
+      var port = new PeerAnswers(follower);
       for (long last = -1, i = 0; i < ROUNDS; i++, last += 2) {
         var first = send(port, last, 2);
         var again = send(port, last, 2).thenApply(answer -> log.getFlushIndex());
@@ -80,7 +83,7 @@ class AppendAnswerTest {
   void nobodyWaitsForTheDiskOfALogThatWasClosed() throws Exception {
     CompletableFuture<AppendEntriesReplyProto> again;
     try (var follower = follower()) {
-      var port = PeerAnswers.of(follower);
+      var port = new PeerAnswers(follower);
       flushing = new CompletableFuture<>();
       var _ = send(port, -1, 2);
       again = send(port, -1, 2);
@@ -90,12 +93,39 @@ class AppendAnswerTest {
     assertTrue(failed);
   }
 
+  @Test
+  void aRequestThatWasOvertakenIsRefusedUnlessANewLeaderSentIt() throws Exception {
+    try (var follower = follower()) {
+      var port = new PeerAnswers(follower);
+      var late = request(-1, 2);
+      Await.get(send(port, -1, 3));
+      assertThrows(IOException.class, () -> port.append(late.build()));
+      var ofNewLeader = port.append(late.setLeaderTerm(TERM + 1).build());
+      assertEquals(AppendResult.SUCCESS, Await.get(ofNewLeader).getResult());
+    }
+  }
+
+  @Test
+  void whatIsMeantForAnotherNodeAtThisAddressIsRefused() throws Exception {
+    try (var follower = follower()) {
+      var request = request(-1, 1);
+      request.getServerRequestBuilder().setReplyId(RaftPeerId.valueOf("n0").toByteString());
+      assertThrows(IOException.class, () -> new PeerAnswers(follower).append(request.build()));
+      assertEquals(0, follower.getDivision(group).getRaftLog().getNextIndex());
+    }
+  }
+
   private CompletableFuture<AppendEntriesReplyProto> send(
-      RaftServer follower, long previous, int count) throws Exception {
+      PeerAnswers port, long previous, int count) throws Exception {
+    return port.append(request(previous, count).build());
+  }
+
+  private AppendEntriesRequestProto.Builder request(long previous, int count) {
     var request =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
+                    .setCallId(++calls)
                     .setRequestorId(RaftPeerId.valueOf("n2").toByteString())
                     .setReplyId(RaftPeerId.valueOf("n1").toByteString())
                     .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString())))
@@ -108,7 +138,7 @@ class AppendAnswerTest {
     if (previous >= 0) {
       request.setPreviousLog(TermIndex.valueOf(TERM, previous).toProto());
     }
-    return ((RaftServerAsynchronousProtocol) follower).appendEntriesAsync(request.build());
+    return request;
   }
 
   private static LogEntryProto entry(long index) {

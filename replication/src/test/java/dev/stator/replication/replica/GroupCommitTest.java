@@ -34,8 +34,10 @@ class GroupCommitTest {
           throw new IllegalStateException("entries are noted before");
         }
       };
+  private long nowNanos;
+  private final List<Runnable> timers = new ArrayList<>();
   private final GroupCommit<String> commit =
-      new GroupCommit<>(log, (delay, task) -> {}, () -> 0, this::send);
+      new GroupCommit<>(log, (delay, task) -> timers.add(task), () -> nowNanos, this::send);
 
   private void send(Batch<String> batch) {
     commit.sent(entries.size(), batch);
@@ -48,6 +50,10 @@ class GroupCommitTest {
 
   private CompletableFuture<Proposal<String>> propose(String text) {
     return commit.propose(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void proposePatiently(String text) {
+    commit.proposePatiently(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private CompletableFuture<Proposal<String>> proposeAlone(String text) {
@@ -82,6 +88,88 @@ class GroupCommitTest {
     applied(3);
     assertEquals(new Proposal.Committed<>(new LogPosition(1, 3), ""), next.join());
     assertEquals(List.of("c", "d"), entries.getLast());
+  }
+
+  /** A round of one command, during which others come. */
+  private void round(long millis, String... meanwhile) {
+    propose("put");
+    commit.hold(true);
+    List.of(meanwhile).forEach(this::propose);
+    nowNanos += millis * 1_000_000;
+    applied(entries.size() - 1);
+    commit.hold(false);
+  }
+
+  @Test
+  void onlyManyCommandsGoBesideAnEntryInFlightWhenRoundsAreSlow() {
+    round(1);
+    round(10);
+    for (int i = 0; i < ReplicaLimits.WORTHWHILE_COMMANDS; i++) {
+      propose("put");
+    }
+    assertEquals(3, entries.size());
+    propose("put");
+    assertEquals(ReplicaLimits.WORTHWHILE_COMMANDS, entries.getLast().size());
+  }
+
+  @Test
+  void aFewCommandsWaitForOthersAfterARoundThatStoodInQueues() {
+    round(1);
+    round(10, "early");
+    propose("late");
+    assertEquals(2, entries.size());
+    timers.removeFirst().run();
+    assertEquals(List.of("early", "late"), entries.getLast());
+  }
+
+  @Test
+  void aLongWayIsNoCongestion() {
+    round(30);
+    round(40, "next");
+    assertEquals(List.of("next"), entries.getLast());
+  }
+
+  @Test
+  void aLoneClientNeverWaits() {
+    round(1);
+    round(10);
+    propose("next");
+    assertEquals(List.of("next"), entries.getLast());
+  }
+
+  @Test
+  void patientCommandsGoWithWhateverGoesNext() {
+    proposePatiently("first");
+    applied(0);
+    proposePatiently("second");
+    proposePatiently("third");
+    assertEquals(List.of(List.of("first")), entries);
+    propose("put");
+    assertEquals(List.of("second", "third", "put"), entries.getLast());
+  }
+
+  @Test
+  void patientCommandsGoByThemselvesAfterAWhile() {
+    proposePatiently("first");
+    applied(0);
+    proposePatiently("second");
+    timers.removeFirst().run();
+    assertEquals(List.of("second"), entries.getLast());
+    applied(1);
+    proposePatiently("third");
+    assertEquals(2, entries.size());
+    timers.removeFirst().run();
+    assertEquals(List.of("third"), entries.getLast());
+  }
+
+  @Test
+  void manyBytesOfPatientCommandsAreWorthAnEntry() {
+    proposePatiently("first");
+    applied(0);
+    proposePatiently("x".repeat(ReplicaLimits.WORTHWHILE_BYTES - 1));
+    assertEquals(1, entries.size());
+    proposePatiently("y");
+    assertEquals(2, entries.size());
   }
 
   @Test

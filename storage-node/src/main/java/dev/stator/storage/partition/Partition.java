@@ -116,7 +116,7 @@ public final class Partition {
    * for itself.
    */
   public CompletableFuture<StorageReply> takeIndexRows(Bytes command) {
-    return propose(command, () -> log.propose(command.toArray()));
+    return propose(command, () -> log.proposePatiently(command.toArray()));
   }
 
   private CompletableFuture<StorageReply> propose(

@@ -71,6 +71,11 @@ public final class TestLog implements ReplicatedLog<Outcome> {
   }
 
   @Override
+  public CompletableFuture<Proposal<Outcome>> proposePatiently(byte[] command) {
+    return propose(command);
+  }
+
+  @Override
   public CompletableFuture<Proposal<Outcome>> proposeAlone(byte[] command) {
     return propose(command);
   }

@@ -133,20 +133,12 @@ public final class DivisionBridge {
     return !staying.isEmpty() && staying.values().stream().noneMatch(held -> held >= last);
   }
 
-  /**
-   * Sends a heartbeat, which carries the commit index, to followers that are behind; true when
-   * there are any.
-   */
-  public static boolean nudgeFollowersBehind(RaftServer.Division division) {
-    var leader = ((RaftServerImpl) division).getRole().getLeaderState().orElse(null);
-    if (leader == null) {
-      return false;
-    }
-    long committed = division.getRaftLog().getLastCommittedIndex();
-    var behind =
-        leader.getLogAppenders().filter(a -> a.getFollower().getCommitIndex() < committed).toList();
-    behind.forEach(LogAppender::triggerHeartbeat);
-    return !behind.isEmpty();
+  /** Has every follower sent a request now, which carries the commit index. */
+  public static void nudgeFollowers(RaftServer.Division division) {
+    ((RaftServerImpl) division)
+        .getRole()
+        .getLeaderState()
+        .ifPresent(leader -> leader.getLogAppenders().forEach(LogAppender::triggerHeartbeat));
   }
 
   /**

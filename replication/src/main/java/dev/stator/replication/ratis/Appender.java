@@ -1,0 +1,261 @@
+package dev.stator.replication.ratis;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a leader's log to one follower, on a thread of its own: sends all that the follower lacks,
+ * waits for the reply, and again. One request at a time, so every reply is to the latest request,
+ * and what was logged meanwhile travels together.
+ *
+ * <p>A follower learns of a commit by the next request; when no entry follows soon, a heartbeat
+ * tells it. While a request takes long, for a slow link or disk, heartbeats go beside it, so that
+ * neither end takes the other for gone. A follower that does not answer is sent only heartbeats
+ * until it does. Who is to leave is sent nothing that no other holds who stays ({@link
+ * DivisionBridge#leaverWaits}).
+ *
+ * <p>Its thread never takes the division's monitor: a leader that steps down holds that while it
+ * waits for its appenders to end.
+ */
+final class Appender extends LogAppenderBase {
+  private static final Logger LOGGER = LoggerFactory.getLogger(Appender.class);
+  private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Where requests take long, machines are busy, and the next entry is worth a longer wait. */
+  private static final int ROUND_TRIPS_BEFORE_NUDGE = 8;
+
+  private static final long PAUSE_MILLIS_STEP = 5;
+  private static final long PAUSE_MILLIS_MAX = 100;
+
+  private final PeerCalls calls;
+  private final Semaphore woken = new Semaphore(0);
+  private final AtomicBoolean heartbeatAside = new AtomicBoolean();
+  private volatile long commitTold = RaftLog.INVALID_LOG_INDEX;
+  private volatile long nudgeAtNanos = System.nanoTime();
+  private boolean answers = true;
+
+  /** It takes no entries until it was asked once more when it is done, whatever its log holds. */
+  private boolean installs;
+
+  Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+    super(division, leader, follower);
+    calls = (PeerCalls) getServerRpc();
+    calls.addRaftPeers(follower.getPeer());
+  }
+
+  @Override
+  public void run() throws InterruptedException {
+    long setbacks = 0;
+    while (isRunning()) {
+      woken.drainPermits();
+      long idleNanos = idleNanos();
+      if (idleNanos > 0) {
+        var _ = woken.tryAcquire(idleNanos, TimeUnit.NANOSECONDS);
+      } else if (step()) {
+        setbacks = 0;
+      } else {
+        TimeUnit.MILLISECONDS.sleep(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_STEP * setbacks++));
+      }
+    }
+  }
+
+  /** For how long there is nothing to send, unless the log grows or more of it is committed. */
+  private long idleNanos() {
+    long heartbeat = TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
+    if (hasAppendEntries()) {
+      return leaverWaits() ? Math.min(heartbeat, SOON_NANOS) : 0;
+    }
+    long nudge = nudgeAtNanos - System.nanoTime();
+    boolean mayBeDue = nudge > 0 && commitTold < getFollower().getNextIndex() - 1;
+    return mayBeDue || commitUntold() ? Math.min(heartbeat, nudge) : heartbeat;
+  }
+
+  private boolean commitUntold() {
+    return commitTold < getRaftLog().getLastCommittedIndex();
+  }
+
+  /** Ratis calls it after every commit, too, which is seldom worth waking a thread. */
+  @Override
+  public void notifyLogAppender() {
+    if (shouldSendAppendEntries() || (commitUntold() && System.nanoTime() - nudgeAtNanos >= 0)) {
+      woken.release();
+    }
+  }
+
+  private boolean leaverWaits() {
+    return DivisionBridge.leaverWaits(getServer(), getFollowerId());
+  }
+
+  /** False when the follower is none the further for it. */
+  private boolean step() throws InterruptedException {
+    resetHeartbeatTrigger();
+    try {
+      var firstInLog = shouldNotifyToInstallSnapshot();
+      if (firstInLog != null) {
+        askToInstall(firstInLog);
+        append(true);
+        return false;
+      }
+      boolean probe = !answers;
+      return append(probe || !hasAppendEntries() || leaverWaits()) && !probe;
+    } catch (RaftLogIOException | ExecutionException own) {
+      if (isRunning()) {
+        LOGGER.warn("{}: no request can be made of the log: {}", this, own.toString());
+      }
+      return false;
+    } catch (IOException failed) {
+      LOGGER.debug("{}: {}", this, failed.toString());
+      answers = false;
+      return false;
+    }
+  }
+
+  private boolean append(boolean heartbeat) throws IOException {
+    var request = newAppendEntriesRequest(getCallId(), heartbeat);
+    // Who was deposed meanwhile may have read another leader's entries.
+    if (request == null || !isRunning()) {
+      return false;
+    }
+    long sentNanos = System.nanoTime();
+    getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
+    var reply = calls.appendEntries(request, () -> keepInTouch(request));
+    getFollower().updateLastRpcResponseTime();
+    answers = true;
+    long now = System.nanoTime();
+    nudgeAtNanos = now + Math.max(SOON_NANOS, ROUND_TRIPS_BEFORE_NUDGE * (now - sentNanos));
+    switch (reply.getResult()) {
+      case SUCCESS -> taken(request, reply);
+      case INCONSISTENCY -> getFollower().setNextIndex(nextAfterRefusal(request, reply));
+      case NOT_LEADER -> stepDown(reply.getTerm());
+      case UNRECOGNIZED -> throw new IOException("result " + reply.getResultValue());
+    }
+    return reply.getResult() == AppendResult.SUCCESS;
+  }
+
+  private void stepDown(long followerTerm) {
+    Thread.startVirtualThread(() -> onFollowerTerm(followerTerm));
+  }
+
+  private void taken(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+    var follower = getFollower();
+    commitTold = request.getLeaderCommit();
+    follower.updateCommitIndex(reply.getFollowerCommit());
+    if (request.getEntriesCount() > 0) {
+      follower.updateNextIndex(reply.getMatchIndex() + 1);
+      follower.updateMatchIndex(reply.getMatchIndex());
+      getLeaderState().onFollowerSuccessAppendEntries(follower);
+    } else if (request.hasPreviousLog()
+        && follower.updateMatchIndex(
+            Math.min(request.getPreviousLog().getIndex(), reply.getFollowerCommit()))) {
+      getLeaderState().onFollowerSuccessAppendEntries(follower); // the reply that said so was lost
+    }
+  }
+
+  /** Goes back also behind what the follower once held: it may have lost its log. */
+  private static long nextAfterRefusal(
+      AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+    long next = reply.getNextIndex();
+    boolean same = request.getEntriesCount() > 0 && request.getEntries(0).getIndex() == next;
+    return same ? Math.max(RaftLog.LEAST_VALID_LOG_INDEX, next - 1) : next;
+  }
+
+  /** While a request is under way, on a thread that must not block. */
+  private void keepInTouch(AppendEntriesRequestProto request) {
+    if (getHeartbeatWaitTimeMs() <= 0 && heartbeatAside.compareAndSet(false, true)) {
+      Thread.startVirtualThread(() -> sendAside(request.toBuilder().clearEntries().build()));
+    }
+  }
+
+  private void sendAside(AppendEntriesRequestProto heartbeat) {
+    try {
+      getFollower().updateLastRpcSendTime(true);
+      var reply = calls.appendEntries(heartbeat);
+      getFollower().updateLastRpcResponseTime();
+      if (reply.getResult() == AppendResult.NOT_LEADER) {
+        onFollowerTerm(reply.getTerm());
+      }
+    } catch (IOException failed) {
+      LOGGER.debug("{}: {}", this, failed.toString());
+    } finally {
+      heartbeatAside.set(false);
+    }
+  }
+
+  /** The follower fetches a snapshot by its own means, and is asked until it has one. */
+  private void askToInstall(TermIndex firstInLog)
+      throws IOException, InterruptedException, ExecutionException {
+    var follower = getFollower();
+    var request =
+        CompletableFuture.supplyAsync(
+                () -> newInstallSnapshotNotificationRequest(firstInLog), Thread::startVirtualThread)
+            .get();
+    if (!isRunning()) {
+      return; // the request may bear the term of another leader
+    }
+    follower.updateLastRpcSendTime(false);
+    var reply = calls.installSnapshot(request);
+    follower.updateLastRpcResponseTime();
+    installs = reply.getResult() == InstallSnapshotResult.IN_PROGRESS;
+    switch (reply.getResult()) {
+      case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
+        follower.setSnapshotIndex(reply.getSnapshotIndex());
+        follower.updateCommitIndex(reply.getSnapshotIndex());
+        follower.setAttemptedToInstallSnapshot();
+      }
+      case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
+      case NOT_LEADER -> stepDown(reply.getTerm());
+      case IN_PROGRESS -> {}
+      case CONF_MISMATCH, SNAPSHOT_EXPIRED, UNRECOGNIZED ->
+          throw new IOException("result " + reply.getResult());
+    }
+  }
+
+  /**
+   * Not a follower that holds all before the leader's log, and nothing of it. Ratis cannot name the
+   * entry before the first, and would ask for ever for a snapshot that the follower has. That
+   * happens to who founds its member of a child late, from the base behind which all logs begin.
+   */
+  @Override
+  public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+    return installs || (super.shouldInstallSnapshot(hasSnapshot) && !needsJustTheLog());
+  }
+
+  /** What it holds in its snapshot is committed, so the first entry of the log follows it. */
+  private boolean needsJustTheLog() {
+    var follower = getFollower();
+    long start = getRaftLog().getStartIndex();
+    return follower.hasAttemptedToInstallSnapshot()
+        && start > 0
+        && follower.getNextIndex() == start
+        && follower.getSnapshotIndex() == start - 1;
+  }
+
+  @Override
+  public long getCallId() {
+    return calls.nextCallId();
+  }
+
+  @Override
+  public Comparator<Long> getCallIdComparator() {
+    return Comparator.naturalOrder();
+  }
+}

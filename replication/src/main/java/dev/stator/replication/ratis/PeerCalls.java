@@ -1,0 +1,140 @@
+package dev.stator.replication.ratis;
+
+import dev.stator.replication.transport.PeerClient;
+import dev.stator.replication.transport.PeerServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Raft's four calls, in Ratis' messages over our transport; {@link PeerAnswers} is the other end.
+ * What Ratis offers to clients and administrators cannot be reached from outside.
+ */
+final class PeerCalls implements RaftServerRpc {
+  /** The setting that says where to listen: host:port. */
+  static final String ADDRESS_KEY = "stator.peer.address";
+
+  // Kinds of requests, as they are on the wire.
+  static final int APPEND_ENTRIES = 1;
+  static final int REQUEST_VOTE = 2;
+  static final int INSTALL_SNAPSHOT = 3;
+  static final int START_ELECTION = 4;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final RaftServer server;
+  private final PeerClient client = new PeerClient(TIMEOUT);
+  private final Map<ByteString, String> addresses = new ConcurrentHashMap<>();
+  private final AtomicLong callIds = new AtomicLong();
+  private volatile @Nullable PeerServer port;
+
+  PeerCalls(RaftServer server) {
+    this.server = server;
+  }
+
+  @Override
+  public void start() throws IOException {
+    try {
+      port = PeerServer.start(server.getProperties().get(ADDRESS_KEY), new PeerAnswers(server));
+    } catch (IOException failed) {
+      client.close();
+      throw failed;
+    }
+  }
+
+  @Override
+  public InetSocketAddress getInetSocketAddress() {
+    return PeerClient.resolve(server.getProperties().get(ADDRESS_KEY));
+  }
+
+  @Override
+  public RpcType getRpcType() {
+    return server.getFactory().getRpcType();
+  }
+
+  @Override
+  public void addRaftPeers(Collection<RaftPeer> peers) {
+    peers.forEach(peer -> addresses.put(peer.getId().toByteString(), peer.getAddress()));
+  }
+
+  /** Higher than all before in this process, and so in a term. */
+  long nextCallId() {
+    return callIds.incrementAndGet();
+  }
+
+  @Override
+  public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
+      throws IOException {
+    return appendEntries(request, () -> {});
+  }
+
+  AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request, Runnable meanwhile)
+      throws IOException {
+    return AppendEntriesReplyProto.parseFrom(
+        call(APPEND_ENTRIES, request.getServerRequest(), request, meanwhile));
+  }
+
+  @Override
+  public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    return RequestVoteReplyProto.parseFrom(
+        call(REQUEST_VOTE, request.getServerRequest(), request, () -> {}));
+  }
+
+  @Override
+  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+      throws IOException {
+    return InstallSnapshotReplyProto.parseFrom(
+        call(INSTALL_SNAPSHOT, request.getServerRequest(), request, () -> {}));
+  }
+
+  @Override
+  public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+      throws IOException {
+    return StartLeaderElectionReplyProto.parseFrom(
+        call(START_ELECTION, request.getServerRequest(), request, () -> {}));
+  }
+
+  private byte[] call(int kind, RaftRpcRequestProto header, MessageLite request, Runnable meanwhile)
+      throws IOException {
+    var address = addresses.get(header.getReplyId());
+    if (address == null) {
+      throw new IOException("no address of " + header.getReplyId().toStringUtf8() + " is known");
+    }
+    return client.call(address, kind, request.toByteArray(), meanwhile);
+  }
+
+  @Override
+  public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {
+    // A connection that failed is closed already.
+  }
+
+  @Override
+  public void close() throws IOException {
+    client.close();
+    var listening = port;
+    if (listening != null) {
+      listening.close();
+    }
+  }
+}

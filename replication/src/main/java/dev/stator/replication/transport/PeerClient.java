@@ -1,0 +1,168 @@
+package dev.stator.replication.transport;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Calls other processes. A call has a connection to itself while it lasts, so no group waits behind
+ * another, and no other thread has a hand in it: it costs one write and one read. Afterwards the
+ * connection is kept for the next call to that address. Thread-safe.
+ */
+public final class PeerClient implements AutoCloseable {
+  private static final int CONNECT_MILLIS_MAX = 1_000;
+  private static final long SWEEP_MILLIS = 100;
+  private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+  /** A large request is given the time that it takes at 64 KB a second. */
+  private static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (64 << 10);
+
+  private record Idle(Connection connection, long sinceNanos) {}
+
+  private record Call(long deadlineNanos, Runnable meanwhile) {
+    boolean overdue() {
+      return System.nanoTime() - deadlineNanos >= 0;
+    }
+  }
+
+  private final long timeoutNanos;
+  private final Map<String, Deque<Idle>> idle = new ConcurrentHashMap<>();
+  private final Map<Connection, Call> busy = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService sweeper =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("peer-calls").factory());
+
+  /**
+   * @param timeout of a call with a small request
+   */
+  public PeerClient(Duration timeout) {
+    timeoutNanos = timeout.toNanos();
+    sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Sends a request and waits for the reply. The request may arrive twice, and after the call has
+   * failed.
+   *
+   * @param address host:port
+   * @param kind 1 to 255
+   * @param meanwhile run ten times a second while the call lasts; must neither block nor throw
+   * @throws IOException when the peer refused, was not reached or not in time, or this thread was
+   *     interrupted
+   */
+  public byte[] call(String address, int kind, byte[] request, Runnable meanwhile)
+      throws IOException {
+    long deadline = System.nanoTime() + timeoutNanos + request.length * NANOS_PER_BYTE;
+    var reply = call(address, new Connection.Frame(kind, request), new Call(deadline, meanwhile));
+    if (reply.kind != kind) {
+      throw new IOException(
+          address + " refused: " + new String(reply.body, StandardCharsets.UTF_8));
+    }
+    return reply.body;
+  }
+
+  private Connection.Frame call(String address, Connection.Frame request, Call call)
+      throws IOException {
+    var pool = idle.computeIfAbsent(address, _ -> new ConcurrentLinkedDeque<>());
+    var kept = pool.pollFirst();
+    if (kept != null) {
+      try {
+        return exchange(kept.connection, request, call, pool);
+      } catch (IOException failed) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw failed;
+        }
+        closeAll(pool); // they may lead to a process that has ended since
+        if (call.overdue()) {
+          throw failed;
+        }
+      }
+    }
+    return exchange(connect(address), request, call, pool);
+  }
+
+  private Connection.Frame exchange(
+      Connection connection, Connection.Frame request, Call call, Deque<Idle> pool)
+      throws IOException {
+    Connection.Frame reply;
+    busy.put(connection, call);
+    try {
+      if (sweeper.isShutdown()) {
+        throw new IOException("this process is ending");
+      }
+      connection.write(request.kind, request.body);
+      reply = connection.read();
+    } catch (IOException failed) {
+      connection.close(); // a reply that comes late must not be taken for that of another call
+      throw call.overdue() ? new SocketTimeoutException("no reply in time") : failed;
+    } finally {
+      busy.remove(connection);
+    }
+    pool.addFirst(new Idle(connection, System.nanoTime()));
+    if (sweeper.isShutdown()) {
+      closeAll(pool);
+    }
+    return reply;
+  }
+
+  /** By a channel, for a plain socket does not heed interrupts. */
+  private static Connection connect(String address) throws IOException {
+    var channel = SocketChannel.open();
+    try {
+      channel.socket().connect(resolve(address), CONNECT_MILLIS_MAX);
+      return new Connection(channel.socket());
+    } catch (IOException | RuntimeException failed) {
+      channel.close();
+      throw new IOException("no connection to " + address + ": " + failed, failed);
+    }
+  }
+
+  /** What host:port stands for just now. */
+  public static InetSocketAddress resolve(String address) {
+    int colon = address.lastIndexOf(':');
+    return new InetSocketAddress(
+        address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+  }
+
+  /** One timer for all calls, which also ends those that are stuck in writing. */
+  private void sweep() {
+    busy.forEach((connection, call) -> {
+      if (call.overdue()) {
+        connection.close();
+      } else {
+        call.meanwhile.run();
+      }
+    });
+    for (var pool : idle.values()) {
+      var oldest = pool.peekLast();
+      if (oldest != null
+          && System.nanoTime() - oldest.sinceNanos > IDLE_NANOS_MAX
+          && pool.removeLastOccurrence(oldest)) {
+        oldest.connection.close();
+      }
+    }
+  }
+
+  private static void closeAll(Deque<Idle> pool) {
+    for (var kept = pool.poll(); kept != null; kept = pool.poll()) {
+      kept.connection.close();
+    }
+  }
+
+  @Override
+  public void close() {
+    sweeper.shutdownNow();
+    busy.keySet().forEach(Connection::close);
+    idle.values().forEach(PeerClient::closeAll);
+  }
+}

@@ -1,0 +1,144 @@
+package dev.stator.replication.transport;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the calls of {@link PeerClient}s. Each connection has a thread, which reads a request and
+ * hands it to the service; whichever thread has the reply writes it.
+ */
+public final class PeerServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
+
+  /** 128 groups need 512 if no two share a peer and all are slow. More wait to be accepted. */
+  private static final int CONNECTIONS_MAX = 2_048;
+
+  private static final long ACCEPT_AGAIN_NANOS = 100_000_000;
+
+  /** What requests mean. */
+  public interface Service {
+    /** May block. A failure, at once or later, reaches the caller as a refusal. */
+    CompletableFuture<byte[]> answer(int kind, byte[] request) throws IOException;
+  }
+
+  private final ServerSocket listener;
+  private final Service service;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
+  private final Thread acceptor =
+      Thread.ofPlatform().daemon().name("peer-accept").unstarted(this::accept);
+
+  private PeerServer(ServerSocket listener, Service service) {
+    this.listener = listener;
+    this.service = service;
+  }
+
+  /**
+   * Listens until it is closed.
+   *
+   * @param address host:port
+   * @throws IOException when the port is in use
+   */
+  public static PeerServer start(String address, Service service) throws IOException {
+    var listener = new ServerSocket();
+    try {
+      listener.setReuseAddress(true);
+      listener.bind(PeerClient.resolve(address), CONNECTIONS_MAX);
+    } catch (IOException failed) {
+      listener.close();
+      throw new IOException("cannot listen on " + address + ": " + failed.getMessage(), failed);
+    }
+    var server = new PeerServer(listener, service);
+    server.acceptor.start();
+    return server;
+  }
+
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener.getLocalSocketAddress();
+  }
+
+  private void accept() {
+    while (!listener.isClosed()) {
+      places.acquireUninterruptibly();
+      try {
+        var socket = listener.accept();
+        sockets.add(socket);
+        Thread.ofPlatform().daemon().name("peer-" + socket.getPort()).start(() -> serve(socket));
+      } catch (IOException failed) {
+        places.release();
+        if (!listener.isClosed()) {
+          LOG.warn("a peer's connection was not accepted: {}", failed.toString());
+          LockSupport.parkNanos(ACCEPT_AGAIN_NANOS);
+        }
+      }
+    }
+  }
+
+  private void serve(Socket socket) {
+    try (socket) {
+      var connection = new Connection(socket);
+      var turn = new Semaphore(1);
+      while (true) {
+        var request = connection.read();
+        turn.acquireUninterruptibly();
+        answer(request)
+            .whenComplete((reply, failure) -> {
+              reply(connection, request.kind, reply, failure);
+              turn.release();
+            });
+      }
+    } catch (IOException ended) {
+      LOG.debug("the connection from {} ended", socket.getRemoteSocketAddress(), ended);
+    } finally {
+      sockets.remove(socket);
+      places.release();
+    }
+  }
+
+  private CompletableFuture<byte[]> answer(Connection.Frame request) {
+    try {
+      return service.answer(request.kind, request.body);
+    } catch (IOException | RuntimeException refusal) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+  }
+
+  private static void reply(
+      Connection connection, int kind, byte[] reply, @Nullable Throwable failure) {
+    try {
+      if (failure == null) {
+        connection.write(kind, reply);
+      } else {
+        connection.write(Connection.REFUSAL, failure.toString().getBytes(StandardCharsets.UTF_8));
+      }
+    } catch (IOException callerGone) {
+      connection.close();
+    }
+  }
+
+  /** The port is closed before the connections are: who connects again at once is refused. */
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    places.release();
+    try {
+      acceptor.join();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+    for (var socket : sockets) {
+      socket.close();
+    }
+  }
+}
