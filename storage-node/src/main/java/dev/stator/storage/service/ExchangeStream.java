@@ -25,10 +25,17 @@ import java.util.concurrent.locks.LockSupport;
  * that is many; for a lonely client it is one, at once. Replies complete on apply threads, so
  * sending happens elsewhere.
  *
- * <p>Bounded: a stream with too many calls unanswered is not read from until half of them are.
+ * <p>Bounded: a stream with too many calls unanswered is not asked for more.
  */
 final class ExchangeStream implements StreamObserver<CallBatch> {
   private static final int UNANSWERED_MAX = 4_096;
+
+  /**
+   * Messages that may be handed over unasked. Asking for each is a trip to the network's thread and
+   * back, behind which the others would queue on a busy machine, and reach the log one by one.
+   */
+  private static final int READ_AHEAD = 16;
+
   private static final int BATCH_REPLIES_MAX = 512;
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final long READY_POLL_NANOS = 200_000;
@@ -38,7 +45,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   private final Queue<NumberedReply> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waitingCount = new AtomicInteger();
   private final AtomicInteger unanswered = new AtomicInteger();
-  private final AtomicBoolean reading = new AtomicBoolean(true);
+  private final AtomicInteger takenSinceAsked = new AtomicInteger();
   private final AtomicBoolean completed = new AtomicBoolean();
   private volatile boolean callerIsDone;
 
@@ -50,7 +57,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   static ExchangeStream open(ItemExchange node, ServerCallStreamObserver<ReplyBatch> replies) {
     var stream = new ExchangeStream(node, replies);
     replies.disableAutoRequest();
-    replies.request(1);
+    replies.request(READ_AHEAD);
     return stream;
   }
 
@@ -65,11 +72,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
                   new NumberedReply(
                       call.number(), reply != null ? reply : new StorageReply.Unknown(null))));
     }
-    if (unanswered.get() < UNANSWERED_MAX) {
-      replies.request(1);
-      return;
-    }
-    reading.set(false);
+    takenSinceAsked.incrementAndGet();
     readOn();
   }
 
@@ -122,8 +125,11 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   }
 
   private void readOn() {
-    if (unanswered.get() <= UNANSWERED_MAX / 2 && reading.compareAndSet(false, true)) {
-      replies.request(1);
+    int taken = takenSinceAsked.get();
+    if (taken >= READ_AHEAD / 2
+        && unanswered.get() < UNANSWERED_MAX
+        && takenSinceAsked.compareAndSet(taken, 0)) {
+      replies.request(taken);
     }
   }
 
