@@ -10,17 +10,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 
 /**
  * What a Java virtual machine is shown once, when the distribution is built, so that the others
  * start from its notes (an AOT cache: loaded classes and profiles of their methods): a whole
  * cluster in one process, and for some seconds the work that clients give it, through a router that
- * reaches its nodes by gRPC as a deployed one does.
+ * reaches its nodes by gRPC as a deployed one does. And splits, whose clients would else wait for
+ * classes to be loaded.
  */
 final class Training {
   private static final List<String> WORKLOADS = List.of("put", "get", "update", "cput");
   private static final int SECONDS_EACH = 3;
+  private static final int PARTITIONS = 3;
+
+  /** Of each table, so that every partition has something to be split. */
+  private static final int SLICES = 4;
 
   private Training() {}
 
@@ -38,7 +44,7 @@ final class Training {
     var cluster =
         parts.add(
             new LocalCluster(
-                folder, "127.0.0.1", 0, 1, false, false, false, new CollectorRegistry()));
+                folder, "127.0.0.1", 0, SLICES, true, false, false, new CollectorRegistry()));
     cluster.awaitReady(folder);
     var router =
         parts.add(
@@ -52,13 +58,21 @@ final class Training {
     for (var workload : WORKLOADS) {
       Main.run(bench(workload, router.address()));
     }
-    Main.run(List.of("cluster", "status", "--control-plane", cluster.controlPlaneAddress()));
+    var load =
+        CompletableFuture.runAsync(
+            () -> Main.run(bench("put", router.address())), Thread.ofPlatform()::start);
+    var controlPlane = "--control-plane=" + cluster.controlPlaneAddress();
+    for (int partition = 1; partition <= PARTITIONS; partition++) {
+      Main.run(List.of("cluster", "split", Integer.toString(partition), controlPlane));
+    }
+    load.join();
+    Main.run(List.of("cluster", "status", controlPlane));
   }
 
   private static List<String> bench(String workload, String endpoint) {
     var command = new ArrayList<>(List.of("bench", workload, "--endpoint", endpoint));
     command.addAll(List.of("--conns", "32", "--keys", "1000", "--warmup", "1"));
-    command.addAll(List.of("--seconds", Integer.toString(SECONDS_EACH)));
+    command.addAll(List.of("--table", "Training", "--seconds", Integer.toString(SECONDS_EACH)));
     return command;
   }
 }

@@ -164,7 +164,7 @@ final class MergeModel {
     parts.put(start, new StoredPart(start, end, digest));
   }
 
-  /** All that the neighbour remembers and that was not copied yet. */
+  /** All that the neighbour remembers and that was not copied yet, unless both remember it. */
   private boolean outcomes(long jobId, long n, Model model) {
     var now = adoption;
     if (now == null || !now.waitsFor(jobId, n)) {
@@ -172,7 +172,9 @@ final class MergeModel {
     }
     var all = model.other(now.neighbour.partitionId()).remembered();
     for (var done : all.subList((int) now.outcomes, all.size())) {
-      model.remember(done.requestId(), done.untilMillis(), done.rowKey(), done.outcome());
+      if (model.remembered().stream().noneMatch(own -> own.requestId().equals(done.requestId()))) {
+        model.remember(done.requestId(), done.untilMillis(), done.rowKey(), done.outcome());
+      }
     }
     now.outcomes = all.size();
     now.copies++;

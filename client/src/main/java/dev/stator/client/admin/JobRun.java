@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /** The options and the course of every command that submits a job: it is followed to its end. */
 final class JobRun {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
   /** A job that is on record goes on whoever leads; a control plane may be without a leader. */
   private static final Duration SILENCE_MAX = Duration.ofMinutes(2);

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Told so at once, each of those who wait would be back within milliseconds, again and again,
  * and together they would take the processor from what they wait for. So a no is kept until this
- * node's replica of the child has applied an entry of the child's own log. Then who asked the child
- * is answered by it, and who asked the parent is told where to go.
+ * node's replica of the child has applied an entry of the child's own log. Only a no that names the
+ * child is passed on at once: who gets it comes back to wait at the child's door.
  *
  * <p>A child that takes longer than {@link #AWAITED_MILLIS_MAX} is in trouble: it is awaited no
  * more, and routers look around for themselves. Thread-safe.
@@ -51,8 +51,12 @@ final class AwaitedChildren {
     }
   }
 
-  boolean awaits(long childId) {
-    return byId.containsKey(childId);
+  /** Blocks for as long as the child is awaited. */
+  void await(long childId) {
+    var child = byId.get(childId);
+    if (child != null) {
+      child.over.join();
+    }
   }
 
   /** Asks the replicas, and again after a no that was worth waiting. */
@@ -64,14 +68,12 @@ final class AwaitedChildren {
   private CompletableFuture<StorageReply> outlast(
       StorageCall call, StorageReply first, ItemExchange replicas) {
     var child = child(call.partitionId(), first);
-    if (child == null || !places.tryAcquire()) {
+    if (child == null || names(first, child.childId) || !places.tryAcquire()) {
       return CompletableFuture.completedFuture(first);
     }
     return child.over.thenCompose(ignored -> {
       places.release();
-      return names(first, child.childId)
-          ? CompletableFuture.completedFuture(first)
-          : replicas.call(call);
+      return replicas.call(call);
     });
   }
 

@@ -25,8 +25,8 @@ final class ChildReconciler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChildReconciler.class);
   private static final long LOOK_MILLIS = 500;
 
-  /** A child that was just founded lives soon. */
-  private static final long LOOK_SOON_MILLIS = 10;
+  /** A child says when it lives; nobody says when its parent's leader begins to serve. */
+  private static final long LOOK_SOON_MILLIS = 50;
 
   private final String nodeId;
   private final Replicas replicas;

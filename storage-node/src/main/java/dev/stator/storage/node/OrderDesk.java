@@ -175,7 +175,7 @@ final class OrderDesk implements NodeOrders {
     var store = new FutureTask<>(() -> begin(child, parent.folder(), entry));
     Thread.ofPlatform().name("found-" + child.childId()).start(store);
     try {
-      var replica = replicas.open(entry, store);
+      var replica = replicas.open(entry, state -> state.expect(store, parent.state()));
       LOG.info("partition {} is founded from its base", child.childId());
       crashPoints.passes(CrashPoint.CHILD_OPEN);
       if (campaign) {
@@ -200,7 +200,7 @@ final class OrderDesk implements NodeOrders {
     var folder = replicas.folderOf(child.childId());
     DurableFile.delete(folder.root());
     ChildBase.copy(parent.base(child.childId()), folder.current());
-    var store = PartitionStore.open(folder.current(), resources);
+    var store = PartitionStore.openChild(folder.current(), resources);
     try {
       ChildBase.begin(store, child);
       planted.spoil(store, child.range());
@@ -248,7 +248,7 @@ final class OrderDesk implements NodeOrders {
       return new OrderResult.Refused(
           node.nodeId() + " has no open replica of partition " + partitionId);
     }
-    replica.state().store().flush();
+    replica.state().store().prepareSplit();
     return new OrderResult.Done();
   }
 

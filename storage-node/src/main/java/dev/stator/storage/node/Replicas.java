@@ -12,7 +12,6 @@ import dev.stator.replication.RatisReplication;
 import dev.stator.storage.partition.Partition;
 import dev.stator.storage.partition.PartitionState;
 import dev.stator.storage.store.DurableFile;
-import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.ReplicaFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +24,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,16 +170,15 @@ final class Replicas implements ItemExchange, AutoCloseable {
 
   /** Opens a replica that the catalog lists, if it is not open. */
   Replica open(CatalogEntry entry) throws IOException {
-    return open(entry, null);
+    return open(entry, state -> {});
   }
 
   /**
    * The same.
    *
-   * @param store that of the replica's folder, if it is being made; nothing is read before it is
-   *     there
+   * @param prepare is given the state before that is opened
    */
-  synchronized Replica open(CatalogEntry entry, @Nullable Future<PartitionStore> store)
+  synchronized Replica open(CatalogEntry entry, Consumer<PartitionState> prepare)
       throws IOException {
     long partitionId = entry.partitionId();
     var known = open.get(partitionId);
@@ -192,9 +190,7 @@ final class Replicas implements ItemExchange, AutoCloseable {
     }
     var replicaFolder = new ReplicaFolder(folder.partition(partitionId));
     var state = states.make(partitionId, replicaFolder, entry.hasBase());
-    if (store != null) {
-      state.expect(store);
-    }
+    prepare.accept(state);
     var peers = entry.peers().stream().map(Replicas::peer).toList();
     var log = replication.open(groupId(partitionId), peers, state);
     var replica = new Replica(partitions.make(partitionId, log, state), state, replicaFolder);

@@ -8,6 +8,7 @@ import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Proposal;
+import dev.stator.replication.Reading;
 import dev.stator.storage.partition.CrashPoint;
 import dev.stator.storage.partition.SplitSurvey;
 import dev.stator.storage.service.NodeOrders.SplitOrder;
@@ -61,6 +62,8 @@ final class SplitDesk {
   }
 
   Cut order(SplitOrder order) {
+    // What the control plane does next, if only to ask again, would be in the founders' way.
+    replicas.awaited().await(order.childId());
     var replica = replicas.get(order.partitionId());
     if (replica == null) {
       return new Cut(new OrderResult.NotLeader(null), Bytes.EMPTY);
@@ -71,10 +74,6 @@ final class SplitDesk {
     }
     for (var child : replica.state().held().children()) {
       if (child.childId() == order.childId()) {
-        if (replicas.awaited().awaits(order.childId())) {
-          // What the control plane does next would take the processor from those who found it.
-          return new Cut(new OrderResult.Working("brings the new partition to life"), Bytes.EMPTY);
-        }
         byPartition.remove(order.partitionId());
         return new Cut(new OrderResult.Done(), child.start());
       }
@@ -82,6 +81,9 @@ final class SplitDesk {
     var work = byPartition.get(order.partitionId());
     if (work != null && (work.jobId == order.jobId() || work.ended == null)) {
       return new Cut(told(work, order), Bytes.EMPTY);
+    }
+    if (work != null) {
+      byPartition.remove(order.partitionId(), work); // another leader was asked how it ended
     }
     return new Cut(begin(order, replica), Bytes.EMPTY);
   }
@@ -189,6 +191,7 @@ final class SplitDesk {
     }
     var held = replica.state().held();
     replicas.awaited().expect(order.partitionId(), order.childId());
+    long fencedNanos = System.nanoTime();
     if (!held.fence(at, term)) {
       return new OrderResult.Working("waits for what became of an earlier split");
     }
@@ -202,7 +205,7 @@ final class SplitDesk {
       case Proposal.Committed<Outcome> committed -> {
         log.renew(); // followers learn of the commit by the next entry
         yield committed.result() instanceof Outcome.Done
-            ? new OrderResult.Done()
+            ? awaitChild(order, fencedNanos)
             : notDone(committed);
       }
       case Proposal.NotLeader<Outcome> surelyNot -> {
@@ -215,6 +218,24 @@ final class SplitDesk {
       }
       case Proposal.Unknown<Outcome> unknown -> notDone(unknown);
     };
+  }
+
+  /** Says how long the pause was: from the fence to a strong read of the child. */
+  private OrderResult awaitChild(SplitOrder order, long fencedNanos) {
+    replicas.awaited().await(order.childId());
+    var child = replicas.get(order.childId());
+    var served =
+        child == null
+            ? CompletableFuture.completedFuture(false)
+            : child.partition().log().read(() -> true).thenApply(Reading.Value.class::isInstance);
+    served.thenAccept(serves ->
+        LOG.info(
+            "partition {} has split off {}, which {} after {} ms",
+            order.partitionId(),
+            order.childId(),
+            serves ? "serves" : "does not serve here",
+            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fencedNanos)));
+    return new OrderResult.Done();
   }
 
   private static OrderResult notDone(Proposal<Outcome> proposal) {

@@ -22,6 +22,7 @@ final class ApplyCommand {
   private final PlantedApplyBugs planted;
   private final HeldStore held;
   private final RememberedOutcomes outcomes;
+  private final Inheritance inheritance;
   private final TableCounters counters;
   private final OnceOnly once;
   private final PartitionTables tables;
@@ -40,11 +41,18 @@ final class ApplyCommand {
   /**
    * @param held what reads find: told of what an entry changes for them
    */
-  ApplyCommand(PartitionStore store, HeldStore held, ApplyMeter meter, PartitionState.Parts parts) {
+  ApplyCommand(
+      PartitionStore store,
+      RememberedOutcomes outcomes,
+      Inheritance inheritance,
+      HeldStore held,
+      ApplyMeter meter,
+      PartitionState.Parts parts) {
     this.store = store;
     this.planted = parts.planted();
     this.held = held;
-    this.outcomes = RememberedOutcomes.load(store, parts.planted());
+    this.outcomes = outcomes;
+    this.inheritance = inheritance;
     this.counters = TableCounters.load(store);
     this.once = new OnceOnly(outcomes, store, parts.planted());
     this.tables = PartitionTables.load(store);
@@ -175,6 +183,11 @@ final class ApplyCommand {
   /** Writes down what the entry's commands have added up to. */
   void finish(Entry entry, StoreBatch batch) {
     counters.finish(batch);
+    if (entry.changesChildren() && splits.hasOpenChild()) {
+      inheritance.leave(entry.position().index(), outcomes);
+    } else if (entry.changesChildren()) {
+      inheritance.lapse();
+    }
     if (!freezes.frozen()) {
       outcomes.finish(entry.position().index(), entry.clock(), batch);
     }

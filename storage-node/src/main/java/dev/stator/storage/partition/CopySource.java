@@ -24,8 +24,8 @@ public final class CopySource {
   /** Copies travel in commands: so many bytes and one item stay below what an entry may have. */
   private static final int PART_BYTES_MAX = 256 << 10;
 
-  /** More cannot be counted in a row of outcomes. */
-  private static final int OUTCOMES_MAX = 4_096;
+  /** Outcomes are copied while clients wait: in few commands, of fewer than a row can count. */
+  private static final int OUTCOME_BYTES_MAX = 768 << 10;
 
   private final PartitionState state;
 
@@ -125,34 +125,37 @@ public final class CopySource {
     var outcomes = new ArrayList<Remembered>();
     var filling = new FillingOutcomes(skipped, outcomes);
     try (var view = state.store().view()) {
-      view.visitOutcomes((key, row) -> OutcomeRow.decode(row).forEach(filling::take));
+      view.takeOutcomes(filling);
     }
     return Bytes.wrap(OutcomeRow.encode(outcomes));
   }
 
-  private static final class FillingOutcomes {
+  private static final class FillingOutcomes implements StoreView.RowTaker {
     private final List<Remembered> outcomes;
     private long toSkip;
     private int bytes;
-    private boolean full;
 
     FillingOutcomes(long toSkip, List<Remembered> outcomes) {
       this.toSkip = toSkip;
       this.outcomes = outcomes;
     }
 
-    void take(Remembered outcome) {
-      if (toSkip > 0) {
-        toSkip--;
-        return;
+    @Override
+    public boolean take(byte[] key, byte[] row) {
+      int count = OutcomeRow.count(row);
+      if (toSkip >= count) {
+        toSkip -= count;
+        return true;
       }
-      int more = OutcomeRow.bytes(outcome);
-      full |=
-          outcomes.size() == OUTCOMES_MAX || (!outcomes.isEmpty() && bytes + more > PART_BYTES_MAX);
-      if (!full) {
+      for (var outcome : OutcomeRow.decode(row).subList((int) toSkip, count)) {
+        bytes += OutcomeRow.bytes(outcome);
+        if (bytes > OUTCOME_BYTES_MAX && !outcomes.isEmpty()) {
+          return false;
+        }
         outcomes.add(outcome);
-        bytes += more;
       }
+      toSkip = 0;
+      return true;
     }
   }
 
@@ -188,9 +191,7 @@ public final class CopySource {
 
   private static long countOutcomes(PartitionStore store) {
     long[] count = new long[1];
-    try (var view = store.view()) {
-      view.visitOutcomes((key, row) -> count[0] += OutcomeRow.count(row));
-    }
+    store.visitOutcomes((logIndex, row) -> count[0] += OutcomeRow.count(row));
     return count[0];
   }
 }

@@ -77,8 +77,12 @@ public final class PartitionState implements ReplicatedState<Outcome> {
   private volatile @Nullable StoredVoters voters;
   private volatile boolean releasedBase;
 
-  /** The store of the folder while that is being made, until {@link #open} takes it. */
-  private @Nullable Future<PartitionStore> expected;
+  private final Inheritance inheritance = new Inheritance();
+
+  /** What a child begins with, until {@link #open} takes it. */
+  private @Nullable Founding founding;
+
+  private record Founding(Future<PartitionStore> store, Inheritance inheritance) {}
 
   // Of the apply thread, rebuilt from the store.
   private @Nullable Machine machine;
@@ -105,19 +109,20 @@ public final class PartitionState implements ReplicatedState<Outcome> {
   }
 
   /** The first {@link #open} takes this store, that of the replica's folder, when it is there. */
-  public void expect(Future<PartitionStore> store) {
-    expected = store;
+  public void expect(Future<PartitionStore> store, PartitionState parent) {
+    founding = new Founding(store, parent.inheritance);
   }
 
   @Override
   public LogPosition open() throws IOException {
-    var store = expected;
-    if (store != null) {
-      expected = null;
-      return load(await(store));
+    var from = founding;
+    if (from != null) {
+      founding = null;
+      var store = await(from.store);
+      return load(store, from.inheritance.take(store.baseIndex()));
     }
     close();
-    return load(opener.open());
+    return load(opener.open(), null);
   }
 
   private static PartitionStore await(Future<PartitionStore> store) throws IOException {
@@ -132,12 +137,13 @@ public final class PartitionState implements ReplicatedState<Outcome> {
   }
 
   /** Takes the store into use, or closes it: a damaged one must not stay locked. */
-  private LogPosition load(PartitionStore store) throws IOException {
+  private LogPosition load(PartitionStore store, @Nullable RememberedOutcomes inherited)
+      throws IOException {
     try {
       if (parts.hasBase() && store.range() == null) {
         throw new IOException("the store of partition " + parts.partitionId() + " is lost");
       }
-      return use(store);
+      return use(store, inherited);
     } catch (IOException | RuntimeException e) {
       held.release();
       machine = null;
@@ -146,14 +152,16 @@ public final class PartitionState implements ReplicatedState<Outcome> {
     }
   }
 
-  private LogPosition use(PartitionStore store) throws IOException {
+  private LogPosition use(PartitionStore store, @Nullable RememberedOutcomes inherited)
+      throws IOException {
     var position = store.position();
     var digests = new DigestHistory();
     if (position.digestIndex() >= 0) {
       digests.remember(position.digestIndex(), position.digest());
     }
     parts.folder().keepBases(store.children().keySet());
-    var commands = new ApplyCommand(store, held, meter, parts);
+    var outcomes = RememberedOutcomes.of(store, inherited, parts.planted());
+    var commands = new ApplyCommand(store, outcomes, inheritance, held, meter, parts);
     machine = new Machine(store, digests, commands);
     indexing.load(store, commands.backfills());
     applied = position;
@@ -339,7 +347,7 @@ public final class PartitionState implements ReplicatedState<Outcome> {
   @Override
   public LogPosition swap() throws IOException {
     close();
-    return load(opener.openFetched());
+    return load(opener.openFetched(), null);
   }
 
   /** Makes {@code folder} a copy of the store at some applied entry. Any thread. */

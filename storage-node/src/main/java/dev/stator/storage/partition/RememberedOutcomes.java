@@ -69,16 +69,36 @@ final class RememberedOutcomes {
 
   static final int REQUEST_ID_BYTES = 16;
 
-  private final OutcomeIndex index = new OutcomeIndex();
+  /** An index that nobody changes, for both sides of a split read it, until its last row goes. */
+  private record Shared(OutcomeIndex index, long lastLogIndex) {}
+
+  private OutcomeIndex index = new OutcomeIndex();
+  private final Deque<Shared> sharedNewestFirst = new ArrayDeque<>();
   private final Deque<Row> oldestFirst = new ArrayDeque<>();
   private final List<Remembered> fresh = new ArrayList<>();
   private final Map<Id, Integer> freshById = new HashMap<>();
 
-  /** Rebuilds what is in memory from the rows of {@code store}. */
-  static RememberedOutcomes load(PartitionStore store, PlantedApplyBugs planted) {
+  /** Another that knows the same of all finished entries, and goes its own way from here. */
+  RememberedOutcomes fork() {
+    if (index.size() > 0) {
+      sharedNewestFirst.addFirst(new Shared(index, oldestFirst.getLast().logIndex));
+      index = new OutcomeIndex();
+    }
+    var other = new RememberedOutcomes();
+    other.sharedNewestFirst.addAll(sharedNewestFirst);
+    other.oldestFirst.addAll(oldestFirst);
+    return other;
+  }
+
+  /** Rebuilds what is in memory from the rows of {@code store}, unless that is inherited. */
+  static RememberedOutcomes of(
+      PartitionStore store, @Nullable RememberedOutcomes inherited, PlantedApplyBugs planted) {
+    boolean forgets = planted.has(PlantedApplyBugs.Kind.FORGETS_OUTCOMES_AT_SPLIT);
+    if (inherited != null && !forgets) {
+      return inherited;
+    }
     var memory = new RememberedOutcomes();
-    long forgottenUpTo =
-        planted.has(PlantedApplyBugs.Kind.FORGETS_OUTCOMES_AT_SPLIT) ? store.baseIndex() : -1;
+    long forgottenUpTo = forgets ? store.baseIndex() : -1;
     store.visitOutcomes((logIndex, row) -> {
       if (logIndex > forgottenUpTo) {
         memory.index(logIndex, OutcomeRow.decode(row));
@@ -102,16 +122,30 @@ final class RememberedOutcomes {
     if (ordinal != null) {
       return fresh.get(ordinal);
     }
-    long logIndex = index.logIndex(id.upper, id.lower);
-    if (logIndex == OutcomeIndex.ABSENT) {
+    var knowing = indexOf(id);
+    if (knowing == null) {
       return null;
     }
+    long logIndex = knowing.logIndex(id.upper, id.lower);
     byte[] row = store.outcomes(logIndex);
     if (row == null) {
       throw new StoreException(
           "the outcomes of entry " + logIndex + " are remembered but not stored");
     }
-    return OutcomeRow.decode(row).get(index.ordinal(id.upper, id.lower));
+    return OutcomeRow.decode(row).get(knowing.ordinal(id.upper, id.lower));
+  }
+
+  /** The index that leads to a row with this id, or null. */
+  private @Nullable OutcomeIndex indexOf(Id id) {
+    if (index.logIndex(id.upper, id.lower) != OutcomeIndex.ABSENT) {
+      return index;
+    }
+    for (var shared : sharedNewestFirst) {
+      if (shared.index.logIndex(id.upper, id.lower) >= oldestFirst.getFirst().logIndex) {
+        return shared.index;
+      }
+    }
+    return null;
   }
 
   void remember(
@@ -125,10 +159,16 @@ final class RememberedOutcomes {
     fresh.add(new Remembered(id.upper, id.lower, until, hash(rowKey), outcome));
   }
 
-  /** Remembers, as an outcome of the entry under way, what another partition did. */
+  /**
+   * Remembers, as an outcome of the entry under way, what another partition did. Not what both know
+   * from before a split: each split and merge would double it, and keep it for longer.
+   */
   void adopt(Remembered outcome) {
-    freshById.put(new Id(outcome.idUpper(), outcome.idLower()), fresh.size());
-    fresh.add(outcome);
+    var id = new Id(outcome.idUpper(), outcome.idLower());
+    if (indexOf(id) == null) {
+      freshById.put(id, fresh.size());
+      fresh.add(outcome);
+    }
   }
 
   /** Ends an entry: writes its outcomes and forgets those that are no longer needed. */
@@ -145,14 +185,14 @@ final class RememberedOutcomes {
         oldest = oldestFirst.peek()) {
       oldestFirst.remove();
       batch.removeOutcomes(oldest.logIndex);
+      var shared = sharedNewestFirst.peekLast();
+      if (shared != null && shared.lastLogIndex == oldest.logIndex) {
+        sharedNewestFirst.removeLast();
+      }
       for (int i = 0; i < oldest.ids.length; i += 2) {
         index.remove(oldest.ids[i], oldest.ids[i + 1], oldest.logIndex);
       }
     }
-  }
-
-  int size() {
-    return index.size();
   }
 
   private void index(long logIndex, List<Remembered> outcomes) {

@@ -53,6 +53,7 @@ public final class PartitionStore implements AutoCloseable {
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
   private final StoreBatch batch;
   private final DeletedRows deleted;
+  private final CompactionPause compactionPause;
   private final UseGate gate = new UseGate();
 
   private PartitionStore(
@@ -63,13 +64,26 @@ public final class PartitionStore implements AutoCloseable {
     this.rows = families.get(1);
     this.changes = families.get(2);
     this.batch = new StoreBatch(rows, changes);
+    this.compactionPause = new CompactionPause(database, rows, gate);
     this.deleted = new DeletedRows(database, rows, changes);
   }
 
   /** Opens the store in {@code folder}, or makes an empty one. */
   public static PartitionStore open(Path folder, StoreResources resources) throws IOException {
     Files.createDirectories(folder);
+    return open(folder, new StoreOptions(resources));
+  }
+
+  /** Opens the copy of a base that is in {@code folder}, in a {@link CompactionPause}. */
+  public static PartitionStore openChild(Path folder, StoreResources resources) throws IOException {
     var options = new StoreOptions(resources);
+    options.rows.setDisableAutoCompactions(true);
+    var store = open(folder, options);
+    store.compactionPause.endSoon();
+    return store;
+  }
+
+  private static PartitionStore open(Path folder, StoreOptions options) throws IOException {
     var families = new ArrayList<ColumnFamilyHandle>();
     try {
       var database =
@@ -402,6 +416,13 @@ public final class PartitionStore implements AutoCloseable {
     } finally {
       gate.leave();
     }
+  }
+
+  /** Does ahead what would make the checkpoint of a split slow. */
+  public void prepareSplit() {
+    compactionPause.begin();
+    flush();
+    flush(); // what was written during the first
   }
 
   /**

@@ -83,7 +83,7 @@ final class StoreOptions implements AutoCloseable {
     rows =
         tuned(compactingOnDeletion(), resources)
             .useFixedLengthPrefixExtractor(Keyspace.FIXED_PREFIX)
-            .setMemtablePrefixBloomSizeRatio(0.05)
+            .setMemtablePrefixBloomSizeRatio(0.02)
             .setMemtableWholeKeyFiltering(true);
     changes = tuned(new ColumnFamilyOptions(), resources);
   }

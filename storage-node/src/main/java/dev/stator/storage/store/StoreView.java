@@ -7,6 +7,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /**
@@ -47,9 +48,9 @@ public final class StoreView implements AutoCloseable {
     visit(new byte[] {0}, new byte[] {1}, visitor);
   }
 
-  /** Visits the remembered outcomes, in the order of the log. */
-  public void visitOutcomes(RowVisitor visitor) {
-    visitFamily(RowFamily.OUTCOMES, visitor);
+  /** The remembered outcomes, in the order of the log, as far as {@code taker} wants. */
+  public void takeOutcomes(RowTaker taker) {
+    take(rows, RowFamily.OUTCOMES.key(), RowFamily.OUTCOMES.end(), taker);
   }
 
   /** Visits the partition's own rows of one family. */
@@ -106,21 +107,20 @@ public final class StoreView implements AutoCloseable {
   }
 
   private void take(ColumnFamilyHandle family, byte[] from, byte @Nullable [] to, RowTaker taker) {
-    var until = to == null ? null : Bytes.wrap(to);
-    try (var options =
+    // Without the bound a walk would pass all deleted rows behind its end before it knew that.
+    try (var until = to == null ? null : new Slice(to);
+        var options =
             new ReadOptions()
                 .setSnapshot(snapshot)
                 .setVerifyChecksums(true)
                 .setFillCache(false)
                 .setTotalOrderSeek(true);
-        RocksIterator iterator = database.newIterator(family, options)) {
+        RocksIterator iterator =
+            database.newIterator(
+                family, until == null ? options : options.setIterateUpperBound(until))) {
       long visited = 0;
       for (iterator.seek(from); iterator.isValid(); iterator.next()) {
-        byte[] key = iterator.key();
-        if (until != null && Bytes.wrap(key).compareTo(until) >= 0) {
-          break;
-        }
-        if (!taker.take(key, iterator.value())) {
+        if (!taker.take(iterator.key(), iterator.value())) {
           break;
         }
         if (++visited % CLOSING_CHECK_ROWS == 0 && gate.closing()) {

@@ -49,17 +49,19 @@ class AwaitedChildrenTest {
     awaited.over(CHILD);
     assertEquals(FOUND, early.join());
     assertEquals(FOUND, late.join());
-    assertFalse(awaited.awaits(CHILD));
+    replicas.put(CHILD, new StorageReply.NoPartition());
+    assertTrue(read(CHILD).isDone());
   }
 
   @Test
-  void whoAsksTheParentIsToldWhereToGoWhenTheChildLives() {
+  void whoAsksTheParentIsToldWhereToGo() {
     awaited.expect(PARENT, CHILD);
     replicas.put(PARENT, new StorageReply.Moved(List.of()));
     var fenced = read(PARENT);
     replicas.put(PARENT, MOVED_TO_CHILD);
     var moved = read(PARENT);
-    assertFalse(fenced.isDone() || moved.isDone());
+    assertFalse(fenced.isDone());
+    assertTrue(moved.isDone());
 
     awaited.over(CHILD);
     assertEquals(MOVED_TO_CHILD, fenced.join());

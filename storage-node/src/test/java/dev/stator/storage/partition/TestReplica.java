@@ -21,9 +21,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +70,8 @@ public final class TestReplica implements AutoCloseable {
       StoreResources resources,
       long firstIndex,
       long partitionId,
-      SnapshotSource snapshots)
+      SnapshotSource snapshots,
+      Consumer<PartitionState> prepare)
       throws IOException {
     this.resources = resources;
     this.firstIndex = firstIndex;
@@ -76,6 +79,7 @@ public final class TestReplica implements AutoCloseable {
     this.folder = new ReplicaFolder(root);
     this.snapshots = snapshots;
     this.state = state();
+    prepare.accept(state);
     state.open();
   }
 
@@ -85,11 +89,15 @@ public final class TestReplica implements AutoCloseable {
       throws IOException {
     var folder = new ReplicaFolder(root);
     ChildBase.copy(parent.folder().base(child.childId()), folder.current());
-    try (var store = PartitionStore.open(folder.current(), resources)) {
-      ChildBase.begin(store, child);
-    }
+    var store = PartitionStore.openChild(folder.current(), resources);
+    ChildBase.begin(store, child);
     return new TestReplica(
-        root, resources, child.baseIndex() + 1, child.childId(), TestReplica::noSnapshot);
+        root,
+        resources,
+        child.baseIndex() + 1,
+        child.childId(),
+        TestReplica::noSnapshot,
+        state -> state.expect(CompletableFuture.completedFuture(store), parent.state));
   }
 
   private static void noSnapshot(long partitionId, Peer source, Path to) throws IOException {
@@ -108,13 +116,13 @@ public final class TestReplica implements AutoCloseable {
   static TestReplica make(Path root, StoreResources resources, StoredRange range, long partitionId)
       throws IOException {
     PartitionState.initialise(new ReplicaFolder(root), resources, range);
-    return new TestReplica(root, resources, 0, partitionId, TestReplica::noSnapshot);
+    return new TestReplica(root, resources, 0, partitionId, TestReplica::noSnapshot, state -> {});
   }
 
   public static TestReplica make(Path root, StoreResources resources, SnapshotSource snapshots)
       throws IOException {
     PartitionState.initialise(new ReplicaFolder(root), resources, EVERYTHING);
-    return new TestReplica(root, resources, 0, ID, snapshots);
+    return new TestReplica(root, resources, 0, ID, snapshots, state -> {});
   }
 
   private PartitionState state() {
