@@ -87,7 +87,7 @@ public final class Router implements AutoCloseable {
               new Tables(map::image),
               new ControlPlaneTables(controlPlane, map),
               storage,
-              new TableCounts(storage),
+              new TableCounts(storage, controlPlane::indexBuilds),
               new Expressions(EXPRESSIONS_CACHED),
               address::get,
               InstantSource.system());

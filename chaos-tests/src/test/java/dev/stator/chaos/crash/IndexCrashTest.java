@@ -1,6 +1,7 @@
 package dev.stator.chaos.crash;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.stator.client.admin.IndexVerdict;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +44,9 @@ class IndexCrashTest {
   private static final int PADDING = 4_000;
 
   private static final int WRITES_WITHOUT_THEM = 50;
+  private static final Pattern PROGRESS =
+      Pattern.compile(
+          "\"BackfillProgress\":\\{\"ItemsDone\":([1-9]\\d*),\"ItemsAbout\":(\\d+),\"MillisLeft\":");
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final ThrowawayCluster cluster = ThrowawayCluster.start(new ClusterSpec(1, 3, 1, null));
@@ -101,17 +106,15 @@ class IndexCrashTest {
     dying.forEach(ServerProcess::start);
     await(index + " is active", () -> described(index).contains("\"IndexStatus\":\"ACTIVE\""));
     writes.stop();
+    assertFalse(described(index).contains("BackfillProgress"));
     assertEqual();
     // An eventually consistent read may be answered by who was just started.
     await(index + " shows every item", () -> count(index) == ITEMS);
   }
 
   private boolean midway(String index) {
-    return cluster.inspector().members().indexBuilds().stream()
-        .anyMatch(build ->
-            build.index().equals(index)
-                && build.itemsDone() > 0
-                && build.itemsDone() < build.itemsAbout());
+    var progress = PROGRESS.matcher(described(index));
+    return progress.find() && Long.parseLong(progress.group(1)) < Long.parseLong(progress.group(2));
   }
 
   private void assertEqual() {

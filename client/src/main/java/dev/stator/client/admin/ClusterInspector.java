@@ -7,6 +7,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.proto.cluster.ControlPlaneClient;
 import dev.stator.proto.cluster.ControlPlaneUnavailableException;
+import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.proto.cluster.Membership;
 import dev.stator.proto.cluster.NodeClient;
 import dev.stator.proto.cluster.NodeReport;
@@ -133,6 +134,11 @@ public final class ClusterInspector implements AutoCloseable {
     } catch (ControlPlaneUnavailableException e) {
       throw withoutLeader();
     }
+  }
+
+  /** How far indexes are that are being built; none while the control plane has no leader. */
+  public List<IndexBuild> indexBuilds() {
+    return controlPlane.indexBuilds(Duration.ofSeconds(2));
   }
 
   private CommandFailure withoutLeader() {

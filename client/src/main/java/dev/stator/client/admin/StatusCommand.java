@@ -41,7 +41,7 @@ final class StatusCommand implements Callable<Integer> {
                 inspector.snapshot(),
                 controlPlane(members),
                 jobs(inspector),
-                members == null ? List.of() : members.indexBuilds());
+                inspector.indexBuilds());
         System.out.print(json ? StatusText.json(report) : StatusText.columns(report));
         return report.healthy() ? 0 : 1;
       }

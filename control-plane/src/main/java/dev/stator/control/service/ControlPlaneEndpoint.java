@@ -31,6 +31,8 @@ import dev.stator.proto.wire.CreateTableRequest;
 import dev.stator.proto.wire.DeleteTableRequest;
 import dev.stator.proto.wire.HeartbeatReply;
 import dev.stator.proto.wire.HeartbeatRequest;
+import dev.stator.proto.wire.IndexBuildsReply;
+import dev.stator.proto.wire.IndexBuildsRequest;
 import dev.stator.proto.wire.JobsReply;
 import dev.stator.proto.wire.JobsRequest;
 import dev.stator.proto.wire.MapUpdate;
@@ -348,6 +350,20 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
 
   /** Answered by every member; the latest reports of nodes by the leader only. */
   @Override
+  public void indexBuilds(IndexBuildsRequest request, StreamObserver<IndexBuildsReply> observer) {
+    answer(
+        observer,
+        () -> {
+          requireLeadership();
+          var reply = IndexBuildsReply.newBuilder();
+          builds
+              .of(history.latest().tables().values())
+              .forEach(build -> reply.addBuilds(build.encode()));
+          return reply.build();
+        });
+  }
+
+  @Override
   public void members(MembersRequest request, StreamObserver<MembersReply> observer) {
     answer(
         observer,
@@ -367,9 +383,6 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
           }
           if (status.serving()) {
             reports.latest().forEach(report -> reply.addReports(NodeCodec.encode(report)));
-            builds
-                .of(history.latest().tables().values())
-                .forEach(build -> reply.addIndexBuilds(build.encode()));
           }
           return reply.build();
         });

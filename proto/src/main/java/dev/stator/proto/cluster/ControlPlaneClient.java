@@ -10,6 +10,7 @@ import dev.stator.proto.wire.ControlPlaneServiceGrpc;
 import dev.stator.proto.wire.ControlPlaneServiceGrpc.ControlPlaneServiceBlockingStub;
 import dev.stator.proto.wire.CreateTableRequest;
 import dev.stator.proto.wire.DeleteTableRequest;
+import dev.stator.proto.wire.IndexBuildsRequest;
 import dev.stator.proto.wire.JobsRequest;
 import dev.stator.proto.wire.MembersReply;
 import dev.stator.proto.wire.MembersRequest;
@@ -179,6 +180,17 @@ public final class ControlPlaneClient implements AutoCloseable {
     return membership(leader(PATIENCE, stub -> stub.members(MembersRequest.getDefaultInstance())));
   }
 
+  /** How far indexes are that are being built; none when no leader says so in time. */
+  public List<IndexBuild> indexBuilds(Duration patience) {
+    try {
+      var reply =
+          leader(patience, stub -> stub.indexBuilds(IndexBuildsRequest.getDefaultInstance()));
+      return reply.getBuildsList().stream().map(IndexBuild::decode).toList();
+    } catch (ControlPlaneUnavailableException | RefusedException e) {
+      return List.of();
+    }
+  }
+
   /** The members as one of them sees them, whether it leads or not. */
   public Membership membersSeenBy(String address) {
     return membership(calls.at(address, stub -> stub.members(MembersRequest.getDefaultInstance())));
@@ -229,7 +241,6 @@ public final class ControlPlaneClient implements AutoCloseable {
                 new Membership.Member(
                     each.getMemberId(), each.getServiceAddress(), each.getRaftAddress()))
             .toList(),
-        reply.getReportsList().stream().map(NodeCodec::decode).toList(),
-        reply.getIndexBuildsList().stream().map(IndexBuild::decode).toList());
+        reply.getReportsList().stream().map(NodeCodec::decode).toList());
   }
 }

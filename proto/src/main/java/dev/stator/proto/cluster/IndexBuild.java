@@ -1,5 +1,6 @@
 package dev.stator.proto.cluster;
 
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.proto.wire.IndexBuildMessage;
 
 /**
@@ -20,6 +21,12 @@ public record IndexBuild(
     long millisLeft,
     String waitsFor) {
   public static final long UNKNOWN = -1;
+
+  public boolean isOf(TableRecord record) {
+    return account.equals(record.account())
+        && region.equals(record.region())
+        && table.equals(record.name());
+  }
 
   public IndexBuildMessage encode() {
     var message =

@@ -47,7 +47,7 @@ final class TableCount {
       var rows = new TableCount(client, schema.rows(index), deadlineNanos).run();
       indexes.put(index.name(), new IndexCount(rows.items(), rows.bytes()));
     }
-    return new TableFigures(items.items(), items.bytes(), items.indexes(), indexes);
+    return new TableFigures(items.items(), items.bytes(), items.indexes(), indexes, List.of());
   }
 
   private record Sum(long items, long bytes, List<IndexCount> indexes) {}

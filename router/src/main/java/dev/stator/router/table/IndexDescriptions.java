@@ -1,6 +1,7 @@
 package dev.stator.router.table;
 
 import dev.stator.model.table.IndexCount;
+import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.router.definition.IndexDefinition;
 import dev.stator.router.definition.Transition;
 import dev.stator.router.json.JsonOutput;
@@ -62,12 +63,28 @@ final class IndexDescriptions {
     out.name("IndexArn").text(tableArn + "/index/" + index.name());
   }
 
+  /** Not of the service's API: its SDKs pass it over. */
+  private void progress(IndexBuild build) {
+    out.name("BackfillProgress").beginObject();
+    out.name("ItemsDone").number(build.itemsDone());
+    out.name("ItemsAbout").number(build.itemsAbout());
+    if (build.millisLeft() != IndexBuild.UNKNOWN) {
+      out.name("MillisLeft").number(build.millisLeft());
+    }
+    out.endObject();
+  }
+
   private void global(Transition.ShownIndex each) {
     var throughput = each.index().ownThroughput();
     common(each.index(), figures.globalIndex(each.index().name()));
     out.name("IndexStatus").text(each.status());
     if (each.backfilling() != null) {
       out.name("Backfilling").bool(each.backfilling());
+    }
+    if (Boolean.TRUE.equals(each.backfilling())) {
+      figures.builds().stream()
+          .filter(build -> build.index().equals(each.index().name()))
+          .forEach(this::progress);
     }
     TableDescription.provisioned(out, throughput, nowMillis);
     TableDescription.caps(out, throughput.caps());

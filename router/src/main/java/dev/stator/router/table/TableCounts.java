@@ -4,10 +4,14 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.table.IndexSchema;
+import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.router.routing.StorageClient;
 import dev.stator.router.routing.TableFigures;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * ItemCount and TableSizeBytes of tables, for their descriptions.
@@ -20,10 +24,12 @@ import java.util.concurrent.TimeUnit;
 public final class TableCounts {
   private static final Duration MOMENT = Duration.ofSeconds(1);
   private static final Duration FAILOVER = Duration.ofSeconds(3);
+  private static final Duration BUILDS_PATIENCE = Duration.ofMillis(250);
   private static final long OLD_SECONDS = 10;
   private static final int TABLES_REMEMBERED = 10_000;
 
   private final StorageClient storage;
+  private final Function<Duration, List<IndexBuild>> builds;
   private final Cache<Integer, Known> known =
       Caffeine.newBuilder().maximumSize(TABLES_REMEMBERED).build();
 
@@ -33,7 +39,11 @@ public final class TableCounts {
     }
   }
 
-  public TableCounts(StorageClient storage) {
+  /**
+   * @param builds asks, for so long at most, how far the cluster's new indexes are
+   */
+  public TableCounts(StorageClient storage, Function<Duration, List<IndexBuild>> builds) {
+    this.builds = builds;
     this.storage = storage;
   }
 
@@ -41,8 +51,14 @@ public final class TableCounts {
   public TableFigures of(TableRecord table) {
     return switch (table.status()) {
       case CREATING, DELETING -> TableFigures.NONE;
-      case ACTIVE, UPDATING -> ask(table);
+      case ACTIVE, UPDATING -> ask(table).with(builds(table));
     };
+  }
+
+  private List<IndexBuild> builds(TableRecord table) {
+    return table.schema().globalIndexes().stream().anyMatch(IndexSchema::backfilling)
+        ? builds.apply(BUILDS_PATIENCE).stream().filter(build -> build.isOf(table)).toList()
+        : List.of();
   }
 
   private TableFigures ask(TableRecord table) {

@@ -13,6 +13,7 @@ import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public final class TestRouter {
                 new Tables(cluster::image),
                 cluster,
                 storage,
-                new TableCounts(storage),
+                new TableCounts(storage, patience -> List.of()),
                 new Expressions(100),
                 () -> "127.0.0.1:8000",
                 () -> Instant.ofEpochMilli(nowMillis)),

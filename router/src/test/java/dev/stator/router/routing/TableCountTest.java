@@ -115,7 +115,8 @@ class TableCountTest {
               rows.size(),
               10L * rows.size(),
               List.of(),
-              Map.of("byQ", new IndexCount(indexRows.size(), 3L * indexRows.size()))),
+              Map.of("byQ", new IndexCount(indexRows.size(), 3L * indexRows.size())),
+              List.of()),
           client.count(TABLE),
           "seed " + seed + " round " + round);
     }
