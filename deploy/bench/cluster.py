@@ -1,11 +1,14 @@
 """What the comparisons of this folder share: a cluster of separate processes, and runs of the generator against it."""
+import contextlib
 import http.client
 import json
 import os
 import re
+import shutil
 import statistics
 import subprocess
 import sys
+import tempfile
 import time
 
 BIN = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "bin")
@@ -25,6 +28,27 @@ def start_stator(folder, *more):
         if "Ctrl-C stops" in line:
             return process, routers[0], servers
     sys.exit("the cluster did not start")
+
+
+@contextlib.contextmanager
+def throw_away_cluster(*more):
+    """Its folder, a router's address, and its processes by name."""
+    folder = tempfile.mkdtemp(prefix="stator-bench-")
+    process, endpoint, servers = start_stator(folder, *more)
+    try:
+        yield folder, endpoint, servers
+    finally:
+        process.terminate()
+        process.wait()
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+def admin(folder, *command):
+    """What a command of `stator cluster` answers."""
+    done = subprocess.run([STATOR, "cluster", *map(str, command), "--json", "--dir", folder], capture_output=True, text=True)
+    if done.returncode != 0:
+        sys.exit(done.stdout + done.stderr)
+    return json.loads(done.stdout)
 
 
 def call(endpoint, operation, body):
