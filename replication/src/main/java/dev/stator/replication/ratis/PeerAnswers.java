@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * under a new id; it has forgotten the votes and entries of its former self, on which the sender
  * counts.
  *
+ * <p>It lets nothing reach a member that is still being opened. Told to install a snapshot, Ratis
+ * would make that a follower before it has read its term and vote, and then fail to start it.
+ *
  * <p>It takes a group's entries from one request at a time, and from none that a later one of the
  * same leader has overtaken. Ratis checks a request and appends it in two steps, and forgets
  * changes of voters that lie behind the entries that it is sent.
@@ -78,12 +81,12 @@ final class PeerAnswers implements PeerServer.Service {
       case PeerCalls.REQUEST_VOTE -> atOnce(vote(RequestVoteRequestProto.parseFrom(request)));
       case PeerCalls.INSTALL_SNAPSHOT -> {
         var install = InstallSnapshotRequestProto.parseFrom(request);
-        checkAddressee(install.getServerRequest());
+        var _ = division(install.getServerRequest());
         yield atOnce(server.installSnapshot(install));
       }
       case PeerCalls.START_ELECTION -> {
         var election = StartLeaderElectionRequestProto.parseFrom(request);
-        checkAddressee(election.getServerRequest());
+        var _ = division(election.getServerRequest());
         yield atOnce(server.startLeaderElection(election));
       }
       default -> throw new IOException("requests of kind " + kind + " are not known here");
@@ -123,21 +126,27 @@ final class PeerAnswers implements PeerServer.Service {
   private boolean runs(RaftGroupId group) throws IOException {
     for (var open : server.getGroupIds()) {
       if (open.equals(group)) {
-        return server.getDivision(group).getInfo().getLifeCycleState().isRunning();
+        return runs(server.getDivision(group));
       }
     }
     return false;
   }
 
-  private void checkAddressee(RaftRpcRequestProto request) throws IOException {
+  private static boolean runs(RaftServer.Division division) {
+    return division.getInfo().isAlive()
+        && !(division.getStateMachine() instanceof RatisStateMachine<?> own && own.starting());
+  }
+
+  /** The member that a request is meant for; refuses when that does not run here. */
+  private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
     if (!request.getReplyId().equals(server.getId().toByteString())) {
       throw new IOException("this is not " + request.getReplyId().toStringUtf8());
     }
-  }
-
-  private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
-    checkAddressee(request);
-    return server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
+    var division = server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
+    if (!runs(division)) {
+      throw new IOException(division.getMemberId() + " does not run");
+    }
+    return division;
   }
 
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -160,9 +169,6 @@ final class PeerAnswers implements PeerServer.Service {
 
   private CompletableFuture<AppendEntriesReplyProto> inTurn(
       RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-    if (!division.getInfo().isAlive() || division.getInfo().getCurrentRole() == null) {
-      throw new IOException(division.getMemberId() + " does not run"); // Ratis would log an error
-    }
     var follower = (RaftServerAsynchronousProtocol) division;
     if (request.getEntriesCount() == 0) {
       return follower.appendEntriesAsync(request);

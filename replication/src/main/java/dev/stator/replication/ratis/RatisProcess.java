@@ -139,6 +139,7 @@ public final class RatisProcess implements AutoCloseable {
       stateMachines.remove(id);
       throw failed;
     }
+    stateMachine(id).started();
     groups.put(groupId, group);
     watchPeers(group);
     return group;

@@ -64,6 +64,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private volatile @Nullable TermIndex flushed;
   private volatile LogPosition fetched = LogPosition.NONE;
   private final Map<TermIndex, RaftConfigurationProto> configurations = new ConcurrentHashMap<>();
+  private volatile boolean starting = true;
   private long bytesSinceSnapshot;
 
   /**
@@ -95,6 +96,15 @@ final class RatisStateMachine<R> extends BaseStateMachine {
       storage.close(); // Ratis would leave it locked: nobody could try again
       throw failed;
     }
+  }
+
+  /** Whether Ratis is not done yet with opening the division, which it does not tell. */
+  boolean starting() {
+    return starting;
+  }
+
+  void started() {
+    starting = false;
   }
 
   private void holdsDurably(LogPosition position) {

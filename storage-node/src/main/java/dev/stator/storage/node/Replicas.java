@@ -192,11 +192,16 @@ final class Replicas implements ItemExchange, AutoCloseable {
     var state = states.make(partitionId, replicaFolder, entry.hasBase());
     prepare.accept(state);
     var peers = entry.peers().stream().map(Replicas::peer).toList();
-    var log = replication.open(groupId(partitionId), peers, state);
-    var replica = new Replica(partitions.make(partitionId, log, state), state, replicaFolder);
-    open.put(partitionId, replica);
-    unopenable.remove(partitionId);
-    return replica;
+    try {
+      var log = replication.open(groupId(partitionId), peers, state);
+      var replica = new Replica(partitions.make(partitionId, log, state), state, replicaFolder);
+      open.put(partitionId, replica);
+      unopenable.remove(partitionId);
+      return replica;
+    } catch (IOException | RuntimeException failed) {
+      state.close(); // a store that stays locked cannot be made again
+      throw failed;
+    }
   }
 
   /** Why a replica that the catalog lists could not be opened, or empty. */
