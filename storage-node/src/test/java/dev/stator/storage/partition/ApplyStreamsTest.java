@@ -259,7 +259,10 @@ class ApplyStreamsTest {
   void lineageLeadsToEveryChangeOnceAndInOrder() throws Exception {
     long seed = Long.getLong("seed", System.nanoTime());
     System.out.println("-Dseed=" + seed);
-    var random = new Random(seed);
+    followLineage(new Random(seed));
+  }
+
+  private void followLineage(Random random) throws Exception {
     replica.apply(set(streamed(StreamView.NEW_AND_OLD_IMAGES, 1)));
     var model = new TreeMap<String, Bytes>();
     writeRandomly(random, model, 100, replica);
@@ -303,7 +306,8 @@ class ApplyStreamsTest {
       names = {"LOSES_CHANGES_OF_NEW_LEADERS", "DOUBLES_CHANGES_BEHIND_SPLITS"})
   void aReaderMissesWhatIsLostAndMeetsWhatIsDoubled(PlantedApplyBugs.Kind bug) throws Exception {
     replica.plant(PlantedApplyBugs.of(bug));
-    assertThrows(AssertionError.class, this::lineageLeadsToEveryChangeOnceAndInOrder);
+    // Not any seed: a split at the lowest key leaves the parent, which has the bug, nothing to do.
+    assertThrows(AssertionError.class, () -> followLineage(new Random(1)));
   }
 
   @Test
