@@ -50,10 +50,12 @@ final class Catalog {
     return List.copyOf(entries.values());
   }
 
-  /** Returns when the entry is on disk. */
+  /** Returns when the entry is on disk; one that cannot be written is not listed either. */
   synchronized void put(CatalogEntry entry) throws IOException {
-    if (!entry.equals(entries.put(entry.partitionId(), entry))) {
-      DurableFile.write(file, bytes());
+    var next = new TreeMap<>(entries);
+    if (!entry.equals(next.put(entry.partitionId(), entry))) {
+      DurableFile.write(file, bytes(next.values()));
+      entries.put(entry.partitionId(), entry);
     }
   }
 
@@ -65,12 +67,12 @@ final class Catalog {
     }
   }
 
-  private byte[] bytes() throws IOException {
+  private static byte[] bytes(Collection<CatalogEntry> entries) throws IOException {
     var body = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(body)) {
       out.writeByte(FORMAT);
       out.writeInt(entries.size());
-      for (var entry : entries.values()) {
+      for (var entry : entries) {
         write(entry, out);
       }
     }

@@ -141,8 +141,8 @@ final class OrderDesk implements NodeOrders {
   /** Makes the durable beginning of a replica; nothing knows of it before the catalog does. */
   private CatalogEntry make(FencingToken token, PartitionRecord partition, List<PeerAddress> peers)
       throws IOException {
+    replicas.remove(partition.partitionId()); // what a removal that failed half way left behind
     var folder = replicas.folderOf(partition.partitionId());
-    DurableFile.delete(folder.root());
     boolean hasBase = !peers.isEmpty() || partition.rangeEpoch() <= FIRST_RANGE_EPOCH;
     if (hasBase) {
       PartitionState.initialise(

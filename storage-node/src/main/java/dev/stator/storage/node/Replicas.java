@@ -218,7 +218,7 @@ final class Replicas implements ItemExchange, AutoCloseable {
     return replica != null;
   }
 
-  /** Stops the replica and deletes all of it. The catalog has its tombstone already. */
+  /** Stops the replica and deletes all of it. The catalog has its tombstone, or nothing. */
   synchronized void remove(long partitionId) throws IOException {
     var replica = open.remove(partitionId);
     unopenable.remove(partitionId);

@@ -95,6 +95,21 @@ class StorageNodesTest extends StorageNodesFixture {
     assertTrue(!await(() -> fault(damaged)).isEmpty());
   }
 
+  @Test
+  void aStoppedReplicaThatCouldNotBeRemovedIsStillReportedAsStopped() throws Exception {
+    createPartition();
+    assertEquals(new OrderResult.Done(), client("na").stopReplica(1, "no space"));
+    var obstacle = Files.createDirectory(root.resolve("A").resolve("catalog.new"));
+    var token = token("na");
+    assertInstanceOf(OrderResult.Refused.class, client("na").removeReplica(token, 1));
+    assertEquals("no space", fault("na"));
+
+    Files.delete(obstacle);
+    assertEquals(new OrderResult.Done(), client("na").removeReplica(token, 1));
+    restart("na", store -> {});
+    assertEquals("removed", fault("na"));
+  }
+
   /** I2: an empty founder would forget what the range held before it was split or joined. */
   @Test
   void aRangeThatWasSplitOrMergedIsNotFoundedByOrder() {
