@@ -64,6 +64,7 @@ public final class ListState implements ReplicatedState<String> {
   private @Nullable Runnable breaks;
   private long lastWrite = -1;
   private @Nullable IOException opensNot;
+  private volatile Runnable beforeCopies = () -> {};
 
   /**
    * @param others states of the group by node id, where snapshots are fetched
@@ -146,6 +147,7 @@ public final class ListState implements ReplicatedState<String> {
     if (other == null) {
       throw new IOException("no state of " + source);
     }
+    other.beforeCopies.run();
     var copy = new Disk();
     synchronized (other) {
       copy.write(other.position, other.entries, other.lastWrite);
@@ -210,6 +212,11 @@ public final class ListState implements ReplicatedState<String> {
   public synchronized ListState damaged(IOException why) {
     opensNot = why;
     return this;
+  }
+
+  /** Who fetches a copy of it does this first. */
+  public void beforeCopies(Runnable step) {
+    beforeCopies = step;
   }
 
   /** From now on apply throws, after it has done this. */

@@ -1,11 +1,14 @@
 package dev.stator.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +98,55 @@ class VoterChurnTest {
                   .state(killed.id())
                   .entries()
                   .equals(List.of("first", "second", "third", "last")));
+    }
+  }
+
+  /** No other change can begin while it goes on. */
+  @Test
+  void aChangeEndsWhoseNewcomerNeverAnswers() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
+      var leader = cluster.log(cluster.awaitServing());
+      var voters = new ArrayList<>(cluster.peers());
+      voters.add(cluster.newPeer("silent"));
+      assertFalse(Await.get(leader.changeVoters(voters)));
+
+      voters.set(3, cluster.newPeer("n4"));
+      cluster.start(voters.getLast(), List.of());
+      assertTrue(Await.get(leader.changeVoters(voters)));
+    }
+  }
+
+  @Test
+  void aCopyIsPutInPlaceThoughTheNextLeaderHasAllOfTheLog() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
+      var voters = new ArrayList<>(cluster.peers());
+      lead(cluster, voters.getFirst());
+      cluster.put("first");
+      var away = voters.getLast();
+      cluster.stop(away.id());
+      cluster.put("second");
+      var late = cluster.newPeer("n4"); // its log begins behind the copy that it gets
+      cluster.start(late, List.of());
+      voters.add(late);
+      change(cluster, voters);
+      lead(cluster, late);
+
+      var asked = new CompletableFuture<Boolean>();
+      var given = new CompletableFuture<Boolean>();
+      cluster
+          .state(late.id())
+          .beforeCopies(() -> {
+            asked.complete(true);
+            Await.get(given);
+          });
+      cluster.start(away, List.of());
+      Await.get(asked);
+      lead(cluster, voters.getFirst());
+      cluster.put("third");
+      given.complete(true);
+      Await.until(
+          () -> "it holds all: " + cluster.statuses(),
+          () -> cluster.state(away.id()).entries().equals(List.of("first", "second", "third")));
     }
   }
 

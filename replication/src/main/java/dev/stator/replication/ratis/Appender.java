@@ -125,7 +125,18 @@ final class Appender extends LogAppenderBase {
     } catch (IOException failed) {
       LOGGER.debug("{}: {}", this, failed.toString());
       answers = false;
+      haveNewcomerJudged();
       return false;
+    }
+  }
+
+  /**
+   * Ratis gives up a change of voters whose newcomer is silent for too long. But it looks only when
+   * that one answers or the group is idle, and no other change can begin meanwhile.
+   */
+  private void haveNewcomerJudged() {
+    if (getLeaderState().isFollowerBootstrapping(getFollower())) {
+      getLeaderState().onFollowerSuccessAppendEntries(getFollower()); // counts nothing as held
     }
   }
 
@@ -144,7 +155,7 @@ final class Appender extends LogAppenderBase {
     nudgeAtNanos = now + Math.max(SOON_NANOS, ROUND_TRIPS_BEFORE_NUDGE * (now - sentNanos));
     switch (reply.getResult()) {
       case SUCCESS -> taken(request, reply);
-      case INCONSISTENCY -> getFollower().setNextIndex(nextAfterRefusal(request, reply));
+      case INCONSISTENCY -> refused(reply.getNextIndex());
       case NOT_LEADER -> stepDown(reply.getTerm());
       case UNRECOGNIZED -> throw new IOException("result " + reply.getResultValue());
     }
@@ -170,12 +181,13 @@ final class Appender extends LogAppenderBase {
     }
   }
 
-  /** Goes back also behind what the follower once held: it may have lost its log. */
-  private static long nextAfterRefusal(
-      AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
-    long next = reply.getNextIndex();
-    boolean same = request.getEntriesCount() > 0 && request.getEntries(0).getIndex() == next;
-    return same ? Math.max(RaftLog.LEAST_VALID_LOG_INDEX, next - 1) : next;
+  /**
+   * Goes back also behind what the follower once held: it may have lost its log. One that refuses
+   * just what it wants next is installing a snapshot, perhaps at the word of an earlier leader.
+   */
+  private void refused(long wanted) {
+    installs |= wanted == getFollower().getNextIndex();
+    getFollower().setNextIndex(wanted);
   }
 
   /** While a request is under way, on a thread that must not block. */

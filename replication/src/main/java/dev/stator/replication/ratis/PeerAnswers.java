@@ -12,7 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -22,6 +25,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,10 +63,11 @@ final class PeerAnswers implements PeerServer.Service {
   private static final long FOUNDING_LOOK_NANOS = 2_000_000;
   private static final int FOUNDING_LOOKS_MAX = 100;
 
-  /** The latest request that brought a division entries. */
+  /** The latest request that brought a division entries, and the snapshot that it is installing. */
   private static final class Latest {
     long term;
     long callId;
+    @Nullable NotificationProto install;
   }
 
   private final RaftServer server;
@@ -79,11 +84,8 @@ final class PeerAnswers implements PeerServer.Service {
       case PeerCalls.APPEND_ENTRIES ->
           append(AppendEntriesRequestProto.parseFrom(request)).thenApply(MessageLite::toByteArray);
       case PeerCalls.REQUEST_VOTE -> atOnce(vote(RequestVoteRequestProto.parseFrom(request)));
-      case PeerCalls.INSTALL_SNAPSHOT -> {
-        var install = InstallSnapshotRequestProto.parseFrom(request);
-        var _ = division(install.getServerRequest());
-        yield atOnce(server.installSnapshot(install));
-      }
+      case PeerCalls.INSTALL_SNAPSHOT ->
+          atOnce(install(InstallSnapshotRequestProto.parseFrom(request)));
       case PeerCalls.START_ELECTION -> {
         var election = StartLeaderElectionRequestProto.parseFrom(request);
         var _ = division(election.getServerRequest());
@@ -95,6 +97,35 @@ final class PeerAnswers implements PeerServer.Service {
 
   private static CompletableFuture<byte[]> atOnce(MessageLite reply) {
     return CompletableFuture.completedFuture(reply.toByteArray());
+  }
+
+  /**
+   * Ratis refuses to go on with a snapshot for a leader whose log begins earlier than it was told.
+   */
+  private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
+      throws IOException {
+    var latest = latest(division(request.getServerRequest()));
+    synchronized (latest) {
+      var asked = request.toBuilder();
+      if (latest.install != null
+          && firstInLog(latest.install) > firstInLog(request.getNotification())) {
+        asked.setNotification(latest.install);
+      }
+      var reply = server.installSnapshot(asked.build());
+      if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
+        latest.install =
+            reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? asked.getNotification() : null;
+      }
+      return reply;
+    }
+  }
+
+  private static long firstInLog(NotificationProto notification) {
+    return notification.getFirstAvailableTermIndex().getIndex();
+  }
+
+  private Latest latest(RaftServer.Division division) {
+    return latestRequests.computeIfAbsent(division, _ -> new Latest());
   }
 
   private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
@@ -174,7 +205,7 @@ final class PeerAnswers implements PeerServer.Service {
       return follower.appendEntriesAsync(request);
     }
     long callId = request.getServerRequest().getCallId();
-    var latest = latestRequests.computeIfAbsent(division, _ -> new Latest());
+    var latest = latest(division);
     synchronized (latest) {
       if (request.getLeaderTerm() == latest.term && callId < latest.callId) {
         throw new IOException("request " + callId + " was overtaken");

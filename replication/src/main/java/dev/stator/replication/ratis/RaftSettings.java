@@ -63,7 +63,8 @@ final class RaftSettings {
     // A paused machine steps down, but its server must not close.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(5_000));
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
-    RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(60, TimeUnit.SECONDS));
+    RaftServerConfigKeys.setStagingTimeout(
+        properties, millis(10 * timeout)); // a newcomer's silence
     // Requests are remembered by the state itself; here it is only memory.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(3_000));
   }

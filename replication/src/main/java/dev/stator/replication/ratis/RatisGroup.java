@@ -351,7 +351,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, RatisStateMachine.Fate {
       if (failed == null && answer.isSuccess()) {
         return true;
       }
-      LOG.warn("group {}: {}: {}", groupId, what, failed == null ? answer.getException() : failed);
+      var why = String.valueOf(failed == null ? answer.getException() : failed);
+      LOG.warn("group {}: {}: {}", groupId, what, why);
       return false;
     });
   }
