@@ -44,6 +44,11 @@ public final class RatisReplication implements Replication {
     process.remove(groupId);
   }
 
+  /** Ends a group's member and keeps its log: it can be opened again, as after a restart. */
+  public void closeGroup(UUID groupId) throws IOException {
+    process.closeGroup(groupId);
+  }
+
   /**
    * Groups whose logs lie on disk but are not open: left over, or not opened yet. {@link #remove}
    * deletes one.

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,13 +91,17 @@ final class GroupFolders implements AutoCloseable {
   List<Peer> admit(UUID groupId, List<Peer> peers) throws IOException {
     var name = groupId.toString();
     var record = founding.resolve(name);
-    Files.deleteIfExists(log.resolve(name).resolve(RATIS_LOCK));
+    var folder = log.resolve(name);
     if (Files.exists(parked.resolve(name))) {
-      Files.move(parked.resolve(name), log.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      return Files.exists(record) ? read(record) : List.of();
+      Files.move(parked.resolve(name), folder, StandardCopyOption.ATOMIC_MOVE);
     }
+    Files.deleteIfExists(folder.resolve(RATIS_LOCK));
+    HardState.recover(folder);
     if (Files.exists(record)) {
-      return read(record); // of an opening that did not succeed
+      return read(record);
+    }
+    if (Files.exists(folder)) {
+      return List.of();
     }
     write(record, peers);
     return peers;
@@ -115,15 +121,21 @@ final class GroupFolders implements AutoCloseable {
         .toList();
   }
 
-  private void write(Path record, List<Peer> peers) throws IOException {
+  private static void write(Path record, List<Peer> peers) throws IOException {
     var lines =
         peers.stream()
-            .map(peer -> String.join("\t", peer.id(), peer.raftAddress(), peer.serviceAddress()))
-            .toList();
-    var written = Files.write(record.resolveSibling(record.getFileName() + ".tmp"), lines);
+            .map(peer ->
+                String.join("\t", peer.id(), peer.raftAddress(), peer.serviceAddress()) + "\n")
+            .collect(Collectors.joining());
+    replace(record, lines.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** After a crash or a failure the file has the old contents or the new ones. */
+  static void replace(Path file, byte[] contents) throws IOException {
+    var written = Files.write(file.resolveSibling(file.getFileName() + ".tmp"), contents);
     sync(written, StandardOpenOption.WRITE);
-    Files.move(written, record, StandardCopyOption.ATOMIC_MOVE);
-    sync(founding, StandardOpenOption.READ);
+    Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+    sync(file.resolveSibling(""), StandardOpenOption.READ);
   }
 
   private static void sync(Path path, StandardOpenOption how) throws IOException {

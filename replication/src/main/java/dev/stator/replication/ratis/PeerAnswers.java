@@ -165,7 +165,7 @@ final class PeerAnswers implements PeerServer.Service {
 
   private static boolean runs(RaftServer.Division division) {
     return division.getInfo().isAlive()
-        && !(division.getStateMachine() instanceof RatisStateMachine<?> own && own.starting());
+        && (!(division.getStateMachine() instanceof RatisStateMachine<?> own) || own.runs());
   }
 
   /** The member that a request is meant for; refuses when that does not run here. */
@@ -174,16 +174,21 @@ final class PeerAnswers implements PeerServer.Service {
       throw new IOException("this is not " + request.getReplyId().toStringUtf8());
     }
     var division = server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
+    requireRunning(division);
+    return division;
+  }
+
+  private static void requireRunning(RaftServer.Division division) throws IOException {
     if (!runs(division)) {
       throw new IOException(division.getMemberId() + " does not run");
     }
-    return division;
   }
 
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     var division = division(request.getServerRequest());
     var reply = inTurn(division, request);
+    requireRunning(division); // another request may have brought a term that could not be written
     DivisionBridge.letNoLeaverCampaign(division);
     if (request.getEntriesCount() == 0) {
       return reply;

@@ -66,9 +66,9 @@ final class RatisCalls {
     return GroupManagementRequest.newAdd(client, self, calls.incrementAndGet(), group, false);
   }
 
-  GroupManagementRequest remove(RaftGroupId group) {
+  GroupManagementRequest close(RaftGroupId group) {
     return GroupManagementRequest.newRemove(
-        client, self, calls.incrementAndGet(), group, true, false);
+        client, self, calls.incrementAndGet(), group, false, false);
   }
 
   TransferLeadershipRequest transfer(RaftGroupId group, String to, long timeoutMillis) {

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.Faults;
 import dev.stator.replication.GroupStatus;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
@@ -136,10 +137,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, RatisStateMachine.Fate {
 
   private String fault() {
     var cause = failure;
-    while (cause != null && cause.getCause() instanceof RuntimeException deeper) {
-      cause = deeper;
-    }
-    return cause == null ? "" : String.valueOf(cause.getMessage());
+    return cause == null ? "" : Faults.describe(cause);
   }
 
   boolean alive() {

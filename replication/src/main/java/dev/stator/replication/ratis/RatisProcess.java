@@ -146,18 +146,22 @@ public final class RatisProcess implements AutoCloseable {
   }
 
   public synchronized void remove(UUID groupId) throws IOException {
+    closeGroup(groupId);
+    folders.delete(groupId);
+  }
+
+  public synchronized void closeGroup(UUID groupId) throws IOException {
     var id = RatisCalls.id(groupId);
     var group = groups.remove(groupId);
     if (group != null) {
       try {
-        server.groupManagement(calls.remove(id));
+        server.groupManagement(calls.close(id));
       } catch (IOException | RuntimeException failed) {
         groups.put(groupId, group);
         throw failed;
       }
       stateMachines.remove(id);
     }
-    folders.delete(groupId);
   }
 
   public Set<UUID> unopened() throws IOException {

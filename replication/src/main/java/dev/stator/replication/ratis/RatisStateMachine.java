@@ -6,6 +6,7 @@ import dev.stator.replication.replica.Replica;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -23,6 +24,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.StorageBridge;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -64,6 +66,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private volatile @Nullable TermIndex flushed;
   private volatile LogPosition fetched = LogPosition.NONE;
   private final Map<TermIndex, RaftConfigurationProto> configurations = new ConcurrentHashMap<>();
+  private volatile @Nullable HardState hardState;
   private volatile boolean starting = true;
   private long bytesSinceSnapshot;
 
@@ -91,6 +94,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
       throws IOException {
     super.initialize(server, group, storage);
     try {
+      var own = new HardState(storage, fate);
+      StorageBridge.useMetadataFile(storage, own);
+      hardState = own;
       getLifeCycle().startAndTransition(() -> holdsDurably(replica.open()), IOException.class);
     } catch (IOException | RuntimeException failed) {
       storage.close(); // Ratis would leave it locked: nobody could try again
@@ -98,9 +104,11 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     }
   }
 
-  /** Whether Ratis is not done yet with opening the division, which it does not tell. */
-  boolean starting() {
-    return starting;
+  /**
+   * Ratis tells neither when it is done with opening the division, nor that it is about to close.
+   */
+  boolean runs() {
+    return !starting && !fate.stopped();
   }
 
   void started() {
@@ -193,6 +201,12 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
+    var entry =
+        LogEntryProto.newBuilder()
+            .setTerm(term)
+            .setIndex(index)
+            .setConfigurationEntry(configuration);
+    unlessStopped(() -> Objects.requireNonNull(hardState).keepVoters(entry.build()));
     configurations.put(TermIndex.valueOf(term, index), configuration);
   }
 

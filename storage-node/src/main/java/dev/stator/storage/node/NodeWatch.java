@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the node twice a second: free disk, and leaderships that a node with a wrong clock
- * must give away.
+ * Looks after the node twice a second: free disk, replicas that waited for it, and leaderships that
+ * a node with a wrong clock must give away.
  */
 final class NodeWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
@@ -17,7 +17,8 @@ final class NodeWatch implements AutoCloseable {
   private final ClockGuard clock;
   private final Replicas replicas;
   private final AtomicInteger turn = new AtomicInteger();
-  private final Thread thread = Thread.ofVirtual().name("node-watch").unstarted(this::run);
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("node-watch").unstarted(this::run);
 
   NodeWatch(DiskGuard disk, ClockGuard clock, Replicas replicas) {
     this.disk = disk;
@@ -35,6 +36,9 @@ final class NodeWatch implements AutoCloseable {
         disk.look();
         if (!clock.trusted()) {
           handOver();
+        }
+        if (!disk.full()) {
+          replicas.revive();
         }
       } catch (RuntimeException e) {
         LOG.warn("the node could not look after itself", e);

@@ -7,6 +7,7 @@ import dev.stator.proto.cluster.PeerAddress;
 import dev.stator.proto.item.ItemExchange;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.replication.Faults;
 import dev.stator.replication.Peer;
 import dev.stator.replication.RatisReplication;
 import dev.stator.storage.partition.Partition;
@@ -121,18 +122,41 @@ final class Replicas implements ItemExchange, AutoCloseable {
 
   /** Opens what the catalog lists, one after the other. */
   void reopen() {
-    for (var entry : catalog.entries()) {
-      if (entry.isTombstone()) {
-        continue;
-      }
-      try {
-        open(entry);
-      } catch (IOException | RuntimeException e) {
-        LOG.error("the replica of partition {} could not be opened", entry.partitionId(), e);
-        unopenable.put(entry.partitionId(), String.valueOf(e.getMessage()));
-      }
-    }
+    catalog.entries().forEach(entry -> reopen(entry.partitionId()));
     reopened = true;
+  }
+
+  private synchronized void reopen(long partitionId) {
+    var entry = catalog.get(partitionId);
+    if (closed || entry == null || entry.isTombstone()) {
+      return;
+    }
+    try {
+      if (ranOutOfSpace(partitionId)) {
+        LOG.info("the replica of partition {} ran out of space, and is opened again", partitionId);
+        closeReplica(partitionId);
+      }
+      open(entry);
+    } catch (IOException | RuntimeException e) {
+      LOG.error("the replica of partition {} could not be opened", partitionId, e);
+    }
+  }
+
+  /**
+   * For when the disk has room: opens what stopped or could not be opened for lack of it, as a
+   * restart would. Nothing is wrong with what those hold, and they may be a majority.
+   */
+  void revive() {
+    catalog.entries().stream()
+        .map(CatalogEntry::partitionId)
+        .filter(this::ranOutOfSpace)
+        .forEach(this::reopen);
+  }
+
+  private boolean ranOutOfSpace(long partitionId) {
+    var replica = open.get(partitionId);
+    return Faults.isLackOfSpace(
+        replica == null ? fault(partitionId) : replica.partition().log().status().fault());
   }
 
   boolean reopened() {
@@ -200,6 +224,7 @@ final class Replicas implements ItemExchange, AutoCloseable {
       return replica;
     } catch (IOException | RuntimeException failed) {
       state.close(); // a store that stays locked cannot be made again
+      unopenable.put(partitionId, Faults.describe(failed));
       throw failed;
     }
   }
@@ -220,13 +245,18 @@ final class Replicas implements ItemExchange, AutoCloseable {
 
   /** Stops the replica and deletes all of it. The catalog has its tombstone, or nothing. */
   synchronized void remove(long partitionId) throws IOException {
-    var replica = open.remove(partitionId);
+    closeReplica(partitionId);
     unopenable.remove(partitionId);
     replication.remove(groupId(partitionId));
+    DurableFile.delete(folder.partition(partitionId));
+  }
+
+  private void closeReplica(long partitionId) throws IOException {
+    var replica = open.remove(partitionId);
+    replication.closeGroup(groupId(partitionId));
     if (replica != null) {
       replica.state().close();
     }
-    DurableFile.delete(folder.partition(partitionId));
   }
 
   ReplicaFolder folderOf(long partitionId) {

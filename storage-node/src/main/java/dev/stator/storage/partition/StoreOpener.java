@@ -22,6 +22,7 @@ final class StoreOpener {
 
   /** The one that holds more: a crash may have come before a fetched copy was put in place. */
   PartitionStore open() throws IOException {
+    folder.undoAdoption();
     return fetchedIsAhead() ? openFetched() : openCurrent();
   }
 

@@ -11,6 +11,7 @@ import dev.stator.storage.partition.CrashPoint;
 import dev.stator.storage.partition.SnapshotSource;
 import dev.stator.storage.store.DurableFile;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,12 +55,17 @@ public final class SnapshotFetcher implements SnapshotSource {
     Files.createDirectories(folder);
     var begun = begun(folder);
     SnapshotManifest manifest;
+    var call = Context.current().withCancellation();
+    var outer = call.attach();
     try {
       manifest = receive(request(partitionId, begun, folder), begun, source, folder);
     } catch (StatusRuntimeException e) {
       throw new IOException(
           "fetching partition %d from %s: %s".formatted(partitionId, source.id(), e.getStatus()),
           e);
+    } finally {
+      call.detachAndCancel(
+          outer, null); // else the sender waits for ever, and others for their turn
     }
     for (var file : manifest.getFilesList()) {
       check(file, folder);

@@ -162,15 +162,25 @@ public final class ReplicaFolder {
    */
   public void adopt(Path store) throws IOException {
     var former = current();
-    String name = String.valueOf(former.getFileName());
-    int number = Integer.parseInt(name.substring(name.indexOf('.') + 1));
-    var next = root.resolve("store." + (number + 1));
+    var next = next();
     DurableFile.delete(next);
     DurableFile.rename(store, next);
     DurableFile.write(
         root.resolve("CURRENT"),
         String.valueOf(next.getFileName()).getBytes(StandardCharsets.UTF_8));
     DurableFile.delete(former);
+  }
+
+  private Path next() throws IOException {
+    String name = String.valueOf(current().getFileName());
+    return root.resolve("store." + (Integer.parseInt(name.substring(name.indexOf('.') + 1)) + 1));
+  }
+
+  /** A store that was adopted only half way is the fetched one again. */
+  public void undoAdoption() throws IOException {
+    if (Files.exists(next()) && !Files.exists(fetched())) {
+      DurableFile.rename(next(), fetched());
+    }
   }
 
   /** Removes what a crash left, or a copy brought: stores not in use, what was being sent. */

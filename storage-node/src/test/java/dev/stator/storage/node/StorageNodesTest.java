@@ -110,6 +110,19 @@ class StorageNodesTest extends StorageNodesFixture {
     assertEquals("removed", fault("na"));
   }
 
+  @Test
+  void replicasThatAllRanOutOfSpaceComeBackByThemselves() throws Exception {
+    createPartition();
+    assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(Commands.TABLE)));
+    put("before", 1);
+    for (var id : nodes.keySet()) {
+      assertEquals(new OrderResult.Done(), client(id).stopReplica(1, "No space left on device"));
+    }
+    put("after", 2);
+    assertEquals(Commands.item("before", 1), get("before"));
+    assertVerifiedEqual(1, 3);
+  }
+
   /** I2: an empty founder would forget what the range held before it was split or joined. */
   @Test
   void aRangeThatWasSplitOrMergedIsNotFoundedByOrder() {

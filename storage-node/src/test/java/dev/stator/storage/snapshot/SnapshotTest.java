@@ -24,14 +24,17 @@ import dev.stator.storage.partition.CrashPoint;
 import dev.stator.storage.partition.HeldRow;
 import dev.stator.storage.partition.TestReplica;
 import dev.stator.storage.store.StoreResources;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +50,7 @@ class SnapshotTest {
   private final StoreResources resources = StoreResources.open(32 << 20, 16 << 20);
   private final GrpcChannels channels = new GrpcChannels();
   private final List<FetchSnapshotRequest> requests = new ArrayList<>();
+  private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
   private TestReplica source;
   private TestReplica target;
   private SnapshotSender sender;
@@ -136,6 +140,32 @@ class SnapshotTest {
   }
 
   @Test
+  void aFetchedStoreThatWasPutInPlaceHalfWayIsNotLost() throws Exception {
+    target.current().fetch(peer);
+    var obstacle = Files.createDirectory(target.folder().root().resolve("CURRENT.new"));
+    assertThrows(IOException.class, () -> target.current().swap());
+    Files.delete(obstacle);
+    assertEquals(new LogPosition(1, ROWS), target.current().open());
+    assertRows();
+  }
+
+  @Test
+  void aFetcherThatGivesUpLetsTheSenderGo() throws Exception {
+    wire =
+        (number, chunk) -> {
+          if (chunk.hasManifest()) {
+            return chunk.toBuilder()
+                .setManifest(chunk.getManifest().toBuilder().setFormat(99))
+                .build();
+          }
+          cancelled.join();
+          return chunk;
+        };
+    assertThrows(IOException.class, () -> target.current().fetch(peer));
+    assertTrue(cancelled.get(20, SECONDS));
+  }
+
+  @Test
   void aBrokenTransferGoesOnWhereItStopped() throws Exception {
     wire =
         (number, chunk) -> {
@@ -210,6 +240,7 @@ class SnapshotTest {
     @Override
     public void fetchSnapshot(FetchSnapshotRequest request, StreamObserver<SnapshotChunk> reply) {
       requests.add(request);
+      Context.current().addListener(_ -> cancelled.complete(true), Runnable::run);
       sender.send(
           request,
           source.current(),

@@ -1,0 +1,89 @@
+package dev.stator.replication.ratis;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+
+/**
+ * What a member must not forget beside its log: term, vote and voters, in Ratis' formats. A member
+ * that cannot write them stops, and its files hold what they held.
+ *
+ * <p>Ratis itself replaces these files by empty ones when the disk is full, and goes on. So term
+ * and vote are written here instead. The voters cannot be taken from it; they are written once
+ * more, and that copy counts when the member is opened.
+ */
+final class HardState implements RaftStorageMetadataFile {
+  private static final String VOTE = "raft-meta";
+  private static final String VOTERS_OF_RATIS = "raft-meta.conf";
+  private static final String VOTERS = "voters";
+
+  private final Path folder;
+  private final RatisStateMachine.Fate fate;
+  private RaftStorageMetadata vote;
+
+  HardState(RaftStorage storage, RatisStateMachine.Fate fate) throws IOException {
+    this.folder = storage.getStorageDir().getCurrentDir().toPath();
+    this.fate = fate;
+    this.vote = storage.getMetadataFile().getMetadata();
+  }
+
+  /** Undoes what a full disk did to a group's folder, before Ratis reads it. */
+  static void recover(Path group) throws IOException {
+    var folder = group.resolve("current");
+    var voters = folder.resolve(VOTERS);
+    var ofRatis = folder.resolve(VOTERS_OF_RATIS);
+    if (Files.exists(voters) && (!Files.exists(ofRatis) || Files.mismatch(voters, ofRatis) >= 0)) {
+      GroupFolders.replace(ofRatis, Files.readAllBytes(voters));
+    }
+    var vote = folder.resolve(VOTE);
+    if (Files.exists(vote) && Files.size(vote) == 0 && isAlone(vote, folder)) {
+      Files.delete(vote); // the folder was being made: this member never took part
+    }
+  }
+
+  private static boolean isAlone(Path file, Path folder) throws IOException {
+    try (var files = Files.list(folder)) {
+      return files.toList().equals(List.of(file));
+    }
+  }
+
+  @Override
+  public synchronized RaftStorageMetadata getMetadata() {
+    return vote;
+  }
+
+  @Override
+  public synchronized void persist(RaftStorageMetadata next) throws IOException {
+    if (next.equals(vote)) {
+      return;
+    }
+    var properties = new Properties();
+    properties.setProperty("term", Long.toString(next.getTerm()));
+    properties.setProperty("votedFor", next.getVotedFor().toString());
+    var text = new ByteArrayOutputStream();
+    properties.store(text, null);
+    try {
+      GroupFolders.replace(folder.resolve(VOTE), text.toByteArray());
+    } catch (IOException failed) {
+      fate.stop(failed);
+      throw failed;
+    }
+    vote = next;
+  }
+
+  /** Before the entry counts as applied, and so before the log may lose it. */
+  synchronized void keepVoters(LogEntryProto configuration) {
+    try {
+      GroupFolders.replace(folder.resolve(VOTERS), configuration.toByteArray());
+    } catch (IOException failed) {
+      fate.stop(failed);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.stator.replication.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.stator.replication.Await;
+import dev.stator.replication.LoopbackCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Term, vote and voters on a disk that is full. */
+class HardStateTest {
+  @TempDir Path dir;
+  private LoopbackCluster cluster;
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster = new LoopbackCluster(dir, 2, false).startAll();
+    cluster.put("first");
+    Await.until("n1 has it", () -> cluster.state("n1").size() > 0);
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private Path file(String name) {
+    return dir.resolve("n1", "log", cluster.groupId().toString(), "current", name);
+  }
+
+  private void restart() throws IOException {
+    cluster.stop("n1");
+    cluster.start(cluster.peers().getFirst(), List.of());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aMemberThatCannotWriteItsTermStopsAndKeepsTheOneBefore() throws IOException {
+    var before = Files.readAllBytes(file("raft-meta"));
+    Files.createSymbolicLink(file("raft-meta.tmp"), Path.of("/dev/full"));
+    var leader = cluster.awaitServing();
+    Await.get(cluster.log(leader).transferLeadership(leader.equals("n1") ? "n2" : "n1"));
+    Await.until("it stops", () -> !cluster.log("n1").status().alive());
+    assertEquals("No space left on device", cluster.log("n1").status().fault());
+    assertArrayEquals(before, Files.readAllBytes(file("raft-meta")));
+    restart();
+    assertEquals("second!", cluster.put("second").result());
+  }
+
+  @Test
+  void votersThatRatisHasEmptiedAreKnownAgain() throws IOException {
+    cluster.stop("n2");
+    cluster.stop("n1");
+    var before = Files.readAllBytes(file("raft-meta.conf"));
+    Files.write(file("raft-meta.conf"), new byte[0]);
+    restart();
+    assertArrayEquals(before, Files.readAllBytes(file("raft-meta.conf")));
+  }
+
+  @Test
+  void anEmptyTermIsPassedOverOnlyWhereThereIsNoLog() throws IOException {
+    cluster.stop("n2");
+    cluster.stop("n1");
+    Files.write(file("raft-meta"), new byte[0]);
+    assertThrows(IOException.class, this::restart);
+
+    cluster.server("n1").remove(cluster.groupId());
+    Files.createDirectories(file(""));
+    Files.createFile(file("raft-meta"));
+    restart();
+    assertEquals(0, cluster.log("n1").status().term());
+  }
+}
