@@ -10,6 +10,7 @@ import dev.stator.client.cluster.ClusterSpec;
 import dev.stator.client.cluster.ServerProcess;
 import dev.stator.client.cluster.ThrowawayCluster;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.IndexSchema;
 import dev.stator.model.table.TableSchema;
@@ -107,6 +108,7 @@ class IndexCrashTest {
     await(index + " is active", () -> described(index).contains("\"IndexStatus\":\"ACTIVE\""));
     writes.stop();
     assertFalse(described(index).contains("BackfillProgress"));
+    await("the inspector's map is as far as the router's", () -> noneIsBuilt(record()));
     assertEqual();
     // An eventually consistent read may be answered by who was just started.
     await(index + " shows every item", () -> count(index) == ITEMS);
@@ -167,8 +169,16 @@ class IndexCrashTest {
     return Integer.parseInt(writes.must("Scan", page).replaceAll(".*\"Count\":(\\d+).*", "$1"));
   }
 
+  private static boolean noneIsBuilt(TableRecord table) {
+    return table.schema().globalIndexes().stream().noneMatch(table::builds);
+  }
+
+  private TableRecord record() {
+    return cluster.inspector().image().tables().values().iterator().next();
+  }
+
   private TableSchema table() {
-    return cluster.inspector().image().tables().values().iterator().next().schema();
+    return record().schema();
   }
 
   private PartitionRecord items() {
