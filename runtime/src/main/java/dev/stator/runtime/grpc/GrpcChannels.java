@@ -1,5 +1,6 @@
 package dev.stator.runtime.grpc;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -16,6 +17,17 @@ public final class GrpcChannels implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final EventLoopGroup events =
       new NioEventLoopGroup(2, new DefaultThreadFactory("grpc-client", true));
+
+  public GrpcChannels() {
+    var _ = events.scheduleWithFixedDelay(this::tryAgain, 1, 1, TimeUnit.SECONDS);
+  }
+
+  /** gRPC would leave a peer that was away for long alone for up to two minutes more. */
+  private void tryAgain() {
+    channels.values().stream()
+        .filter(channel -> channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE)
+        .forEach(ManagedChannel::resetConnectBackoff);
+  }
 
   /**
    * The channel to {@code address} (host:port); it connects on first use and reconnects by itself.
