@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * unresponsive follower gets only heartbeats until it responds. A departing voter is sent no entry
  * that no other remaining voter holds ({@link DivisionBridge#leaverWaits}).
  *
+ * <p>While the group is idle, the thread sleeps and {@link HeartbeatSender} sends the heartbeats.
+ *
  * <p>A request with entries reserves its memory first, and reads evicted entries from disk without
  * caching them. Every reply updates the follower's {@link LogHolds hold} on the log.
  *
@@ -64,10 +66,13 @@ final class Appender extends LogAppenderBase {
   private final AtomicBoolean heartbeatAside = new AtomicBoolean();
   private volatile long commitTold = RaftLog.INVALID_LOG_INDEX;
   private volatile long nudgeAtNanos = System.nanoTime();
-  private boolean answers = true;
+  private volatile boolean answers = true;
 
   /** It takes no entries until it was asked once more when it is done, whatever its log holds. */
-  private boolean installs;
+  private volatile boolean installs;
+
+  private final BatchedHeartbeat batched =
+      new BatchedHeartbeat(this, () -> answers && !installs && !commitUntold(), woken::release);
 
   Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
     super(division, leader, follower);
@@ -82,6 +87,15 @@ final class Appender extends LogAppenderBase {
 
   @Override
   public void run() throws InterruptedException {
+    calls.heartbeats().add(getFollowerId().toString(), batched);
+    try {
+      replicate();
+    } finally {
+      calls.heartbeats().remove(getFollowerId().toString(), batched);
+    }
+  }
+
+  private void replicate() throws InterruptedException {
     long setbacks = 0;
     while (isRunning()) {
       woken.drainPermits();
@@ -104,7 +118,7 @@ final class Appender extends LogAppenderBase {
     }
     long nudge = nudgeAtNanos - System.nanoTime();
     boolean mayBeDue = nudge > 0 && commitTold < getFollower().getNextIndex() - 1;
-    return mayBeDue || commitUntold() ? Math.min(heartbeat, nudge) : heartbeat;
+    return mayBeDue || commitUntold() ? Math.min(heartbeat, nudge) : batched.sleepNanos(heartbeat);
   }
 
   private boolean commitUntold() {

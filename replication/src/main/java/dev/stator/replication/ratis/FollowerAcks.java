@@ -17,12 +17,19 @@ import org.apache.ratis.protocol.RaftPeerId;
  * Raft's ReadIndex, applied to requests that are sent anyway.
  */
 final class FollowerAcks {
-  private record Ack(long term, long sentNanos) {}
+  private record Ack(long term, long sentNanos) {
+    Ack later(Ack other) {
+      return (other.term == term ? other.sentNanos - sentNanos > 0 : other.term > term)
+          ? other
+          : this;
+    }
+  }
 
   private final Map<RaftPeerId, Ack> latest = new ConcurrentHashMap<>();
 
+  /** Replies can arrive out of order, because batched heartbeats have their own thread. */
   void accepted(RaftPeerId follower, long term, long sentNanos) {
-    latest.put(follower, new Ack(term, sentNanos));
+    latest.merge(follower, new Ack(term, sentNanos), Ack::later);
   }
 
   /**

@@ -102,6 +102,9 @@ final class PeerAnswers implements PeerServer.Service {
         }
         yield atOnce(server.startLeaderElection(election));
       }
+      case PeerCalls.HEARTBEATS ->
+          CompletableFuture.completedFuture(
+              new HeartbeatReceiver(server).receive(HeartbeatBatch.decode(request)).toByteArray());
       default -> throw new IOException("requests of kind " + kind + " are not known here");
     };
   }

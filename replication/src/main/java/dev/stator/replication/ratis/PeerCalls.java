@@ -2,6 +2,7 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.memory.LogMemory;
+import dev.stator.replication.ratis.HeartbeatBatch.Heartbeat;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.replication.transport.PeerClient;
 import dev.stator.replication.transport.PeerServer;
@@ -10,9 +11,12 @@ import dev.stator.runtime.security.Security;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -27,14 +31,15 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raft's four calls, in Ratis' messages over our transport; {@link PeerAnswers} is the other end.
- * What Ratis offers to clients and administrators cannot be reached from outside.
+ * Sends Raft's four calls, in Ratis' messages, and batches of heartbeats. {@link PeerAnswers} is
+ * the other end. What Ratis offers to clients and administrators cannot be reached from outside.
  */
 final class PeerCalls implements RaftServerRpc {
   /** The setting that says where to listen: host:port. */
@@ -45,6 +50,7 @@ final class PeerCalls implements RaftServerRpc {
   static final int REQUEST_VOTE = 2;
   static final int INSTALL_SNAPSHOT = 3;
   static final int START_ELECTION = 4;
+  static final int HEARTBEATS = 5;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -53,6 +59,7 @@ final class PeerCalls implements RaftServerRpc {
   private final Security security;
   private final ClusterCheck cluster;
   private final PeerClient client;
+  private final HeartbeatSender heartbeats;
   private final Map<ByteString, String> addresses = new ConcurrentHashMap<>();
   private final AtomicLong callIds = new AtomicLong();
   private volatile @Nullable PeerServer port;
@@ -63,6 +70,13 @@ final class PeerCalls implements RaftServerRpc {
     this.client = new PeerClient(TIMEOUT, security, cluster, HostResolver.SYSTEM);
     this.server = server;
     this.memory = memory;
+    long timeoutMillis = Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS);
+    this.heartbeats =
+        new HeartbeatSender(Duration.ofMillis(timeoutMillis / 2), this::sendHeartbeats);
+  }
+
+  HeartbeatSender heartbeats() {
+    return heartbeats;
   }
 
   /** Returns the pool in which an appender reserves its requests to {@code peer}. */
@@ -140,13 +154,24 @@ final class PeerCalls implements RaftServerRpc {
         call(START_ELECTION, request.getServerRequest(), request, () -> {}));
   }
 
+  private BitSet sendHeartbeats(String peerId, List<Heartbeat> groups, Runnable meanwhile)
+      throws IOException {
+    var address = address(ByteString.copyFromUtf8(peerId));
+    var batch = new HeartbeatBatch(server.getId().toString(), peerId, groups);
+    return BitSet.valueOf(client.call(address, HEARTBEATS, batch.encode(), meanwhile));
+  }
+
   private byte[] call(int kind, RaftRpcRequestProto header, MessageLite request, Runnable meanwhile)
       throws IOException {
-    var address = addresses.get(header.getReplyId());
+    return client.call(address(header.getReplyId()), kind, request.toByteArray(), meanwhile);
+  }
+
+  private String address(ByteString peerId) throws IOException {
+    var address = addresses.get(peerId);
     if (address == null) {
-      throw new IOException("no address of " + header.getReplyId().toStringUtf8() + " is known");
+      throw new IOException("no address of " + peerId.toStringUtf8() + " is known");
     }
-    return client.call(address, kind, request.toByteArray(), meanwhile);
+    return address;
   }
 
   @Override

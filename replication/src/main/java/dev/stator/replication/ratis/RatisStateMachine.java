@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.PollingBridge;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentBridge;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -63,6 +64,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final LagTracker lag;
   private final FollowerSnapshots snapshots;
   private final AtomicReference<@Nullable EntryCache> cache = new AtomicReference<>();
+  private final PollingBridge polling = new PollingBridge();
   private volatile @Nullable TermIndex flushed;
   private final Map<TermIndex, RaftConfigurationProto> configurations = new ConcurrentHashMap<>();
   private volatile @Nullable HardState hardState;
@@ -118,7 +120,8 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     return !starting && !faults.stopped();
   }
 
-  void started() {
+  void started() throws IOException {
+    polling.stopPolling(log.division());
     cache().segments().evictLoaded();
     starting = false;
   }
@@ -392,6 +395,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   @Override
   public void close() {
+    polling.closing();
     var opened = cache.get();
     if (opened != null) {
       opened.close();

@@ -94,6 +94,15 @@ public final class LogHolds {
     follower.heldIndex = Math.max(0, nextIndex - 1); // a request names the previous entry's term
   }
 
+  /** Records that a follower that has caught up still responds. */
+  public synchronized void responded(String id) {
+    var follower = followers.get(id);
+    if (follower != null && !follower.recovering) {
+      follower.repliedNanos = nanoClock.getAsLong();
+      follower.progressedNanos = follower.repliedNanos;
+    }
+  }
+
   private Follower replied(String id) {
     var follower = followers.computeIfAbsent(id, _ -> new Follower());
     follower.repliedNanos = nanoClock.getAsLong();

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executors;
@@ -56,6 +57,7 @@ public final class PeerClient implements AutoCloseable {
   private final TlsBackoff tlsBackoff = new TlsBackoff();
   private final Map<String, Deque<Idle>> idle = new ConcurrentHashMap<>();
   private final Map<Connection, Call> busy = new ConcurrentHashMap<>();
+  private final Set<Call> connecting = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("peer-calls").factory());
@@ -128,7 +130,7 @@ public final class PeerClient implements AutoCloseable {
     }
     tlsBackoff.check(address);
     try {
-      return exchange(connect(address), /* isNew= */ true, request, call, pool);
+      return exchange(connect(call), /* isNew= */ true, request, call, pool);
     } catch (SSLException failed) {
       String reason = TlsFailures.explain(failed);
       throw reason == null ? failed : tlsBackoff.failed(address, reason);
@@ -168,14 +170,18 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /** By a channel, for a plain socket does not heed interrupts. */
-  private Connection connect(String address) throws IOException {
+  private Connection connect(Call call) throws IOException {
+    String address = call.address;
     var channel = SocketChannel.open();
+    connecting.add(call);
     try {
       channel.socket().connect(resolver.resolve(address), CONNECT_MILLIS_MAX);
       return Connection.client(channel.socket(), security);
     } catch (IOException | RuntimeException failed) {
       channel.close();
       throw new IOException("no connection to " + address + ": " + failed, failed);
+    } finally {
+      connecting.remove(call);
     }
   }
 
@@ -186,6 +192,7 @@ public final class PeerClient implements AutoCloseable {
 
   /** One timer for all calls, which also ends those that are stuck in writing. */
   private void sweep() {
+    connecting.forEach(call -> call.meanwhile.run());
     busy.forEach((connection, call) -> {
       if (call.overdue() || (call.slow() && isStale(connection, call))) {
         connection.close();

@@ -40,6 +40,15 @@ class FollowerAcksTest {
   }
 
   @Test
+  void aLateReplyDoesNotReplaceANewerOne() {
+    acks.accepted(PEERS.get(1), 3, 70);
+    acks.accepted(PEERS.get(1), 3, 10);
+    acks.accepted(PEERS.get(1), 2, 90);
+
+    assertEquals(OptionalLong.of(70), confirmed(3, 3));
+  }
+
+  @Test
   void aLeaderThatIsBeingRemovedDoesNotCountItself() {
     acks.accepted(PEERS.get(1), 3, 90);
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,12 @@ class ReplicationGoldenTest {
             HoldFields.withFetchProgress(InstallSnapshotReplyProto.getDefaultInstance(), progress)
                 .toByteArray(),
         bytes -> HoldFields.fetchProgress(InstallSnapshotReplyProto.parseFrom(bytes)));
+    golden.check("kind of a batch of heartbeats", new byte[] {PeerCalls.HEARTBEATS});
+    golden.check(
+        "batch of heartbeats",
+        new HeartbeatBatch("n1", "n2", List.of(new HeartbeatBatch.Heartbeat(new UUID(1, 2), 3, 4))),
+        HeartbeatBatch::encode,
+        HeartbeatBatch::decode);
     golden.verify();
   }
 

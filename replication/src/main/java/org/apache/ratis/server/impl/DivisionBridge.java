@@ -158,6 +158,19 @@ public final class DivisionBridge {
     ((RaftServerImpl) division).getTransactionManager().remove(entry);
   }
 
+  /**
+   * Restarts the election timer, as a heartbeat does. Returns false, and does nothing, unless this
+   * member is a running follower of {@code leader} in {@code term}. Does not block.
+   */
+  public static boolean restartElectionTimer(
+      RaftServer.Division division, RaftPeerId leader, long term) {
+    var server = (RaftServerImpl) division;
+    return leader.equals(server.getState().getLeaderId())
+        && server.getState().getCurrentTerm() == term
+        // This type restarts the timer without counting a request in progress.
+        && server.updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE).isPresent();
+  }
+
   /** Has every follower sent a request now, which carries the commit index. */
   public static void nudgeFollowers(RaftServer.Division division) {
     ((RaftServerImpl) division)

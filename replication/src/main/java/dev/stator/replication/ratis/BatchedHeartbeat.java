@@ -1,0 +1,83 @@
+package dev.stator.replication.ratis;
+
+import dev.stator.replication.ratis.HeartbeatBatch.Heartbeat;
+import dev.stator.replication.retention.LogHolds;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the {@link HeartbeatSender} send the heartbeats of one {@link Appender} while its group is
+ * idle: the leader has fsynced and committed its whole log, and the follower knows that.
+ * Thread-safe. It takes neither the division's monitor nor the log's lock, which a slow disk holds.
+ */
+final class BatchedHeartbeat implements HeartbeatSender.Member {
+  private static final long SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final LogAppender appender;
+  private final BooleanSupplier upToDate;
+  private final Runnable wake;
+  private final long term;
+  private volatile boolean batched;
+
+  /**
+   * @param upToDate whether the follower responds, installs no snapshot, and has been sent the
+   *     commit index
+   * @param wake makes the appender call {@link #sleepNanos} again
+   */
+  BatchedHeartbeat(LogAppender appender, BooleanSupplier upToDate, Runnable wake) {
+    this.appender = appender;
+    this.upToDate = upToDate;
+    this.wake = wake;
+    this.term = appender.getServer().getInfo().getCurrentTerm();
+  }
+
+  /** Returns how long the appender may sleep if its next heartbeat is due in {@code dueNanos}. */
+  long sleepNanos(long dueNanos) {
+    return batched && dueNanos > 0 ? SLEEP_NANOS : dueNanos;
+  }
+
+  @Override
+  public @Nullable Heartbeat heartbeat() {
+    var division = appender.getServer();
+    var follower = appender.getFollower();
+    long committed = division.getRaftLog().getLastCommittedIndex();
+    boolean idle =
+        appender.isRunning()
+            && upToDate.getAsBoolean()
+            && division.getRaftLog().getFlushIndex() == committed
+            && follower.getMatchIndex() == committed
+            && follower.getNextIndex() == committed + 1
+            && !appender.getLeaderState().isFollowerBootstrapping(follower)
+            && division.getStateMachine() instanceof RatisStateMachine<?> own
+            && own.runs()
+            && own.holds().recoveryIndex() == LogHolds.NONE;
+    return idle
+        ? new Heartbeat(division.getMemberId().getGroupId().getUuid(), term, committed)
+        : null;
+  }
+
+  @Override
+  public void accepted(Heartbeat heartbeat, long sentNanos) {
+    var follower = appender.getFollower();
+    follower.updateLastRpcResponseTime();
+    if (appender.getServer().getStateMachine() instanceof RatisStateMachine<?> own) {
+      own.log().acks().accepted(follower.getId(), term, sentNanos);
+      own.holds().responded(follower.getId().toString());
+    }
+    setBatched(true);
+  }
+
+  @Override
+  public void release() {
+    setBatched(false);
+  }
+
+  private synchronized void setBatched(boolean value) {
+    if (batched != value) {
+      batched = value;
+      wake.run();
+    }
+  }
+}
