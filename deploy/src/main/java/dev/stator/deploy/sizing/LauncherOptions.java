@@ -37,6 +37,9 @@ final class LauncherOptions {
     }
     String overrides = environment.variables().getOrDefault("STATOR_JAVA_OPTS", "");
     var words = new ArrayList<>(JvmOptions.of(kind, plan, machine.cores(), overrides));
+    if (kind != ServerKind.CONTROL_PLANE) {
+      words.addAll(SpeedOptions.of(machine.cores(), SpeedOptions.hugePageMode()));
+    }
     words.addFirst(Long.toString(mallocArenas(plan, machine)));
     return words;
   }

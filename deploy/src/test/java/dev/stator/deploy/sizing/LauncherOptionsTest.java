@@ -60,7 +60,7 @@ class LauncherOptionsTest {
     var options = options("storage-node --memory " + memory);
     assertEquals(
         List.of(expected.split(" ")),
-        options.stream().filter(option -> !option.contains("Direct")).toList());
+        options.stream().filter(option -> !option.matches(".*(Direct|HugePages).*")).toList());
   }
 
   @ParameterizedTest
