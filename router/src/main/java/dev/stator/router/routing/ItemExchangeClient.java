@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,9 +33,10 @@ import org.slf4j.LoggerFactory;
  * The stream to one node. Thread-safe.
  *
  * <p><b>Batching.</b> A call goes into a queue and wakes the sender, a virtual thread, which sends
- * all that is queued in one message. A call that comes alone leaves at once. When the processors
- * are busy the sender takes its turn behind the requests that are ready to run, so that their calls
- * leave together: the busier, the larger the batches. Nothing ever waits for company.
+ * all that is queued in one message. A small call that is the only one in flight is sent by its
+ * caller, which saves a thread hand-off. When the processors are busy the sender takes its turn
+ * behind the requests that are ready to run, so that their calls leave together: the busier, the
+ * larger the batches. No call waits for others.
  *
  * <p><b>Failure.</b> When the stream breaks, every call on it fails at once, and the next call
  * opens another stream. This class does not detect a silent node; callers have their own timeouts.
@@ -59,6 +61,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   private final AtomicInteger signals = new AtomicInteger();
 
   private final Thread sender;
+  private final ReentrantLock sending = new ReentrantLock();
   private final AtomicLong numbers = new AtomicLong();
   private final AtomicInteger callsInFlight = new AtomicInteger();
   private final MemoryAccount bytesInFlight;
@@ -92,7 +95,9 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
     }
     var pending = new Pending(numbers.incrementAndGet(), bytes, new CompletableFuture<>());
     queue.add(new Queued(call, pending), bytes);
-    signal();
+    if (bytes > UNCOUNTED_BYTES_MAX || callsInFlight.get() > 1 || !trySendHere()) {
+      signal();
+    }
     if (closed) {
       failQueued(new ExchangeFailedException(address, "closed"));
     }
@@ -114,6 +119,24 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
   // ------------------------------------------------------------------------------------------------ sending
 
+  /** Sends one message on the caller's thread, if the stream is open and nobody else is sending. */
+  private boolean trySendHere() {
+    var open = stream;
+    if (open == null || open.broken || sending.isHeldByCurrentThread() || !sending.tryLock()) {
+      return false;
+    }
+    try {
+      if (open.isReady()) {
+        sendBatch(open);
+      }
+    } catch (RuntimeException e) {
+      open.fail(e);
+    } finally {
+      sending.unlock();
+    }
+    return queue.isEmpty();
+  }
+
   private void signal() {
     if (signals.getAndIncrement() == 0) {
       LockSupport.unpark(sender);
@@ -127,7 +150,12 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
         LockSupport.park(this);
         continue;
       }
-      sendQueued();
+      sending.lock();
+      try {
+        sendQueued();
+      } finally {
+        sending.unlock();
+      }
       signals.addAndGet(-seen);
     }
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +27,10 @@ import org.slf4j.LoggerFactory;
  * One router's stream of calls.
  *
  * <p>The first queued reply starts the stream's sender, which batches all replies that are queued
- * when it runs. Replies complete on apply threads, so they must be sent from another thread. Small
- * replies are sent before large ones.
+ * when it runs. Small replies are sent before large ones. Two cases need no sender thread: the
+ * thread that handles a message sends the replies that it got at once, and the reply to the only
+ * unanswered call is sent by the thread that completed it. That can be an apply thread, so it never
+ * blocks.
  *
  * <p>Calls count against the node's memory until they are answered, and replies until they are
  * sent. A call or a read's reply that does not fit becomes Overloaded. A write's reply is always
@@ -66,6 +69,12 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   private volatile int readAhead = READ_AHEAD;
   private volatile boolean callerIsDone;
 
+  /** The thread that is starting the calls of a message. */
+  private volatile @Nullable Thread handler;
+
+  /** Whether that thread queued the first reply, and so must start the sending. */
+  private boolean handlerSends;
+
   private ExchangeStream(
       ItemExchange node, MemoryAccount memory, ServerCallStreamObserver<ReplyBatch> replies) {
     this.node = node;
@@ -87,8 +96,17 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     var calls = CallBatchCodec.fromMessage(batch);
     unanswered.addAndGet(calls.size());
     long bytes = 0;
-    for (var call : calls) {
-      bytes += start(call.number(), call.call());
+    handler = Thread.currentThread();
+    try {
+      for (var call : calls) {
+        bytes += start(call.number(), call.call());
+      }
+    } finally {
+      handler = null;
+      if (handlerSends) {
+        handlerSends = false;
+        sendHere();
+      }
     }
     readAhead = bytes > MemoryAccount.SMALL_BYTES_MAX ? READ_AHEAD_AFTER_LARGE_MESSAGE : READ_AHEAD;
     requested.decrementAndGet();
@@ -130,6 +148,20 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     }
     queue.add(new Queued(new NumberedReply(number, reply), bytes), bytes);
     if (queuedCount.getAndIncrement() == 0) {
+      if (Thread.currentThread().equals(handler)) {
+        handlerSends = true;
+      } else if (unanswered.get() == 1) {
+        sendHere();
+      } else {
+        Thread.startVirtualThread(this::sendQueued);
+      }
+    }
+  }
+
+  /** Sends one small message without blocking, and leaves everything else to a sender thread. */
+  private void sendHere() {
+    boolean quick = queuedBytes.get() <= MemoryAccount.SMALL_BYTES_MAX && replies.isReady();
+    if (!quick || queuedCount.addAndGet(-sendBatch()) > 0) {
       Thread.startVirtualThread(this::sendQueued);
     }
   }
