@@ -35,10 +35,9 @@ public final class PeerServer implements AutoCloseable {
 
   private static final long ACCEPT_AGAIN_NANOS = 100_000_000;
 
-  /** Shorter than the caller's timeout, so that it gets a refusal and keeps its connections. */
-  private static final int UNTIMED_BYTES_MAX = 4 << 10;
-
   private static final long ANSWER_SECONDS_MAX = 60;
+
+  /** Shorter than the caller's timeout, so that it gets a refusal and keeps its connections. */
   private static final Duration MEMORY_WAIT = Duration.ofSeconds(2);
 
   /** What requests mean. */
@@ -148,14 +147,22 @@ public final class PeerServer implements AutoCloseable {
 
   private void answerAll(Connection connection) throws IOException {
     var turn = new Semaphore(1);
+    var pending = CompletableFuture.completedFuture(new byte[0]);
     while (true) {
-      var header = connection.readHeader();
+      Connection.Header header;
+      try {
+        header = connection.readHeader();
+      } finally {
+        // Ratis never completes a write that is queued when its log closes, which would leak the
+        // request's memory. The caller then times out and closes the connection.
+        pending.orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+      }
       turn.acquireUninterruptibly();
-      answer(connection, header)
-          .whenComplete((reply, failure) -> {
-            reply(connection, header.kind(), reply, failure);
-            turn.release();
-          });
+      pending = answer(connection, header);
+      pending.whenComplete((reply, failure) -> {
+        reply(connection, header.kind(), reply, failure);
+        turn.release();
+      });
     }
   }
 
@@ -175,11 +182,6 @@ public final class PeerServer implements AutoCloseable {
       throw failed;
     }
     var reply = answer(header.kind(), request);
-    if (bytes > UNTIMED_BYTES_MAX) {
-      // Ratis never completes a write that is queued when its log closes, which would leak the
-      // memory.
-      reply.orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
-    }
     reply.whenComplete((_, _) -> memory.release(bytes));
     return reply;
   }
