@@ -62,11 +62,18 @@ final class Appender extends LogAppenderBase {
   private final PeerCalls calls;
   private final BufferPool memory;
   private final LogHolds holds;
+  private final FollowerPacing pacing;
   private final Semaphore woken = new Semaphore(0);
   private final AtomicBoolean heartbeatAside = new AtomicBoolean();
   private volatile long commitTold = RaftLog.INVALID_LOG_INDEX;
   private volatile long nudgeAtNanos = System.nanoTime();
   private volatile boolean answers = true;
+
+  /** Until when new entries wait for a batch; see {@link FollowerPacing}. */
+  private volatile long entriesDueNanos = System.nanoTime();
+
+  private long commitDueNanos = System.nanoTime();
+  private volatile boolean heartbeatTriggered;
 
   /** It takes no entries until it was asked once more when it is done, whatever its log holds. */
   private volatile boolean installs;
@@ -83,6 +90,10 @@ final class Appender extends LogAppenderBase {
         division.getStateMachine() instanceof RatisStateMachine<?> own
             ? own.holds()
             : new LogHolds(System::nanoTime);
+    pacing =
+        division.getStateMachine() instanceof RatisStateMachine<?> own
+            ? own.log().pacing()
+            : new FollowerPacing(() -> false);
   }
 
   @Override
@@ -113,12 +124,27 @@ final class Appender extends LogAppenderBase {
   /** For how long there is nothing to send, unless the log grows or more of it is committed. */
   private long idleNanos() {
     long heartbeat = TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
+    long paused = pausedNanos();
+    if (paused > 0) {
+      return Math.min(heartbeat, paused);
+    }
     if (hasAppendEntries()) {
       return leaverWaits() ? Math.min(heartbeat, SOON_NANOS) : 0;
     }
     long nudge = nudgeAtNanos - System.nanoTime();
     boolean mayBeDue = nudge > 0 && commitTold < getFollower().getNextIndex() - 1;
     return mayBeDue || commitUntold() ? Math.min(heartbeat, nudge) : batched.sleepNanos(heartbeat);
+  }
+
+  /** A triggered heartbeat ends the pause, because the group waits for all followers. */
+  private long pausedNanos() {
+    return heartbeatTriggered ? 0 : entriesDueNanos - System.nanoTime();
+  }
+
+  @Override
+  public void triggerHeartbeat() {
+    heartbeatTriggered = true;
+    super.triggerHeartbeat();
   }
 
   private boolean commitUntold() {
@@ -128,6 +154,9 @@ final class Appender extends LogAppenderBase {
   /** Ratis calls it after every commit, too, which is seldom worth waking a thread. */
   @Override
   public void notifyLogAppender() {
+    if (pausedNanos() > 0) {
+      return; // the thread wakes by itself when the pause ends
+    }
     if (shouldSendAppendEntries() || (commitUntold() && System.nanoTime() - nudgeAtNanos >= 0)) {
       woken.release();
     }
@@ -139,6 +168,10 @@ final class Appender extends LogAppenderBase {
 
   /** False when the follower is none the further for it. */
   private boolean step() throws InterruptedException {
+    if (heartbeatTriggered) {
+      heartbeatTriggered = false;
+      commitDueNanos = System.nanoTime();
+    }
     resetHeartbeatTrigger();
     try {
       var firstInLog = shouldNotifyToInstallSnapshot();
@@ -185,6 +218,7 @@ final class Appender extends LogAppenderBase {
   private boolean append() throws IOException {
     long waitMillis = Math.min(getHeartbeatWaitTimeMs(), MEMORY_WAIT_MILLIS_MAX);
     long next = getFollower().getNextIndex();
+    long end = getRaftLog().getNextIndex();
     var span =
         SegmentReader.span(getRaftLog(), next, REQUEST_ENTRIES_MAX, RaftSettings.ENTRY_BYTES_MAX);
     // The entries and the serialized request.
@@ -199,12 +233,32 @@ final class Appender extends LogAppenderBase {
       if (entries.isEmpty() || (previous == null && !followsSnapshot)) {
         return false; // purged meanwhile
       }
-      return send(
+      var request =
           getLeaderState()
-              .newAppendEntriesRequestProto(getFollower(), entries, previous, getCallId()));
+              .newAppendEntriesRequestProto(getFollower(), entries, previous, getCallId());
+      boolean paced =
+          next + entries.size() >= end // a follower that is catching up never waits
+              && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());
+      return paced ? sendPaced(request) : send(request);
     } finally {
       memory.release(bytes);
     }
+  }
+
+  private boolean sendPaced(AppendEntriesRequestProto request) throws IOException {
+    long start = System.nanoTime();
+    boolean commitDue = start - commitDueNanos >= 0 || commitTold < 0;
+    if (commitDue) {
+      commitDueNanos = start + pacing.commitIntervalNanos();
+    }
+    long commit = Math.min(commitTold, request.getLeaderCommit());
+    if (!send(commitDue ? request : request.toBuilder().setLeaderCommit(commit).build())) {
+      return false;
+    }
+    long match = getFollower().getMatchIndex();
+    pacing.acknowledged(getFollowerId(), request.getLeaderTerm(), match, System.nanoTime() - start);
+    entriesDueNanos = start + pacing.entryIntervalNanos(getFollowerId());
+    return true;
   }
 
   private boolean send(AppendEntriesRequestProto built) throws IOException {

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -25,6 +26,8 @@ final class RatisLog implements EntryLog {
   private final RatisCalls calls;
   private final Executor executor;
   private final LogMemory memory;
+  private final BooleanSupplier cpuPressure;
+  private final FollowerPacing pacing;
   private final FailoverElection failoverElection = new FailoverElection(this);
   private final ShutdownNotices shutdownNotices = new ShutdownNotices();
   private final PeerGate peers = new PeerGate();
@@ -32,7 +35,14 @@ final class RatisLog implements EntryLog {
   private volatile RaftServer.@Nullable Division division;
 
   RatisLog(
-      RaftServer server, RaftGroupId group, RatisCalls calls, Executor executor, LogMemory memory) {
+      RaftServer server,
+      RaftGroupId group,
+      RatisCalls calls,
+      Executor executor,
+      LogMemory memory,
+      BooleanSupplier cpuPressure) {
+    this.cpuPressure = cpuPressure;
+    this.pacing = new FollowerPacing(cpuPressure);
     this.server = server;
     this.group = group;
     this.calls = calls;
@@ -50,6 +60,10 @@ final class RatisLog implements EntryLog {
 
   PeerGate peers() {
     return peers;
+  }
+
+  FollowerPacing pacing() {
+    return pacing;
   }
 
   FollowerAcks acks() {
@@ -196,6 +210,11 @@ final class RatisLog implements EntryLog {
   @Override
   public boolean hasMemory() {
     return !memory.proposed().exhausted();
+  }
+
+  @Override
+  public boolean isShortOfCpu() {
+    return cpuPressure.getAsBoolean();
   }
 
   @Override

@@ -62,6 +62,7 @@ public final class RatisProcess implements AutoCloseable {
       new ScheduledThreadPoolExecutor(
           1, Thread.ofPlatform().daemon().name("replication-timer").factory());
 
+  private final CpuPressure cpuPressure = CpuPressure.ofMachine();
   private final StallDetector stalls = new StallDetector(System::nanoTime);
   private volatile boolean drained;
   private volatile boolean closing;
@@ -127,7 +128,7 @@ public final class RatisProcess implements AutoCloseable {
       throw new IOException("group " + groupId + " is open");
     }
     var id = RatisCalls.id(groupId);
-    var log = new RatisLog(server, id, calls, reads, memory);
+    var log = new RatisLog(server, id, calls, reads, memory, cpuPressure);
     log.peers().reject(nodeId -> recovery.rejects(groupId, nodeId));
     var replica = new Replica<>(state, log, context);
     var group =
@@ -216,6 +217,7 @@ public final class RatisProcess implements AutoCloseable {
     if (closing) {
       return;
     }
+    cpuPressure.sample();
     var statuses = new HashMap<UUID, GroupStatus>();
     for (var group : groups.values()) {
       try {

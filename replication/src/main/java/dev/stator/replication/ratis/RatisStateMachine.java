@@ -27,6 +27,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.PollingBridge;
+import org.apache.ratis.server.impl.InlineReplyExecutor;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentBridge;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -68,6 +69,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private volatile @Nullable TermIndex flushed;
   private final Map<TermIndex, RaftConfigurationProto> configurations = new ConcurrentHashMap<>();
   private volatile @Nullable HardState hardState;
+  private volatile @Nullable Thread logThread;
   private volatile boolean starting = true;
   private long bytesSinceSnapshot;
 
@@ -122,6 +124,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   void started() throws IOException {
     polling.stopPolling(log.division());
+    InlineReplyExecutor.install(log.division(), () -> Thread.currentThread().equals(logThread));
     cache().segments().evictLoaded();
     starting = false;
   }
@@ -234,6 +237,13 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     } catch (RuntimeException failed) {
       throw new IOException(failed);
     }
+  }
+
+  /** Called on the log's thread before each fsync. */
+  @Override
+  public CompletableFuture<Void> flush(long logIndex) {
+    logThread = Thread.currentThread();
+    return CompletableFuture.completedFuture(null);
   }
 
   /** On the leader: the request becomes an entry as it is. */

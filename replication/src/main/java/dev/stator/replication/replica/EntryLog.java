@@ -46,4 +46,9 @@ public interface EntryLog {
     /** The entry may be in the log and may be applied some day. */
     void lost();
   }
+
+  /** Whether the machine is so busy that fewer, larger entries are worth a delay. */
+  default boolean isShortOfCpu() {
+    return false;
+  }
 }

@@ -27,10 +27,11 @@ import org.jspecify.annotations.Nullable;
  * round's duration has passed. A second entry is sent while one is in flight only if it has as many
  * commands. There is no linger after an entry of one command.
  *
- * <p><b>Congestion.</b> Commands that arrive one at a time would run rounds back to back even under
- * light load, leaving no CPU for other work. So after a round that was delayed by queueing ({@link
- * Congestion}), a small batch is not sent while an entry is in flight. If several clients are
- * active, it also waits for as long as that delay. A single client never waits.
+ * <p><b>Short of CPU.</b> On a busy machine a round costs other clients more than a linger does.
+ * The linger then waits for all n commands, for up to half of the round's duration, and a second
+ * entry is sent only when it is full. Commands that arrive one at a time would still run rounds
+ * back to back. So after a round that was delayed by queueing ({@link Congestion}), a small batch
+ * of several clients waits for as long as that delay. A single client never waits.
  *
  * <p><b>Background commands.</b> A command that no client waits for, such as index rows, joins the
  * next entry. If nothing else arrives it gets its own entry, but not within an interval after the
@@ -83,8 +84,8 @@ final class GroupCommit<R> {
   /** Whether small batches wait until the same timer fires. */
   private boolean congested;
 
-  /** Whether the last round was delayed by queueing. */
-  private boolean slow;
+  /** Whether the machine was short of CPU at the end of the last round. */
+  private boolean shortOfCpu;
 
   private final Congestion congestion = new Congestion();
   private long round;
@@ -242,8 +243,7 @@ final class GroupCommit<R> {
       batch.alone = true;
       return batch;
     }
-    if (!emptyWanted
-        && (queue.isEmpty() || queue.size() < batchSizeMin() || smallBatchShouldWait())) {
+    if (!emptyWanted && (queue.isEmpty() || waitsForMore() || smallBatchShouldWait())) {
       return null;
     }
     boolean lacksMemory = queuedBytes > ReplicaLimits.SMALL_ENTRY_BYTES_MAX && !log.hasMemory();
@@ -292,9 +292,7 @@ final class GroupCommit<R> {
   private boolean smallBatchShouldWait() {
     return queue.size() < ReplicaLimits.EFFICIENT_BATCH_COMMANDS
         && queuedBytes < ReplicaLimits.EFFICIENT_BATCH_BYTES
-        && ((entriesInFlight > 0 && slow)
-            || congested
-            || (backgroundSentRecently && backgroundQueued == queue.size()));
+        && (congested || (backgroundSentRecently && backgroundQueued == queue.size()));
   }
 
   private void startBackgroundInterval() {
@@ -311,23 +309,33 @@ final class GroupCommit<R> {
     pump();
   }
 
-  private int batchSizeMin() {
-    return Math.min(
-        ReplicaLimits.ENTRY_COMMANDS_MAX, entriesInFlight > 0 ? commandsInFlight : lingerCommands);
+  private boolean waitsForMore() {
+    if (queue.size() >= ReplicaLimits.ENTRY_COMMANDS_MAX
+        || queuedBytes >= ReplicaLimits.ENTRY_BYTES_MAX) {
+      return false;
+    }
+    return entriesInFlight == 0
+        ? queue.size() < lingerCommands
+        : shortOfCpu || queue.size() < commandsInFlight;
   }
 
   /** Starts the linger after a round, because the batch's clients may send again soon. */
   private void startLinger(Batch<R> batch) {
-    lingerCommands = batch.commands().size() / 2;
+    shortOfCpu = log.isShortOfCpu();
+    int commands = batch.commands().size();
+    lingerCommands = shortOfCpu && commands > 1 ? commands : commands / 2;
     long thisRound = ++round;
     long roundNanos = nanoClock.getAsLong() - batch.sentNanos;
-    long lingerNanos = Math.min(roundNanos / 4, ReplicaLimits.LINGER_NANOS_MAX);
+    long lingerNanos =
+        shortOfCpu
+            ? Math.min(roundNanos / 2, ReplicaLimits.BUSY_LINGER_NANOS_MAX)
+            : Math.min(roundNanos / 4, ReplicaLimits.LINGER_NANOS_MAX);
     long delayNanos = congestion.delayNanos(roundNanos);
-    int clients = batch.commands().size() - batch.background + queue.size() - backgroundQueued;
-    slow = delayNanos > 0;
+    int clients = commands - batch.background + queue.size() - backgroundQueued;
     congested =
-        clients > 1
-            && lingerCommands < ReplicaLimits.EFFICIENT_BATCH_COMMANDS
+        shortOfCpu
+            && clients > 1
+            && commands / 2 < ReplicaLimits.EFFICIENT_BATCH_COMMANDS
             && delayNanos > lingerNanos;
     if (congested || lingerCommands > 0) {
       timers.after(congested ? delayNanos : lingerNanos, () -> endLinger(thisRound));
@@ -367,10 +375,10 @@ final class GroupCommit<R> {
     inFlight.put(sequence, batch);
   }
 
-  /** Whether an entry that is in flight was proposed to go alone. */
-  synchronized boolean isAlone(long sequence) {
+  /** Whether an entry in flight changes the group or its leader, so all followers need it now. */
+  synchronized boolean isUrgent(long sequence) {
     var batch = inFlight.get(sequence);
-    return batch != null && batch.alone;
+    return batch != null && (batch.alone || batch.releaseTerm != 0);
   }
 
   /** The entry of this sequence was applied: returns its batch once, then null. */

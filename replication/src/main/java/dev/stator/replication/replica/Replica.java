@@ -186,7 +186,7 @@ public final class Replica<R> {
         rule.applied(stamp, position.term(), arrived == null ? now.monotonic() : arrived);
       }
     }
-    if (own && commit.isAlone(stamp.sequence())) {
+    if (own && commit.isUrgent(stamp.sequence())) {
       log.committed();
     }
     List<R> results = applyToState(position, frame);

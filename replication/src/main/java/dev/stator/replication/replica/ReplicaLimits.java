@@ -16,6 +16,9 @@ public final class ReplicaLimits {
   /** The longest linger after an entry with many commands. */
   public static final long LINGER_NANOS_MAX = 2_000_000;
 
+  /** The same while the machine is short of CPU. */
+  public static final long BUSY_LINGER_NANOS_MAX = 5_000_000;
+
   /** The shortest interval between entries that carry only background commands. */
   public static final long BACKGROUND_INTERVAL_NANOS = 10_000_000;
 

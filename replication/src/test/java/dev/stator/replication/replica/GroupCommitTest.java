@@ -18,6 +18,7 @@ class GroupCommitTest {
   private final List<List<String>> entries = new ArrayList<>();
   private EntryLog.Role role = EntryLog.Role.LEADING;
   private boolean hasMemory = true;
+  private boolean shortOfCpu;
   private final EntryLog log =
       new EntryLog() {
         @Override
@@ -33,6 +34,11 @@ class GroupCommitTest {
         @Override
         public boolean hasMemory() {
           return hasMemory;
+        }
+
+        @Override
+        public boolean isShortOfCpu() {
+          return shortOfCpu;
         }
 
         @Override
@@ -122,19 +128,49 @@ class GroupCommitTest {
   }
 
   @Test
-  void onlyManyCommandsGoBesideAnEntryInFlightWhenRoundsAreSlow() {
+  void aBusyMachineSendsASecondEntryOnlyWhenItIsFull() {
+    shortOfCpu = true;
     round(1);
     round(10);
-    for (int i = 0; i < ReplicaLimits.EFFICIENT_BATCH_COMMANDS; i++) {
+    for (int i = 0; i < ReplicaLimits.ENTRY_COMMANDS_MAX; i++) {
       propose("put");
     }
     assertEquals(3, entries.size());
     propose("put");
-    assertEquals(ReplicaLimits.EFFICIENT_BATCH_COMMANDS, entries.getLast().size());
+    assertEquals(ReplicaLimits.ENTRY_COMMANDS_MAX, entries.getLast().size());
+  }
+
+  @Test
+  void aBusyMachineLingersForAllClientsOfTheLastEntry() {
+    shortOfCpu = true;
+    round(1, "a", "b", "c", "d");
+    nowNanos += 1_000_000;
+    applied(1);
+    List.of("e", "f", "g").forEach(this::propose);
+    assertEquals(2, entries.size());
+    propose("h");
+    assertEquals(List.of("e", "f", "g", "h"), entries.getLast());
+  }
+
+  @Test
+  void aFullEntryDoesNotLinger() {
+    shortOfCpu = true;
+    round(1, "a", "b", "c", "d");
+    applied(1);
+    propose("x".repeat(ReplicaLimits.ENTRY_BYTES_MAX));
+    assertEquals(3, entries.size());
+  }
+
+  @Test
+  void aSlowRoundDelaysNothingWhileCpuIsFree() {
+    round(1);
+    round(10, "next");
+    assertEquals(List.of("next"), entries.getLast());
   }
 
   @Test
   void aFewCommandsWaitForOthersAfterARoundThatStoodInQueues() {
+    shortOfCpu = true;
     round(1);
     round(10, "early");
     propose("late");
@@ -145,6 +181,7 @@ class GroupCommitTest {
 
   @Test
   void aLongWayIsNoCongestion() {
+    shortOfCpu = true;
     round(30);
     round(40, "next");
     assertEquals(List.of("next"), entries.getLast());
@@ -152,6 +189,7 @@ class GroupCommitTest {
 
   @Test
   void aLoneClientNeverWaits() {
+    shortOfCpu = true;
     round(1);
     round(10);
     propose("next");

@@ -171,6 +171,16 @@ public final class DivisionBridge {
         && server.updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE).isPresent();
   }
 
+  /**
+   * Whether the group has three voters, which include this follower, and no change is under way.
+   */
+  public static boolean isOneOfThreeVoters(RaftServer.Division division, RaftPeerId follower) {
+    var configuration = ((RaftServerImpl) division).getRaftConf();
+    return configuration.isStable()
+        && configuration.containsInConf(follower)
+        && configuration.getCurrentPeers().size() == 3;
+  }
+
   /** Has every follower sent a request now, which carries the commit index. */
   public static void nudgeFollowers(RaftServer.Division division) {
     ((RaftServerImpl) division)
