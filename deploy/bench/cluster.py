@@ -19,28 +19,36 @@ os.environ.setdefault("STATOR_BALANCER", "false")
 def start_stator(folder, *more):
     process = subprocess.Popen(
         [STATOR, "cluster", "start", "--dir", folder] + [str(each) for each in more], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-    servers, routers = {}, []
-    for line in process.stdout:
-        found = re.match(r"\s+(\w+)\s+(control-plane|storage-node|router)\s+(\S+)\s+pid (\d+)", line)
-        if found:
-            servers[found[1]] = found[4]
-            if found[2] == "router":
-                routers.append(found[3])
-        if "Ctrl-C" in line:
-            return process, routers[0], servers
-    sys.exit("the cluster did not start")
+    servers, routers, output = {}, [], []
+    try:
+        for line in process.stdout:
+            output.append(line)
+            found = re.match(r"\s+(\w+)\s+(control-plane|storage-node|router)\s+(\S+)\s+pid (\d+)", line)
+            if found:
+                servers[found[1]] = found[4]
+                if found[2] == "router":
+                    routers.append(found[3])
+            if "Ctrl-C" in line:
+                return process, routers[0], servers
+    except KeyboardInterrupt:
+        process.terminate()
+        process.wait()
+        raise
+    sys.exit("the cluster did not start:\n" + "".join(output[-20:]))
 
 
 @contextlib.contextmanager
 def throw_away_cluster(*more):
     """Its folder, a router's address, and its processes by name."""
     folder = tempfile.mkdtemp(prefix="stator-bench-")
-    process, endpoint, servers = start_stator(folder, *more)
     try:
-        yield folder, endpoint, servers
+        process, endpoint, servers = start_stator(folder, *more)
+        try:
+            yield folder, endpoint, servers
+        finally:
+            process.terminate()
+            process.wait()
     finally:
-        process.terminate()
-        process.wait()
         shutil.rmtree(folder, ignore_errors=True)
 
 

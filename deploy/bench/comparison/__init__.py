@@ -1,0 +1,1 @@
+"""The sections of deploy/bench/compare, with their clusters and load generators."""

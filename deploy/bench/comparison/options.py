@@ -1,0 +1,69 @@
+"""The command line of deploy/bench/compare."""
+
+import argparse
+from pathlib import Path
+from typing import NamedTuple
+
+DEFAULT_JSON = Path(__file__).resolve().parents[2] / "target" / "compare.json"
+
+
+class Options(NamedTuple):
+    sections: list[str]
+    rounds: int
+    seconds: int
+    keys: int
+    warmup: int
+    memory: str | None
+    round_trip_ms: int
+    json: Path
+
+
+def positive(text: str) -> int:
+    if not text.isdecimal() or int(text) == 0:
+        raise argparse.ArgumentTypeError(f"expected a whole number above 0, not '{text}'")
+    return int(text)
+
+
+def parse_options(description: str, sections: list[str]) -> Options:
+    def section_list(text: str) -> list[str]:
+        for name in text.split(","):
+            if name not in sections:
+                raise argparse.ArgumentTypeError(f"unknown section '{name}'; choose from {', '.join(sections)}")
+        return text.split(",")
+
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("rounds", type=positive, nargs="?", default=3, help="number of rounds (default: 3)")
+    add(
+        "--only",
+        dest="sections",
+        type=section_list,
+        action="extend",
+        metavar="SECTION[,..]",
+        help="sections to run (default: all)",
+    )
+    add("--seconds", type=positive, default=4, help="length of each measurement (default: 4)")
+    add("--keys", type=positive, default=100_000, help="number of keys (default: 100000)")
+    add(
+        "--warmup",
+        type=positive,
+        default=60,
+        help="seconds of warm-up for each Stator cluster; etcd has no JIT compiler and gets a tenth (default: 60)",
+    )
+    add(
+        "--memory",
+        metavar="SIZE",
+        help="memory of all Stator servers together, such as 3g; the sections partitions and idle always use small "
+        "(default: STATOR_MEMORY, or auto)",
+    )
+    add("--round-trip-ms", type=positive, default=2, metavar="MS", help="round trip between zones (default: 2)")
+    add(
+        "--json",
+        type=Path,
+        default=DEFAULT_JSON,
+        metavar="FILE",
+        help="file for the results, rewritten after each section (default: deploy/target/compare.json)",
+    )
+    arguments = parser.parse_args()
+    arguments.sections = arguments.sections or sections
+    return Options(**vars(arguments))

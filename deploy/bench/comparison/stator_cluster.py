@@ -1,0 +1,135 @@
+"""Starts and loads Stator clusters of six processes: a control plane, three storage nodes and two routers."""
+
+import base64
+import json
+import os
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+from cluster import STATOR, throw_away_cluster
+from systems import (
+    BATCH_SIZE,
+    TABLE,
+    create_table,
+    free_addresses,
+    load,
+    poll,
+    stator_request,
+)
+
+from comparison.load import (
+    PUTS,
+    READS,
+    UNIQUE_PREFIX,
+    UNIQUE_PREFIX_LENGTH,
+    Endpoint,
+    Workload,
+    wrk_command,
+)
+from comparison.processes import Processes
+
+KEY = "%09d"
+ROLES = {"c": "control-plane", "n": "storage-node", "r": "router"}
+BATCH_BYTES_MAX = 1_000_000
+SLICES = 64
+
+
+def run_stator(*arguments: object) -> Any:
+    """Runs a client command and returns its JSON. Exit code 1 with a report, as after failed requests, is accepted."""
+    done = subprocess.run([STATOR, *map(str, arguments), "--json"], capture_output=True, text=True, check=False)
+    with suppress(json.JSONDecodeError):
+        return json.loads(done.stdout)
+    raise OSError(f"stator {arguments[0]} {arguments[1]} failed:\n{done.stdout}{done.stderr}")
+
+
+class StatorCluster:
+    """Requests go to the first router, which counts as being in zone A."""
+
+    def __init__(self, name: str, address: str, control_plane: str, pids: dict[str, list[int]]) -> None:
+        self.address = address
+        self.processes = Processes(pids)
+        self.endpoint = Endpoint(name, self.processes, self._wrk_command)
+        self._control_plane = control_plane
+
+    def admin(self, *command: object) -> Any:
+        return run_stator("cluster", *command, "--control-plane", self._control_plane)
+
+    def partition_count(self) -> int:
+        return len(self.admin("status")["partitions"])
+
+    def load(self, keys: int, value_bytes: int) -> None:
+        def write_batch(batch: range) -> None:
+            values = {key: base64.b64encode(os.urandom(value_bytes)).decode()[:value_bytes] for key in batch}
+            items = [{"k": {"S": KEY % key}, "v": {"S": value}} for key, value in values.items()]
+            pending = {TABLE: [{"PutRequest": {"Item": item}} for item in items]}
+            while pending:
+                pending = stator_request("BatchWriteItem", RequestItems=pending).send(self.address)["UnprocessedItems"]
+
+        load(keys, write_batch, min(BATCH_SIZE, BATCH_BYTES_MAX // value_bytes))
+
+    def warm_up(self, seconds: int, keys: int) -> None:
+        self.endpoint.measure(READS, max(1, seconds // 3), keys)
+        self.endpoint.measure(PUTS, max(1, seconds - seconds // 3), keys)
+
+    def _wrk_command(self, workload: Workload, seconds: int, keys: int) -> list[str]:
+        key = {"k": {"S": KEY}}
+        if workload.operation == "get":
+            get = stator_request("GetItem", '"Item"', TableName=TABLE, Key=key, ConsistentRead=True)
+            return wrk_command(self.address, get, 0, workload, seconds, keys)
+        put = stator_request("PutItem", TableName=TABLE, Item={**key, "v": {"S": UNIQUE_PREFIX + "%s"}})
+        return wrk_command(self.address, put, workload.value_bytes - UNIQUE_PREFIX_LENGTH, workload, seconds, keys)
+
+
+@contextmanager
+def start_default_cluster(memory: str | None) -> Iterator[StatorCluster]:
+    """Runs `stator cluster start` and creates an empty table. The balancer is on, so the table splits under load."""
+    flags = ["--port=0", "--balancer=true", *([f"--memory={memory}"] if memory else [])]
+    with throw_away_cluster(*flags) as (_, address, named_pids):
+        pids = {role: [int(pid) for name, pid in named_pids.items() if name[0] == letter] for letter, role in ROLES.items()}
+        router = Processes(pids).arguments("router")[0]
+        create_table(address)
+        yield StatorCluster("Stator", address, router[router.index("--control-plane") + 1], pids)
+
+
+@contextmanager
+def start_fixed_cluster(partitions: int, balancer: bool) -> Iterator[StatorCluster]:
+    """Starts each server by itself, to set the number of partitions. An empty table is spread over up to 64 of them."""
+    addresses = free_addresses(4)
+    control_plane, _, first_router, _ = addresses
+    service_port, raft_port, *router_ports = (address.partition(":")[2] for address in addresses)
+    layout = ["--initial-nodes=3", f"--initial-partitions={partitions}", f"--split-new-tables={SLICES}"]
+    ports = [f"--service-port={service_port}", f"--raft-port={raft_port}"]
+    any_ports = ["--service-port=0", "--raft-port=0"]
+    servers = [
+        ["control-plane", *ports, *layout, f"--balancer={str(balancer).lower()}"],
+        *(["storage-node", f"--control-plane={control_plane}", f"--az={zone}", *any_ports] for zone in "ABC"),
+        *(["router", f"--control-plane={control_plane}", f"--port={port}"] for port in router_ports),
+    ]
+    with tempfile.TemporaryDirectory(prefix="stator-bench-") as directory, ExitStack() as stack:
+        log_path = Path(directory, "servers.log")
+        log = stack.enter_context(log_path.open("a"))
+        pids: dict[str, list[int]] = {}
+        started = []
+        for number, server in enumerate(servers):
+            command = [STATOR, *server, f"--data={directory}/{number}", "--memory=small", "--metrics-port=0"]
+            process = stack.enter_context(subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log))
+            stack.callback(process.kill)
+            started.append(process)
+            pids.setdefault(server[0], []).append(process.pid)
+        for _ in poll("the cluster did not start"):
+            if any(process.poll() is not None for process in started):
+                raise OSError(f"a server exited:\n{log_path.read_text()[-2000:]}")
+            with suppress(OSError):  # the router is still starting
+                stator_request("ListTables").send(first_router)
+                break
+        cluster = StatorCluster(f"{partitions} partitions", first_router, control_plane, pids)
+        for _ in poll(f"{partitions} partitions did not elect leaders", seconds=180, pause=2):
+            status = cluster.admin("status")
+            if status["healthy"] and len(status["partitions"]) == partitions:
+                break
+        create_table(first_router)
+        yield cluster
