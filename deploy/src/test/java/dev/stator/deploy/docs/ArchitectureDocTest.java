@@ -10,7 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the classes and methods named in ARCHITECTURE.md exist. */
+/** Checks that the classes and methods named in ARCHITECTURE.md and docs/internals exist. */
 class ArchitectureDocTest {
   private static final Pattern REFERENCE =
       Pattern.compile("`([A-Z][A-Za-z0-9]+)(?:\\.([a-z][A-Za-z0-9]+))?`");
@@ -18,10 +18,25 @@ class ArchitectureDocTest {
   private final List<Path> sources = RepositoryFiles.endingWith(".java");
 
   @Test
-  void namedClassesAndMethodsExist() {
-    var text = RepositoryFiles.read(Checkout.ROOT.resolve("ARCHITECTURE.md"));
-    var references = REFERENCE.matcher(text).results().toList();
-    assertTrue(references.size() >= 20, "ARCHITECTURE.md should trace requests through the code");
+  void classesAndMethodsInTheOverviewExist() {
+    assertReferencesExist(List.of(Checkout.ROOT.resolve("ARCHITECTURE.md")));
+  }
+
+  @Test
+  void classesAndMethodsInTheInternalsPagesExist() {
+    var internals = Checkout.ROOT.resolve("docs/internals");
+    assertReferencesExist(
+        RepositoryFiles.endingWith(".md").stream()
+            .filter(page -> page.startsWith(internals))
+            .toList());
+  }
+
+  private void assertReferencesExist(List<Path> pages) {
+    var references =
+        pages.stream()
+            .flatMap(page -> REFERENCE.matcher(RepositoryFiles.read(page)).results())
+            .toList();
+    assertTrue(references.size() >= 20, pages + " should trace requests through the code");
     assertEquals(
         List.of(),
         references.stream()
