@@ -25,6 +25,7 @@
     <module>client/sdk</module>
     <module>client/testcontainers</module>
     <module>deploy</module>
+    <module>deploy/jmh</module>
     <module>api-tests</module>
     <module>chaos-tests</module>
   </modules>
@@ -63,6 +64,7 @@
     <jackson-annotations.version>2.22</jackson-annotations.version>
     <jackson.version>2.22.4</jackson.version>
     <jline.version>4.5.0</jline.version>
+    <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <lz4.version>1.10.1</lz4.version>
