@@ -60,6 +60,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helidon.version>4.5.0</helidon.version>
     <event-ruler.version>2.1.0</event-ruler.version>
+    <quartz.version>2.5.2</quartz.version>
     <ion.version>1.12.1</ion.version>
     <jackson-annotations.version>2.22</jackson-annotations.version>
     <jackson.version>2.22.4</jackson.version>
@@ -115,6 +116,10 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>software.amazon.event.ruler</groupId><artifactId>event-ruler</artifactId><version>${event-ruler.version}</version></dependency>
+      <!-- Only CronExpression is used, which needs no other library. -->
+      <dependency><groupId>org.quartz-scheduler</groupId><artifactId>quartz</artifactId><version>${quartz.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient</artifactId><version>${simpleclient.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId><version>${simpleclient.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_hotspot</artifactId><version>${simpleclient.version}</version></dependency>

@@ -2,14 +2,11 @@ package dev.stator.api.authorization;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.stator.router.dispatch.Catalogue;
 import dev.stator.router.iam.IamApi;
 import dev.stator.testing.Slow;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -36,7 +33,7 @@ class EveryOperationTest {
 
   @Test
   void everySupportedOperationHasOneSample() {
-    var operations = new ArrayList<>(targets(true));
+    var operations = new ArrayList<>(Catalogue.allTargets());
     IamApi.operations().forEach(each -> operations.add(each.service() + ":" + each.action()));
 
     assertEquals(
@@ -63,14 +60,6 @@ class EveryOperationTest {
                   assertEquals(sample.expected(), response.error(), response.body());
                   assertFalse(response.body().contains("AccessDenied"), response.body());
                 }));
-  }
-
-  @Test
-  void unsupportedOperationsDoNothingForAnyCaller() {
-    for (var target : targets(false)) {
-      assertNotEquals("OK", admin.with(null).call(target, "{}").error(), target);
-      assertEquals("UnknownOperationException", admin.call(target, "{}").error(), target);
-    }
   }
 
   private void assertUnauthenticated(Function<Caller, Response> send) {
@@ -106,12 +95,5 @@ class EveryOperationTest {
 
   private Stream<SampleRequest> samples() {
     return Stream.concat(JsonSamples.all(server).stream(), IamSamples.all(admin).stream());
-  }
-
-  private static List<String> targets(boolean supported) {
-    return Catalogue.supportByTarget().entrySet().stream()
-        .filter(entry -> entry.getValue() == supported)
-        .map(Map.Entry::getKey)
-        .toList();
   }
 }

@@ -126,6 +126,16 @@ final class JsonSamples {
         List.of("ScalableTargets", "ScalingActivities", "ScalingPolicies", "ScheduledActions")) {
       scaling("Describe" + what, () -> NAMESPACE);
     }
+    scaling(
+        "PutScheduledAction",
+        () ->
+            TARGET
+                + ",'ScheduledActionName':'a','Schedule':'at(2199-01-01T00:00:00)','ScalableTargetAction':{'MinCapacity':1}");
+    scaling("DeleteScheduledAction", () -> TARGET + ",'ScheduledActionName':'a'");
+    scaling(
+        "GetPredictiveScalingForecast",
+        () -> TARGET + ",'PolicyName':'p','StartTime':1,'EndTime':2");
+    expectFromLast("ValidationException");
     scaling("TagResource", () -> targetArn() + ",'Tags':{'k':'v'}");
     scaling("ListTagsForResource", this::targetArn);
     scaling("UntagResource", () -> targetArn() + ",'TagKeys':['k']");
@@ -167,6 +177,10 @@ final class JsonSamples {
 
   private void dynamoFailing(String operation, String members, String error) {
     dynamo(operation, members);
+    expectFromLast(error);
+  }
+
+  private void expectFromLast(String error) {
     var sample = samples.removeLast();
     samples.add(new SampleRequest(sample.operation(), sample.action(), error, sample.send()));
   }

@@ -241,16 +241,6 @@ class AutoScalingApiTest {
   }
 
   @Test
-  void scheduledActionsAreEmptyAndUnsupported() {
-    assertEquals(List.of(), scaling.describe("ScheduledActions", DYNAMODB));
-    scaling
-        .call("PutScheduledAction", DYNAMODB)
-        .refused(
-            "UnknownOperationException",
-            "Stator does not support PutScheduledAction. See docs/api-support.md for the supported operations.");
-  }
-
-  @Test
   void theSignatureMustNameTheService() {
     raw.send(
             raw.request("", "{}")

@@ -70,7 +70,13 @@ class AutoScalingCliTest {
     assertEquals(
         "Successful",
         at(aws("describe-scaling-activities" + flags), "ScalingActivities", 0, "StatusCode"));
-    assertEquals(List.of(), at(aws("describe-scheduled-actions" + flags), "ScheduledActions"));
+    aws(
+        "put-scheduled-action --scheduled-action-name once --schedule at(2199-01-01T00:00:00) --timezone Asia/Tokyo --scalable-target-action MinCapacity=9"
+            + flags);
+    assertEquals(
+        "Asia/Tokyo",
+        at(aws("describe-scheduled-actions" + flags), "ScheduledActions", 0, "Timezone"));
+    aws("delete-scheduled-action --scheduled-action-name once" + flags);
     aws("tag-resource --tags a=1,b=2 --resource-arn " + arn);
     aws("untag-resource --tag-keys a --resource-arn " + arn);
     assertEquals(Map.of("b", "2"), at(aws("list-tags-for-resource --resource-arn " + arn), "Tags"));

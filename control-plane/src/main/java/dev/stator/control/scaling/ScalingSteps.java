@@ -2,6 +2,7 @@ package dev.stator.control.scaling;
 
 import dev.stator.control.metadata.MetadataCommand;
 import dev.stator.model.scaling.ScalableResource;
+import dev.stator.model.scaling.ScalableTarget;
 import dev.stator.model.scaling.ScalingActivity;
 import dev.stator.model.scaling.ScalingActivity.Status;
 import dev.stator.model.scaling.ScalingHistory;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A change takes three commands: record the activity, update the table, record the result. The
  * activity names the table's revision, and the update applies only to that revision. A new leader
  * can therefore repeat any command, and a concurrent UpdateTable is never overwritten.
+ *
+ * <p>A scheduled action takes one compare-and-set, which changes the range, records the activity
+ * and stores the time of the next run. So each run happens once.
  *
  * @param activitiesMax how many activities each resource may keep
  */
@@ -38,12 +42,50 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
       }
     }
     for (var resource : resources) {
-      var step = start(resource.state(), resource.usage());
+      var state = resource.state();
+      var target = state.target();
+      var due = DueAction.first(state.actions(), nowMillis);
+      var step =
+          target != null && due != null ? run(state, target, due) : start(state, resource.usage());
       if (step != null) {
         return step;
       }
     }
     return null;
+  }
+
+  private Step run(TrackedResource.State state, ScalableTarget target, DueAction due) {
+    var actions = due.advance(state.actions());
+    if (target.suspended().scheduled()) {
+      return new Step(
+          new MetadataCommand.ChangeProperties(state.stored().replaceActions(actions)), null);
+    }
+    var resource = state.resource();
+    var bounds = due.action().bounds();
+    var changed = target.withBounds(bounds, ScalableTarget.newRegistration());
+    var activity =
+        new ScalingActivity(
+            UUID.randomUUID().toString(),
+            ScalingActivity.Kind.SCHEDULED,
+            "scheduled action name " + due.action().name() + " was triggered",
+            state.capacity(),
+            state.capacity(),
+            resource.table().revision(),
+            nowMillis,
+            nowMillis,
+            changed == null ? Status.FAILED : Status.SUCCESSFUL,
+            bounds);
+    var history = trimmed(state.history().with(activity));
+    return new Step(
+        new MetadataCommand.ChangeProperties(
+            state.stored().replaceAll(changed == null ? target : changed, history, actions)),
+        "%s range of %s (%s) is %s: %s"
+            .formatted(
+                resource.access().lowerCase(),
+                resource.resourceId(),
+                bounds.text(),
+                activity.status(),
+                activity.cause()));
   }
 
   private Step proceed(TrackedResource.State state, ScalingActivity activity) {
@@ -102,12 +144,13 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
         state.resource().table().revision(),
         nowMillis,
         changes ? 0 : nowMillis,
-        changes ? Status.IN_PROGRESS : Status.NOT_SCALED);
+        changes ? Status.IN_PROGRESS : Status.NOT_SCALED,
+        /* bounds= */ null);
   }
 
   /** Drops old activities, and marks the registration as applied if the capacity is in range. */
   private ScalingHistory maintained(TrackedResource.State state, ScalingHistory history) {
-    var trimmed = history.trimmed(activitiesMax, nowMillis - RETENTION.toMillis());
+    var trimmed = trimmed(history);
     var target = state.target();
     if (target == null) {
       return trimmed.withAppliedRegistration(0);
@@ -115,6 +158,10 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
     return target.clamp(state.capacity()) == state.capacity()
         ? trimmed.withAppliedRegistration(target.registration())
         : trimmed;
+  }
+
+  private ScalingHistory trimmed(ScalingHistory history) {
+    return history.trimmed(activitiesMax, nowMillis - RETENTION.toMillis());
   }
 
   private static MetadataCommand save(TrackedResource.State state, ScalingHistory history) {

@@ -124,7 +124,7 @@ final class TargetTracking {
     var last =
         history.activities().stream()
             .filter(each -> each.status() == ScalingActivity.Status.SUCCESSFUL)
-            .filter(each -> each.kind() != Kind.INTO_RANGE)
+            .filter(each -> each.kind() == Kind.SCALE_OUT || each.kind() == Kind.SCALE_IN)
             .findFirst()
             .orElse(null);
     if (last == null || last.kind() != decision.kind()) {

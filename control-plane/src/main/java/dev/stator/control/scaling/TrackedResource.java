@@ -3,6 +3,7 @@ package dev.stator.control.scaling;
 import dev.stator.model.scaling.ScalableResource;
 import dev.stator.model.scaling.ScalableTarget;
 import dev.stator.model.scaling.ScalingHistory;
+import dev.stator.model.scaling.ScheduledAction;
 import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.proto.scaling.StoredScaling;
 import java.time.Duration;
@@ -28,12 +29,13 @@ final class TrackedResource {
       StoredScaling stored,
       @Nullable ScalableTarget target,
       ScalingHistory history,
+      List<ScheduledAction> actions,
       long capacity) {
 
     static State decode(StoredScaling stored) {
       var resource = stored.resource();
       long capacity = resource.capacity(TableDefinitionCodec.current(resource.table()));
-      return new State(stored, stored.target(), stored.history(), capacity);
+      return new State(stored, stored.target(), stored.history(), stored.actions(), capacity);
     }
 
     ScalableResource resource() {

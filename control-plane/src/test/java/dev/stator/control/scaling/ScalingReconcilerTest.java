@@ -15,10 +15,13 @@ import dev.stator.model.definition.ReadWriteUnits;
 import dev.stator.model.definition.TableDefinition;
 import dev.stator.model.definition.TableDefinitionBuilder;
 import dev.stator.model.definition.Throughput;
+import dev.stator.model.scaling.CapacityBounds;
 import dev.stator.model.scaling.ScalableResource;
 import dev.stator.model.scaling.ScalableResource.Access;
 import dev.stator.model.scaling.ScalableTarget;
 import dev.stator.model.scaling.ScalingPolicy;
+import dev.stator.model.scaling.Schedule;
+import dev.stator.model.scaling.ScheduledAction;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.IndexSchema;
 import dev.stator.model.table.KeyAttribute;
@@ -28,6 +31,7 @@ import dev.stator.model.throughput.CapacityKey;
 import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.proto.scaling.StoredScaling;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -146,7 +150,7 @@ class ScalingReconcilerTest extends ControlPlaneFixture {
   void aDecisionForADeregisteredTargetIsDropped() throws InterruptedException {
     register(200, 1_000);
     var stale = reconciler.due(control.metadata()).getFirst();
-    control.commit(new MetadataCommand.ChangeProperties(List.of(stored().replaceTarget(null))));
+    control.commit(new MetadataCommand.ChangeProperties(stored().deregister()));
     assertFalse(stale.step().run(control));
     run(5, 0);
     assertEquals(100, capacity());
@@ -177,7 +181,7 @@ class ScalingReconcilerTest extends ControlPlaneFixture {
     }
     assertEquals(50, activities().size());
     assertEquals(155, stored().history().activities().getFirst().toUnits());
-    control.commit(new MetadataCommand.ChangeProperties(List.of(stored().replaceTarget(null))));
+    control.commit(new MetadataCommand.ChangeProperties(stored().deregister()));
     seconds += Duration.ofDays(43).toSeconds();
     run(1, 0);
     assertEquals(Map.of(), image().properties());
@@ -195,6 +199,74 @@ class ScalingReconcilerTest extends ControlPlaneFixture {
     reconciler = new IndexPropertyReconciler();
     run(1, 0);
     assertEquals(Map.of(kept, "1"), image().properties());
+  }
+
+  @Test
+  void aScheduledActionRunsOnceAcrossLeaders() throws InterruptedException {
+    register(10, 1_000);
+    schedule("rate(1 hour)", 10, 200L, null);
+    run(9, 0);
+    assertEquals(List.of(), activities());
+
+    seconds++;
+    var stale = reconciler.due(control.metadata()).getFirst();
+    reconciler = newLeader();
+    run(5, 0);
+    assertFalse(stale.step().run(control));
+    reconciler = newLeader();
+    run(5, 0);
+    assertEquals(200, capacity());
+    assertEquals(List.of("INTO_RANGE SUCCESSFUL", "SCHEDULED SUCCESSFUL"), activities());
+
+    seconds += 3_600;
+    run(5, 0);
+    assertEquals(3, activities().size());
+  }
+
+  @Test
+  void missedActionsRunOnceInTheOrderOfTheirLastRuns() throws InterruptedException {
+    register(10, 1_000);
+    schedule("rate(1 day)", 100, 300L, null);
+    schedule("rate(1 day)", 40_000, 20L, null);
+    seconds += Duration.ofDays(3).toSeconds() + 200;
+    run(10, 0);
+    assertEquals(300, stored().target().minCapacity());
+    assertEquals(
+        List.of("INTO_RANGE SUCCESSFUL", "SCHEDULED SUCCESSFUL", "SCHEDULED SUCCESSFUL"),
+        activities());
+  }
+
+  @Test
+  void anActionThatWouldInvertTheRangeFails() throws InterruptedException {
+    register(10, 1_000);
+    schedule("rate(1 day)", 1, null, 9L);
+    run(5, 0);
+    assertEquals(1_000, stored().target().maxCapacity());
+    assertEquals(List.of("SCHEDULED FAILED"), activities());
+  }
+
+  @Test
+  void aRunDuringASuspensionIsSkipped() throws InterruptedException {
+    register(10, 1_000, new ScalableTarget.Suspended(false, false, true));
+    schedule("rate(1 day)", 1, 200L, null);
+    run(5, 0);
+    register(10, 1_000);
+    run(5, 0);
+    assertEquals(List.of(), activities());
+  }
+
+  private void schedule(String expression, long inSeconds, @Nullable Long min, @Nullable Long max) {
+    var actions = new ArrayList<>(stored().actions());
+    var schedule = new Schedule(expression, null, null, null);
+    actions.add(
+        new ScheduledAction(
+            "id",
+            "a" + actions.size(),
+            0,
+            schedule,
+            new CapacityBounds(min, max),
+            (seconds + inSeconds) * 1_000));
+    control.commit(new MetadataCommand.ChangeProperties(stored().replaceActions(actions)));
   }
 
   private Reconciler newLeader() {
@@ -222,10 +294,12 @@ class ScalingReconcilerTest extends ControlPlaneFixture {
   }
 
   private void register(long min, long max) {
+    register(min, max, ScalableTarget.Suspended.NONE);
+  }
+
+  private void register(long min, long max, ScalableTarget.Suspended suspended) {
     var policy = new ScalingPolicy("id", "p", 0, 50, null, null, null);
-    var target =
-        new ScalableTarget(
-            "id", 0, seconds, min, max, ScalableTarget.Suspended.NONE, new TreeMap<>(), policy);
+    var target = new ScalableTarget("id", 0, seconds, min, max, suspended, new TreeMap<>(), policy);
     control.commit(new MetadataCommand.ChangeProperties(List.of(stored().replaceTarget(target))));
   }
 

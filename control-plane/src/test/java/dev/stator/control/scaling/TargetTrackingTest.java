@@ -112,7 +112,7 @@ class TargetTrackingTest {
 
   private void record(Kind kind, long from, long to, Status status) {
     var id = "a" + history.activities().size();
-    history = history.with(new ScalingActivity(id, kind, "", from, to, 1, 0, 0, status));
+    history = history.with(new ScalingActivity(id, kind, "", from, to, 1, 0, 0, status, null));
   }
 
   private ScalableTarget target() {

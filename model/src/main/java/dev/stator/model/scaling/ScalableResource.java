@@ -75,6 +75,11 @@ public record ScalableResource(TableRecord table, @Nullable IndexSchema index, A
     return IndexProperties.key(table, index, "scaling-history/" + access.lowerCase());
   }
 
+  /** Returns the key of the property that holds the {@link ScheduledAction}s. */
+  public String actionsKey() {
+    return IndexProperties.key(table, index, "scaling-actions/" + access.lowerCase());
+  }
+
   /** Returns the provisioned units; 0 in on-demand mode and for an index that is being added. */
   public long capacity(TableDefinition definition) {
     var throughput = definition.throughput();

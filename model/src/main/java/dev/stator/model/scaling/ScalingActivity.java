@@ -1,10 +1,14 @@
 package dev.stator.model.scaling;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * One change of capacity by auto scaling, or one change that the target's range prevented.
+ * One change of capacity by auto scaling, one change that the target's range prevented, or one run
+ * of a scheduled action.
  *
  * @param tableRevision the revision of the table that the change is based on
  * @param endMillis 0 while the activity is in progress
+ * @param bounds those of the scheduled action; null for the other kinds
  */
 public record ScalingActivity(
     String id,
@@ -15,14 +19,18 @@ public record ScalingActivity(
     long tableRevision,
     long startMillis,
     long endMillis,
-    Status status) {
-
+    Status status,
+    @Nullable CapacityBounds bounds) {
   /** Why the activity was recorded. */
   public enum Kind {
     /** The capacity was outside the range of a registration. */
     INTO_RANGE,
     SCALE_OUT,
     SCALE_IN,
+    /**
+     * A scheduled action set the range. A change of the capacity follows as {@link #INTO_RANGE}.
+     */
+    SCHEDULED,
     /** The policy would scale out, but the capacity is at the maximum. */
     AT_MAXIMUM,
     /** The policy would scale in, but the capacity is at the minimum. */
@@ -39,11 +47,13 @@ public record ScalingActivity(
     SUCCESSFUL,
     /** Another update of the table came first. */
     OVERRIDDEN,
+    /** A scheduled action would have put the maximum below the minimum. */
+    FAILED,
     NOT_SCALED
   }
 
   public ScalingActivity ended(Status status, long endMillis) {
     return new ScalingActivity(
-        id, kind, cause, fromUnits, toUnits, tableRevision, startMillis, endMillis, status);
+        id, kind, cause, fromUnits, toUnits, tableRevision, startMillis, endMillis, status, bounds);
   }
 }

@@ -3,15 +3,23 @@ package dev.stator.proto.scaling;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.stator.model.scaling.CapacityBounds;
 import dev.stator.model.scaling.ScalableTarget;
 import dev.stator.model.scaling.ScalingActivity;
 import dev.stator.model.scaling.ScalingHistory;
 import dev.stator.model.scaling.ScalingPolicy;
+import dev.stator.model.scaling.Schedule;
+import dev.stator.model.scaling.ScheduledAction;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Converts targets and histories to and from JSON. Unknown members are ignored. */
+/**
+ * Converts targets, scheduled actions and histories to and from JSON. Unknown members are ignored.
+ */
 public final class ScalingCodec {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -68,8 +76,8 @@ public final class ScalingCodec {
         policy.path("name").asText(),
         policy.path("created").asLong(),
         policy.path("percent").asDouble(),
-        policy.hasNonNull("outCooldown") ? policy.path("outCooldown").asLong() : null,
-        policy.hasNonNull("inCooldown") ? policy.path("inCooldown").asLong() : null,
+        optionalLong(policy, "outCooldown"),
+        optionalLong(policy, "inCooldown"),
         policy.hasNonNull("disableIn") ? policy.path("disableIn").asBoolean() : null);
   }
 
@@ -77,17 +85,22 @@ public final class ScalingCodec {
     var root = JSON.createObjectNode().put("applied", history.appliedRegistration());
     var activities = root.putArray("activities");
     for (var activity : history.activities()) {
-      activities
-          .addObject()
-          .put("id", activity.id())
-          .put("kind", activity.kind().name())
-          .put("cause", activity.cause())
-          .put("from", activity.fromUnits())
-          .put("to", activity.toUnits())
-          .put("revision", activity.tableRevision())
-          .put("start", activity.startMillis())
-          .put("end", activity.endMillis())
-          .put("status", activity.status().name());
+      var node =
+          activities
+              .addObject()
+              .put("id", activity.id())
+              .put("kind", activity.kind().name())
+              .put("cause", activity.cause())
+              .put("from", activity.fromUnits())
+              .put("to", activity.toUnits())
+              .put("revision", activity.tableRevision())
+              .put("start", activity.startMillis())
+              .put("end", activity.endMillis())
+              .put("status", activity.status().name());
+      var bounds = activity.bounds();
+      if (bounds != null) {
+        put(node, bounds);
+      }
     }
     return root.toString();
   }
@@ -106,9 +119,63 @@ public final class ScalingCodec {
               activity.path("revision").asLong(),
               activity.path("start").asLong(),
               activity.path("end").asLong(),
-              ScalingActivity.Status.valueOf(activity.path("status").asText())));
+              ScalingActivity.Status.valueOf(activity.path("status").asText()),
+              activity.has("bounds") ? bounds(activity) : null));
     }
     return new ScalingHistory(root.path("applied").asLong(), activities);
+  }
+
+  public static String encode(List<ScheduledAction> actions) {
+    var root = JSON.createArrayNode();
+    for (var action : actions) {
+      var schedule = action.schedule();
+      var node =
+          root.addObject()
+              .put("id", action.id())
+              .put("name", action.name())
+              .put("created", action.createdMillis())
+              .put("schedule", schedule.expression())
+              .put("zone", schedule.timezone())
+              .put("start", schedule.startMillis())
+              .put("end", schedule.endMillis())
+              .put("due", action.dueMillis());
+      put(node, action.bounds());
+    }
+    return root.toString();
+  }
+
+  static List<ScheduledAction> decodeActions(String text) {
+    var actions = new ArrayList<ScheduledAction>();
+    for (var action : parse(text)) {
+      var schedule =
+          new Schedule(
+              action.path("schedule").asText(),
+              action.path("zone").textValue(),
+              optionalLong(action, "start"),
+              optionalLong(action, "end"));
+      actions.add(
+          new ScheduledAction(
+              action.path("id").asText(),
+              action.path("name").asText(),
+              action.path("created").asLong(),
+              schedule,
+              bounds(action),
+              action.path("due").asLong()));
+    }
+    return List.copyOf(actions);
+  }
+
+  private static void put(ObjectNode owner, CapacityBounds bounds) {
+    owner.putObject("bounds").put("min", bounds.min()).put("max", bounds.max());
+  }
+
+  private static CapacityBounds bounds(JsonNode owner) {
+    var bounds = owner.path("bounds");
+    return new CapacityBounds(optionalLong(bounds, "min"), optionalLong(bounds, "max"));
+  }
+
+  private static @Nullable Long optionalLong(JsonNode owner, String name) {
+    return owner.hasNonNull(name) ? owner.path(name).asLong() : null;
   }
 
   private static JsonNode parse(String text) {

@@ -52,7 +52,8 @@ class ScalingCodecTest {
             4,
             5,
             6,
-            ScalingActivity.Status.SUCCESSFUL);
+            ScalingActivity.Status.SUCCESSFUL,
+            null);
     var history = new ScalingHistory(1, List.of(activity));
     assertEquals(text, ScalingCodec.encode(history));
     assertEquals(history, ScalingCodec.decodeHistory(text));

@@ -84,21 +84,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists every operation that the endpoint knows, including the unsupported ones, with the
- * permissions that it needs.
- */
+/** Lists every operation that the endpoint serves, with the permissions that it needs. */
 public final class Catalogue {
   private final ApiModel model;
   private final Map<String, Entry> entries = new LinkedHashMap<>();
   private final Map<String, Entry> consoleEntries = new LinkedHashMap<>();
 
-  /**
-   * An operation, as named in X-Amz-Target.
-   *
-   * @param operation null if it is not supported
-   */
-  record Entry(String name, Api api, Shape.Structure input, @Nullable AuthorizedHandler operation) {
+  /** An operation, as named in X-Amz-Target. */
+  record Entry(String name, Api api, Shape.Structure input, AuthorizedHandler operation) {
     /** Returns the Operation label of its metrics. Two APIs have a TagResource, for example. */
     String metricName() {
       return api == Api.AUTO_SCALING ? "AutoScaling." + name : name;
@@ -106,7 +99,7 @@ public final class Catalogue {
 
     /** Whether it reads or writes items or stream records. */
     boolean isData() {
-      return (operation != null && operation.isAuthorizedOnPlans())
+      return operation.isAuthorizedOnPlans()
           || name.equals("GetRecords")
           || name.equals("GetShardIterator");
     }
@@ -227,12 +220,9 @@ public final class Catalogue {
     add(new Entry("ReplaceItem", Api.CONSOLE, stator.input("ReplaceItem"), replace));
   }
 
-  /** Returns the X-Amz-Target of every operation, and whether the operation is supported. */
-  public static Map<String, Boolean> supportByTarget() {
-    var targets = new LinkedHashMap<String, Boolean>();
-    new Catalogue(ApiModel.load())
-        .entries.forEach((target, entry) -> targets.put(target, entry.operation != null));
-    return targets;
+  /** Returns the X-Amz-Target of every operation. */
+  public static Set<String> allTargets() {
+    return new Catalogue(ApiModel.load()).targets();
   }
 
   /** Finds an AWS operation by a name such as GetItem, get-item or dynamodb:GetItem. */
@@ -240,8 +230,7 @@ public final class Catalogue {
     var wanted = name.replace("-", "");
     for (var entry : entries.values()) {
       var operation = entry.operation;
-      if (operation != null
-          && entry.api != Api.STATOR
+      if (entry.api != Api.STATOR
           && (entry.name.equalsIgnoreCase(wanted)
               || operation.action().replace("-", "").equalsIgnoreCase(wanted))) {
         return new ExplainAccess.Explained(entry.input, operation);

@@ -113,7 +113,7 @@ public final class OperationRunner {
     } finally {
       inFlight.decrement();
     }
-    if (entry != null && entry.operation() != null) {
+    if (entry != null) {
       var context = invocation.call == null ? null : invocation.call.context();
       services
           .pipeline()
@@ -197,14 +197,6 @@ public final class OperationRunner {
           principal = authenticate(entry);
         }
         body = request.body();
-        var operation = entry.operation();
-        if (operation == null) {
-          throw new RequestException(
-              ErrorCode.UNKNOWN_OPERATION,
-              "Stator does not support "
-                  + entry.name()
-                  + ". See docs/api-support.md for the supported operations.");
-        }
         var parsed = read(entry);
         call = parsed;
         Constraints.check(
@@ -212,7 +204,7 @@ public final class OperationRunner {
             entry.api() != Api.STREAMS,
             parsed.principal()::acceptsArnIn,
             MemberText::json);
-        return operation.handle(parsed);
+        return entry.operation().handle(parsed);
       } catch (RequestException e) {
         if (e.code() == ErrorCode.REQUEST_TOO_LARGE) {
           return tooLarge();

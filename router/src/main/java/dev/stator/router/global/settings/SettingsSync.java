@@ -128,9 +128,12 @@ public final class SettingsSync {
         var stored = StoredScaling.of(image, resource);
         var before = stored.target();
         var target = TableSettings.target(wanted, key);
-        changes.add(
-            stored.replaceTarget(
-                target == null || before == null ? target : target.withTags(before.tags())));
+        if (target == null) {
+          changes.addAll(stored.deregister());
+        } else {
+          changes.add(
+              stored.replaceTarget(before == null ? target : target.withTags(before.tags())));
+        }
         seen.put(key, value);
       }
     }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between scalable targets and the auto scaling members of global table operations. */
@@ -54,7 +53,7 @@ final class AutoScalingSettings {
     return new ScalableTarget(
         before == null ? UUID.randomUUID().toString().replace("-", "") : before.id(),
         before == null ? nowMillis : before.createdMillis(),
-        ThreadLocalRandom.current().nextLong(1L << 62, Long.MAX_VALUE),
+        ScalableTarget.newRegistration(),
         min,
         max,
         before == null ? ScalableTarget.Suspended.NONE : before.suspended(),

@@ -4,7 +4,10 @@ import dev.stator.router.operation.Call;
 import dev.stator.router.operation.OperationHandler;
 import dev.stator.router.operation.Reply;
 
-/** DeregisterScalableTarget: removes a target and its policy. The capacity stays as it is. */
+/**
+ * DeregisterScalableTarget: removes a target with its policy and scheduled actions. The capacity
+ * stays as it is.
+ */
 final class DeregisterScalableTarget implements OperationHandler {
   @Override
   public Reply handle(Call call) {
@@ -16,7 +19,7 @@ final class DeregisterScalableTarget implements OperationHandler {
           if (registered == null) {
             throw name.notFound("No scalable target found", "");
           }
-          return registered.replace(null);
+          return registered.deregister();
         });
   }
 }

@@ -48,7 +48,11 @@ final class DescribeScalingActivities implements OperationHandler {
     if (activity.endMillis() > 0) {
       TableDescription.date(out, "EndTime", activity.endMillis());
     }
-    var change = resource.access().lowerCase() + " capacity units to " + activity.toUnits() + ".";
+    var bounds = activity.bounds();
+    var change =
+        bounds != null
+            ? bounds.text()
+            : resource.access().lowerCase() + " capacity units to " + activity.toUnits() + ".";
     var set = "Successfully set " + change;
     switch (activity.status()) {
       case IN_PROGRESS ->
@@ -56,7 +60,13 @@ final class DescribeScalingActivities implements OperationHandler {
               out, change, "InProgress", set + " Waiting for change to be fulfilled by dynamodb.");
       case SUCCESSFUL ->
           writeStatus(
-              out, change, "Successful", set + " Change successfully fulfilled by dynamodb.");
+              out,
+              change,
+              "Successful",
+              bounds != null ? set : set + " Change successfully fulfilled by dynamodb.");
+      case FAILED ->
+          writeStatus(
+              out, change, "Failed", "Maximum capacity cannot be less than minimum capacity");
       case OVERRIDDEN ->
           writeStatus(out, change, "Overridden", "The table was changed by another request.");
       case NOT_SCALED -> writeNotScaled(out, activity);

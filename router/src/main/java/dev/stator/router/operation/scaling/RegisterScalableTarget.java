@@ -16,7 +16,6 @@ import dev.stator.router.validation.Members;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,17 +71,11 @@ final class RegisterScalableTarget implements OperationHandler {
   private static ScalableTarget registered(ScalableTarget before, Members request) {
     long min = Objects.requireNonNullElse(request.number("MinCapacity"), before.minCapacity());
     long max = Objects.requireNonNullElse(request.number("MaxCapacity"), before.maxCapacity());
-    if (min < 1) {
-      throw RequestException.validation("Minimum capacity cannot be less than 1");
-    }
-    if (max < min) {
-      throw RequestException.validation("Maximum capacity cannot be less than minimum capacity");
-    }
+    TargetLimits.checkRange(min, max);
     return new ScalableTarget(
         before.id(),
         before.createdMillis(),
-        // Random, because the history outlives a target. The range gives it a constant length.
-        ThreadLocalRandom.current().nextLong(1L << 62, Long.MAX_VALUE),
+        ScalableTarget.newRegistration(),
         min,
         max,
         suspended(before.suspended(), request.members("SuspendedState")),

@@ -1,8 +1,10 @@
 package dev.stator.router.operation.scaling;
 
+import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.scaling.ScalableResource;
 import dev.stator.model.scaling.ScalableTarget;
 import dev.stator.model.scaling.ScalingPolicy;
+import dev.stator.model.scaling.ScheduledAction;
 import dev.stator.proto.scaling.StoredScaling;
 import dev.stator.router.json.JsonOutput;
 import dev.stator.router.operation.Reply;
@@ -44,14 +46,19 @@ record RegisteredTarget(StoredScaling stored, ScalableTarget target) {
             table.region(), table.account(), policy.id(), resource().resourceId(), policy.name());
   }
 
-  /**
-   * Returns an edit that replaces the target and has an empty response.
-   *
-   * @param next null to deregister the target
-   */
-  PropertyStore.Edit<Reply> replace(@Nullable ScalableTarget next) {
-    return new PropertyStore.Edit<>(
-        target.equals(next) ? List.of() : List.of(stored.replaceTarget(next)),
-        Reply.ok(new JsonOutput().beginObject().endObject()));
+  PropertyStore.Edit<Reply> replace(ScalableTarget next) {
+    return withEmptyReply(target.equals(next) ? List.of() : List.of(stored.replaceTarget(next)));
+  }
+
+  PropertyStore.Edit<Reply> replaceActions(List<ScheduledAction> actions) {
+    return withEmptyReply(stored.replaceActions(actions));
+  }
+
+  PropertyStore.Edit<Reply> deregister() {
+    return withEmptyReply(stored.deregister());
+  }
+
+  private static PropertyStore.Edit<Reply> withEmptyReply(List<PropertyChange> changes) {
+    return new PropertyStore.Edit<>(changes, Reply.ok(new JsonOutput().beginObject().endObject()));
   }
 }

@@ -5,9 +5,11 @@ import dev.stator.model.cluster.IndexProperties;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.scaling.ScalableTarget;
+import dev.stator.model.scaling.ScheduledAction;
 import dev.stator.proto.scaling.ScalingCodec;
 import dev.stator.proto.scaling.StoredScaling;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +19,31 @@ import org.jspecify.annotations.Nullable;
 final class TargetLimits {
   private static final int TARGETS_MAX = 5_000;
   private static final int TARGET_BYTES_MAX = 32 << 10;
+  private static final int ACTIONS_MAX = 200;
+  private static final int ACTIONS_BYTES_MAX = 60 << 10;
   private static final int TOTAL_BYTES_MAX = 6 << 20;
 
   private TargetLimits() {}
+
+  static void checkRange(long min, long max) {
+    if (min < 1) {
+      throw RequestException.validation("Minimum capacity cannot be less than 1");
+    }
+    if (max < min) {
+      throw RequestException.validation("Maximum capacity cannot be less than minimum capacity");
+    }
+  }
+
+  /** Rejects more or larger scheduled actions that exceed a limit. */
+  static void checkActions(ClusterImage image, StoredScaling stored, List<ScheduledAction> next) {
+    long bytes = bytes(ScalingCodec.encode(next));
+    if (next.size() > ACTIONS_MAX || bytes > ACTIONS_BYTES_MAX) {
+      throw exceeded(
+          "%d scheduled actions and %d KB for one scalable target. Delete unused actions."
+              .formatted(ACTIONS_MAX, ACTIONS_BYTES_MAX >> 10));
+    }
+    checkTotals(image, stored, bytes - bytes(stored.actionsText()));
+  }
 
   /** Rejects a new or larger target that exceeds a limit. */
   static void check(ClusterImage image, StoredScaling stored, ScalableTarget next) {
@@ -33,16 +57,20 @@ final class TargetLimits {
           "%d KB for one scalable target. Remove some of its tags."
               .formatted(TARGET_BYTES_MAX >> 10));
     }
+    checkTotals(image, stored, growth);
+  }
+
+  private static void checkTotals(ClusterImage image, StoredScaling stored, long growth) {
     var all =
         IndexProperties.tablesWithProperties(image).stream()
             .flatMap(table -> StoredScaling.all(image, table).stream())
             .filter(each -> each.targetText() != null)
-            .mapToLong(each -> bytes(each.targetText()))
+            .mapToLong(each -> bytes(each.targetText()) + bytes(each.actionsText()))
             .summaryStatistics();
     if (stored.targetText() == null && all.getCount() >= TARGETS_MAX) {
       throw exceeded("%d scalable targets. Deregister unused targets.".formatted(TARGETS_MAX));
     }
-    if (all.getSum() + growth > TOTAL_BYTES_MAX) {
+    if (growth > 0 && all.getSum() + growth > TOTAL_BYTES_MAX) {
       throw exceeded(
           "%d MB for all scalable targets. Remove targets or tags."
               .formatted(TOTAL_BYTES_MAX >> 20));

@@ -226,7 +226,7 @@ class SettingsSyncTest {
       var target =
           new ScalableTarget(
               "id", 0, 1, 1, 1000, ScalableTarget.Suspended.NONE, new TreeMap<>(), null);
-      write(List.of(writeScaling().replaceTarget(enabled ? target : null)));
+      write(enabled ? List.of(writeScaling().replaceTarget(target)) : writeScaling().deregister());
     }
 
     void receive(Region other) {

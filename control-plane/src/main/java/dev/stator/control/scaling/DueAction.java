@@ -1,0 +1,52 @@
+package dev.stator.control.scaling;
+
+import dev.stator.model.error.RequestException;
+import dev.stator.model.scaling.ScheduledAction;
+import dev.stator.proto.scaling.RunTimes;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A scheduled action whose time has come.
+ *
+ * <p>After an outage, an action runs once however many runs it has missed. Actions run in the order
+ * of their last missed runs, so the target ends with the range that it would have had.
+ *
+ * @param runMillis the last run that is due
+ * @param nextMillis the run after that
+ */
+record DueAction(ScheduledAction action, long runMillis, long nextMillis) {
+  private static final Logger LOG = LoggerFactory.getLogger(DueAction.class);
+
+  /** Returns the action to run first, or null if none is due. */
+  static @Nullable DueAction first(List<ScheduledAction> actions, long nowMillis) {
+    return actions.stream()
+        .filter(action -> action.dueMillis() <= nowMillis)
+        .map(action -> of(action, nowMillis))
+        .min(Comparator.comparingLong(DueAction::runMillis))
+        .orElse(null);
+  }
+
+  private static DueAction of(ScheduledAction action, long nowMillis) {
+    RunTimes times;
+    try {
+      times = RunTimes.of(action.schedule(), action.dueMillis());
+    } catch (RequestException e) {
+      // The router that accepted it may know a time zone that this Java runtime does not.
+      LOG.error("Scheduled action {} runs for the last time: {}", action.name(), e.getMessage());
+      return new DueAction(action, action.dueMillis(), ScheduledAction.NEVER);
+    }
+    return new DueAction(
+        action, times.latest(action.dueMillis(), nowMillis), times.after(nowMillis));
+  }
+
+  /** Returns the actions with this one moved to its next run. */
+  List<ScheduledAction> advance(List<ScheduledAction> actions) {
+    return actions.stream()
+        .map(each -> each.equals(action) ? action.dueAt(nextMillis) : each)
+        .toList();
+  }
+}

@@ -1,0 +1,19 @@
+package dev.stator.router.operation.scaling;
+
+import dev.stator.model.error.RequestException;
+import dev.stator.router.operation.Call;
+import dev.stator.router.operation.OperationHandler;
+import dev.stator.router.operation.Reply;
+
+/**
+ * GetPredictiveScalingForecast: rejects every valid request, because DynamoDB has no predictive
+ * scaling.
+ */
+final class GetPredictiveScalingForecast implements OperationHandler {
+  @Override
+  public Reply handle(Call call) {
+    var _ = TargetName.of(call.members());
+    throw RequestException.validation(
+        "Predictive scaling is not supported for service namespace " + TargetName.NAMESPACE);
+  }
+}
