@@ -34,7 +34,10 @@ public final class SettingKeys {
   public static final String CURRENT_VERSION = "2019.11.21";
   public static final String LEGACY_VERSION = "2017.11.29";
 
-  static final String GLOBAL_INDEX = "index/";
+  /** Replaces the older settings of all global indexes. See {@link DeletedIndexes}. */
+  static final String ALL_INDEXES = "index";
+
+  static final String GLOBAL_INDEX = ALL_INDEXES + "/";
   static final String LOCAL_INDEX = "local-index/";
   private static final String SCALING = "-scaling";
 

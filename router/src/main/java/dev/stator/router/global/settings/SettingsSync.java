@@ -55,7 +55,7 @@ public final class SettingsSync {
   private Step plan(GlobalTable before) {
     var stored = SyncState.of(image, table);
     var global = stored == null ? before : withLocalChanges(before, stored);
-    global = IndexConflicts.resolve(global, table.region(), nowMillis);
+    global = DeletedIndexes.compact(IndexConflicts.resolve(global, table.region(), nowMillis));
 
     var changes = new ArrayList<PropertyChange>();
     var seen = new TreeMap<>(local);

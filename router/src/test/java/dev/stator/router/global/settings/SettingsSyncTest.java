@@ -96,6 +96,34 @@ class SettingsSyncTest {
   }
 
   @Test
+  void deletedIndexesLeaveTheRecordAndDoNotReturn() {
+    east.change(table -> provision(table, 5, 10));
+    east.change(table -> toggleIndex(table, "kept", KeyType.S));
+    east.change(table -> toggleIndex(table, "old", KeyType.S));
+    converge();
+    var editor = new RecordEditor(west.global(), "west", ++nowMillis);
+    editor.override("west", SettingKeys.units("kept", Access.READ), "77");
+    var outdated = editor.record();
+    west.write(List.of(GlobalTables.replace(west.image, "id", outdated)));
+    east.change(table -> toggleIndex(table, "old", KeyType.S));
+    for (int i = 0; i < 50; i++) {
+      var name = "i" + i / 2;
+      east.change(table -> toggleIndex(table, name, KeyType.S));
+      east.settle();
+      west.receive(east);
+      west.settle();
+      east.receive(west);
+    }
+    east.write(List.of(GlobalTables.replace(east.image, "id", east.global().merge(outdated))));
+    converge();
+
+    assertEquals(List.of("kept"), SettingKeys.indexNames(east.settings()));
+    assertEquals(
+        "77", west.global().settingsOf("west").get(SettingKeys.units("kept", Access.READ)));
+    assertFalse(east.global().settings().containsKey(SettingKeys.index("old")));
+  }
+
+  @Test
   void randomChangesCrashesAndExchangesConverge() {
     var random = new Random(Seeds.get());
     for (int history = 0; history < 40; history++) {
