@@ -1,12 +1,18 @@
 package dev.stator.api.global;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.stator.runtime.net.SimulatedLink;
+import dev.stator.runtime.security.AesGcm;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Base64;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.waiters.WaiterOverrideConfiguration;
@@ -39,6 +45,7 @@ final class SecureRegion implements AutoCloseable {
         TestProcess.stator(
             "local",
             "--secure",
+            "--set=encryption.key-check-interval=300ms",
             "--data=" + data.resolve(name),
             "--port=" + TestPorts.reserve(),
             "--region=" + name,
@@ -74,6 +81,21 @@ final class SecureRegion implements AutoCloseable {
                 "--peer=" + peer.server.endpoint(),
                 "--peer-address=" + peer.inbound.address(),
                 "--peer-security-dir=" + peer.server.securityDirectory())));
+  }
+
+  /** Adds a customer key, which is revoked when the returned file is deleted. */
+  Path addKey(String alias, Path directory) throws IOException {
+    var file = directory.resolve(name + ".key");
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.writeString(file, Base64.getEncoder().encodeToString(AesGcm.newKey().getEncoded()));
+    var added =
+        TestProcess.run(
+            server.asAdministrator(
+                TestProcess.stator(
+                    "keys", "add", alias, "--file=" + file, "--dir=" + directory.resolve(name))));
+    assertEquals(0, added.exitCode(), added.output());
+    return file;
   }
 
   void killAndRestart() {

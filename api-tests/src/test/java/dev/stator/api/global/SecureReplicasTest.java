@@ -13,6 +13,7 @@ import dev.stator.api.encryption.Markers;
 import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +51,44 @@ class SecureReplicasTest {
       deleteReplicaAcrossAKill(table);
 
       assertEquals(Map.of(), markers.search(data));
+    }
+  }
+
+  @Test
+  void aReplicaWithARevokedKeyCanBeRemoved() throws IOException {
+    try (var first = new SecureRegion(data, EAST);
+        var second = new SecureRegion(data, WEST)) {
+      east = first;
+      west = second;
+      assertEquals(0, east.pairWith(west).exitCode());
+      east.addKey("orders", data);
+      var westKey = west.addKey("orders", data);
+      var table =
+          newTable()
+              .create(
+                  EAST,
+                  t ->
+                      t.sseSpecification(
+                          sse -> sse.enabled(true).sseType("KMS").kmsMasterKeyId("alias/orders")));
+      table.put(EAST, "a");
+      table.update(
+          EAST,
+          t ->
+              t.replicaUpdates(
+                  u -> u.create(c -> c.regionName(WEST).kmsMasterKeyId("alias/orders"))));
+      table.awaitActive(WEST).awaitActive(EAST);
+      Files.delete(westKey);
+      table.await(
+          WEST,
+          "is inaccessible",
+          t -> t.tableStatus() == TableStatus.INACCESSIBLE_ENCRYPTION_CREDENTIALS);
+
+      table.removeReplica(EAST, WEST);
+
+      assertEquals(Set.of("a"), table.awaitRegional(EAST).keys(EAST));
+      table.await(WEST, "is regional", t -> t.globalTableVersion() == null);
+      west.client().deleteTable(r -> r.tableName(table.name));
+      table.awaitAbsent(WEST);
     }
   }
 

@@ -22,8 +22,15 @@ final class LostReplicas {
     this.regions = regions;
   }
 
-  /** Returns the replicas to evict. Call it regularly. */
+  /**
+   * Returns the replicas to evict. Call it regularly. A new replica evicts none, because it may
+   * need their copies.
+   */
   List<Replica> find(GlobalTable global, long nowNanos) {
+    var self = global.replica(regions.localName());
+    if (self != null && self.status() == Replica.Status.CREATING) {
+      return List.of();
+    }
     var unreachable =
         global.peersOf(regions.localName()).stream()
             .filter(peer -> peer.status() == Replica.Status.DELETING)

@@ -82,7 +82,7 @@ final class ReplicaReconciler {
     } else if (binding.incarnation() != self.incarnation() || !self.status().isMember()) {
       makeRegional(state, table, binding);
     } else if (self.status() == Status.CREATING) {
-      join(state, table);
+      return join(state, table);
     } else if (self.status() == Status.DELETING) {
       leave(state, table);
     } else {
@@ -156,19 +156,31 @@ final class ReplicaReconciler {
     }
   }
 
-  /** The table accepts writes before the replica is ACTIVE, so that a waiter can rely on that. */
-  private void join(State state, TableRecord table) {
+  /**
+   * The table accepts writes before the replica is ACTIVE, so that a waiter can rely on that.
+   *
+   * <p>A leaving replica waits for an ACTIVE peer. So if only new replicas remain, the others left
+   * before their copies were complete.
+   */
+  private boolean join(State state, TableRecord table) {
     var open = ReplicaTables.identity(state.global(), state.self(), true);
     var closed = ReplicaTables.identity(state.global(), state.self(), false);
+    if (!open.equals(table.schema().replica())
+        && state.peers().stream().allMatch(peer -> peer.status() == Status.CREATING)) {
+      LOG.warn(
+          "The replica of table {} stays CREATING: the other replicas were removed before its copy was complete. Their regions keep their tables. Delete this one.",
+          table.name());
+      return true;
+    }
     boolean ready =
         open.equals(table.schema().replica())
             || (tables.ensureIdentity(table, closed)
                 && tables.syncSettings(state.image(), table, state.global())
-                && (state.peers().isEmpty()
-                    || links.isReady(new LocalReplica(table, state.global()))));
+                && links.isReady(new LocalReplica(table, state.global())));
     if (ready && tables.ensureIdentity(table, open)) {
       advance(state, Status.ACTIVE);
     }
+    return false;
   }
 
   /** A failed replica keeps the record alive, because DescribeTable reports the failure from it. */
@@ -188,16 +200,24 @@ final class ReplicaReconciler {
   }
 
   /**
-   * A staying peer must have confirmed this very record. Otherwise regions that remove each other
+   * An ACTIVE peer must have confirmed this very record. Otherwise regions that remove each other
    * concurrently could each rely on the next one, and all delete their tables.
    */
   private void leave(State state, TableRecord table) {
     var global = state.global();
     var staying = state.peers().stream().filter(peer -> peer.status().isStaying()).toList();
+    if (!staying.isEmpty() && tables.isInaccessible(table)) {
+      LOG.warn(
+          "Keeping table {} as a regional table: its key is revoked, so it cannot send its remaining writes. Restore the key to read them, or delete the table.",
+          table.name());
+      advance(state, Status.REMOVED);
+      return;
+    }
     if (!staying.isEmpty()) {
       boolean drained =
           tables.ensureIdentity(table, ReplicaTables.identity(global, state.self(), false))
               && staying.stream()
+                  .filter(peer -> peer.status() == Status.ACTIVE)
                   .map(Replica::region)
                   .anyMatch(
                       peer -> regions.isReachable(peer) && exchange.hasConfirmed(peer, global))

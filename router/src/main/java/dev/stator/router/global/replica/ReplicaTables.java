@@ -70,6 +70,11 @@ public final class ReplicaTables {
             .withProperties(Map.of(Binding.PROPERTY, Binding.of(global, self).encode())));
   }
 
+  /** Whether the table's customer key is revoked. */
+  boolean isInaccessible(TableRecord table) {
+    return keys.revokedKey(table) != null;
+  }
+
   void bind(ClusterImage image, TableRecord table, Binding binding) {
     properties.tryWrite(image, List.of(binding.addTo(table)));
   }

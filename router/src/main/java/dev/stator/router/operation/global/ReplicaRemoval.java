@@ -49,10 +49,14 @@ public final class ReplicaRemoval {
         || mapped.revision() < table.revision();
   }
 
-  /** Whether a replica that is being added or removed has no other active peer. */
+  /**
+   * Whether a replica that is being added or removed has no other active peer. A new replica has
+   * nothing that they need.
+   */
   private static boolean isNeededByPeers(RecordEditor editor) {
     var peers = editor.record().peersOf(editor.self().region());
-    return peers.stream().noneMatch(peer -> peer.status() == Status.ACTIVE)
+    return editor.self().status() != Status.CREATING
+        && peers.stream().noneMatch(peer -> peer.status() == Status.ACTIVE)
         && peers.stream()
             .anyMatch(
                 peer -> peer.status() == Status.CREATING || peer.removal() == Removal.BY_PEER);

@@ -43,6 +43,13 @@ class LostReplicasTest implements Regions {
     assertEquals(List.of(LEAVING), lost.find(GLOBAL, 0));
   }
 
+  @Test
+  void aNewReplicaWaitsForTheSourceOfItsCopy() {
+    paired = List.of();
+    assertEquals(
+        List.of(), lost.find(GLOBAL.with(Replica.of("local", 2, Replica.Status.CREATING, "")), 0));
+  }
+
   @Override
   public String localName() {
     return "local";

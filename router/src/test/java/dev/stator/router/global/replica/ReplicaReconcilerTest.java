@@ -85,6 +85,21 @@ class ReplicaReconcilerTest {
     assertNotNull(table());
   }
 
+  @Test
+  void aNewReplicaStaysClosedIfItsPeersAreEvicted() {
+    store(
+        List.of(
+            Replica.of("eu-west-1", 1, Status.EVICTED, ""),
+            Replica.of(REGION, 1, Status.CREATING, "")));
+    write(List.of(new Binding("id", 1).addTo(table())));
+
+    for (int i = 0; i < 10; i++) {
+      step(image());
+    }
+
+    assertEquals(Status.CREATING, self().status());
+  }
+
   private void requestAdoption() {
     router.call(
         "UpdateTable",
