@@ -44,6 +44,7 @@ public final class TableCopy implements AutoCloseable {
   private final Queue<Integer> remaining = new ConcurrentLinkedQueue<>();
   private final List<Thread> workers = new ArrayList<>();
   private final ThrottledWarning warning = new ThrottledWarning(LOG);
+  private final CopyWindow window = new CopyWindow();
   private volatile boolean closed;
 
   private TableCopy(
@@ -122,14 +123,36 @@ public final class TableCopy implements AutoCloseable {
 
   /** Returns the rest of the range, or null at its end. */
   private @Nullable KeyRange copyPage(KeyRange range) throws IOException, InterruptedException {
+    int bytesMax = window.acquire();
+    try {
+      return copyPage(range, bytesMax);
+    } finally {
+      window.release();
+    }
+  }
+
+  private @Nullable KeyRange copyPage(KeyRange range, int bytesMax)
+      throws IOException, InterruptedException {
     limits.acquire();
     try {
-      var page = ends.read(range, CopyLimits.PAGE_BYTES);
+      var page = ends.read(range, bytesMax);
       limits.charge(page.scannedBytes());
-      ends.send(page.changes());
+      send(page.changes());
       return page.resume() == null ? null : new KeyRange(page.resume(), range.end());
     } finally {
       limits.release();
+    }
+  }
+
+  private void send(List<ReplicatedChange> changes) throws IOException, InterruptedException {
+    try {
+      ends.send(changes);
+    } catch (IOException e) {
+      window.shrink();
+      throw e;
+    }
+    if (!changes.isEmpty()) {
+      window.grow();
     }
   }
 

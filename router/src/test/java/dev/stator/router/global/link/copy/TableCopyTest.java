@@ -73,4 +73,27 @@ class TableCopyTest {
     }
     assertEquals(Set.copyOf(KEYS.subList(20, 24)), received);
   }
+
+  @Test
+  void pagesShrinkUntilASlowLinkDeliversThem() {
+    var slow =
+        new TableCopy.Ends() {
+          @Override
+          public Page read(KeyRange range, int bytesMax) {
+            var change = new ReplicatedChange(range.start(), new Stamp(bytesMax, "a"), null);
+            return new Page(List.of(change), null, 100);
+          }
+
+          @Override
+          public void send(List<ReplicatedChange> changes) throws IOException {
+            long pageBytes = changes.getFirst().stamp().version();
+            if (pageBytes > 100_000) {
+              throw new IOException("timed out");
+            }
+          }
+        };
+    try (var copy = TableCopy.start("test", slow, limits, ~0xffL, () -> {})) {
+      Await.until("the copy completes", copy::isComplete);
+    }
+  }
 }
