@@ -11,6 +11,7 @@ import dev.stator.model.throughput.TableLimits;
 import dev.stator.model.throughput.ThroughputLimit;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.router.history.TrafficRecorder;
+import dev.stator.router.plan.ConsumedUnits;
 import dev.stator.router.plan.DataPlan;
 import dev.stator.router.plan.GetPlan;
 import dev.stator.router.plan.RangePlan;
@@ -99,10 +100,12 @@ public final class CapacityLimiter {
    * Counts the write units of changes from other regions. They cause no debt, because local writes
    * would otherwise be throttled for minutes after a backlog has arrived.
    */
-  public void countReplicated(TableRecord table, int writes, long units) {
+  public void countReplicated(TableRecord table, int writes, ConsumedUnits units) {
     var limits = cache.of(table);
     if (isEnforced(limits) || (limits.provisioned() && cache.isSupported())) {
-      shares.bucket(limits.all(/* write= */ true).getFirst()).countUnenforced((double) units);
+      var own = limits.all(/* write= */ true).getFirst();
+      new BucketReservation(shares, limits, own, /* enforced= */ false, 0)
+          .settle(units, /* write= */ true);
     }
     traffic.replicated(table, writes, units);
   }

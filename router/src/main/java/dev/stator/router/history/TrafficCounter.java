@@ -7,6 +7,7 @@ import dev.stator.model.history.Throttles;
 import dev.stator.model.history.Traffic;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.UsageKey;
+import dev.stator.router.plan.ConsumedUnits;
 import dev.stator.router.plan.DataPlan;
 import dev.stator.router.plan.DataResult;
 import dev.stator.router.plan.GetPlan;
@@ -148,9 +149,11 @@ final class TrafficCounter {
     wroteIndexes(tableId, units.globalIndexes());
   }
 
-  void replicated(int tableId, int count, double units) {
-    writes.units += units;
-    usageOf(tableId, "").write.add(count, units, 0, 0);
+  void replicated(int tableId, int count, ConsumedUnits units) {
+    writes.units += units.total();
+    usageOf(tableId, "").write.add(count, units.withoutGlobalIndexes(), 0, 0);
+    wroteIndexes(tableId, units.localIndexes());
+    wroteIndexes(tableId, units.globalIndexes());
   }
 
   private void wroteIndexes(int tableId, Map<String, Double> unitsByIndex) {

@@ -7,6 +7,7 @@ import dev.stator.model.history.Traffic;
 import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.UsageKey;
+import dev.stator.router.plan.ConsumedUnits;
 import dev.stator.router.plan.DataPlan;
 import dev.stator.router.plan.DataResult;
 import java.time.Duration;
@@ -79,10 +80,10 @@ public final class TrafficRecorder {
   }
 
   /** Counts writes from other regions. */
-  public void replicated(TableRecord table, int writes, long units) {
+  public void replicated(TableRecord table, int writes, ConsumedUnits units) {
     var stripe = stripe();
     synchronized (stripe) {
-      stripe.counter.replicated(table.schema().tableId(), writes, (double) units);
+      stripe.counter.replicated(table.schema().tableId(), writes, units);
     }
   }
 

@@ -14,6 +14,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.ReplicaCommand.Replicate;
 import dev.stator.proto.log.ReplicaCommand.StampedRow;
 import dev.stator.router.global.storage.ReplicaStorage.Applied;
+import dev.stator.router.plan.ConsumedUnits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ final class ReplicaWriter {
   private int applied;
   private int superseded;
   private int duplicates;
-  private long writeUnits;
+  private ConsumedUnits units = ConsumedUnits.NONE;
 
   ReplicaWriter(StorageClient client, TableSchema table, long incarnation, long fence) {
     this.client = client;
@@ -55,7 +56,7 @@ final class ReplicaWriter {
     while (!pending.isEmpty()) {
       pending = settleSome(pending);
     }
-    return new Applied(applied, superseded, duplicates, writeUnits);
+    return new Applied(applied, superseded, duplicates, units);
   }
 
   private List<StampedRow> settleSome(List<StampedRow> pending) {
@@ -153,7 +154,8 @@ final class ReplicaWriter {
     switch (outcome) {
       case Outcome.Applied write -> {
         applied++;
-        writeUnits += units(write);
+        double ofTable = CapacityUnits.write(write.sizeBefore(), write.sizeAfter());
+        units = units.plus(ConsumedUnits.of(ofTable, table, write.indexes()));
         client.trackGsiWrite(table, row.rowKey(), write);
       }
       case Outcome.Stale _ -> superseded++;
@@ -163,11 +165,5 @@ final class ReplicaWriter {
       }
     }
     return true;
-  }
-
-  private static long units(Outcome.Applied write) {
-    var indexes = write.indexes();
-    return (long) CapacityUnits.write(write.sizeBefore(), write.sizeAfter())
-        + (indexes == null ? 0 : indexes.localUnits().stream().mapToInt(Integer::intValue).sum());
   }
 }

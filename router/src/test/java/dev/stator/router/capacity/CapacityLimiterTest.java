@@ -6,12 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.settings.CapacitySettings;
+import dev.stator.model.throughput.CapacityShare;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.router.operation.TestRouter;
+import dev.stator.router.plan.ConsumedUnits;
+import io.prometheus.client.CollectorRegistry;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -205,5 +210,25 @@ class CapacityLimiterTest {
                 .formatted(keys, keys));
     assertContains("'UnprocessedKeys':{'Songs'", reply);
     assertFalse(reply.substring(reply.indexOf("UnprocessedKeys")).contains("Others"), reply);
+  }
+
+  @Test
+  void replicatedWritesCountForTheirGlobalIndexes() {
+    var reply =
+        router.call(
+            "CreateTable",
+            "{'TableName':'Songs','AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'}],'KeySchema':[{'AttributeName':'p','KeyType':'HASH'}],%1$s,'GlobalSecondaryIndexes':[{'IndexName':'byP','KeySchema':[{'AttributeName':'p','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'},%1$s}]}"
+                .formatted(provisioned(1)));
+    assertTrue(reply.startsWith("{"), reply);
+    var table = router.cluster.image().table("000000000000", "us-east-1", "Songs");
+    var shares = new RouterShares((_, _) -> new CapacityShare.Reply(List.of(), 1), () -> 0);
+
+    new CapacityLimiter(router.cluster::image, shares, router.traffic, new CollectorRegistry())
+        .countReplicated(table, 1, new ConsumedUnits(2, Map.of(), Map.of("byP", 3.0)));
+
+    var limits = new TableLimitsCache(router.cluster::image).of(table).writes();
+    assertEquals(
+        List.of(2.0, 3.0),
+        limits.stream().map(limit -> shares.bucket(limit).report(1).consumed()).toList());
   }
 }

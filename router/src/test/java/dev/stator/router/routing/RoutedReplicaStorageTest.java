@@ -25,6 +25,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.ReplicaCommand;
 import dev.stator.proto.log.ReplicaCommand.StampedRow;
 import dev.stator.router.global.storage.ReplicaStorage.Applied;
+import dev.stator.router.plan.ConsumedUnits;
 import io.prometheus.client.CollectorRegistry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -156,11 +157,14 @@ class RoutedReplicaStorageTest {
   void changesAreRetriedThroughSplitsLocksAndBackpressure() {
     lockedAttempts = 8;
     overloadedAttempts = 5;
-    assertEquals(new Applied(900, 0, 0, 1_800), storage.apply(TABLE, 0, changes(900)));
+    assertEquals(
+        new Applied(900, 0, 0, ConsumedUnits.of(1_800)), storage.apply(TABLE, 0, changes(900)));
     assertEquals(900, rows.size());
 
     var older = new ReplicatedChange(change(1).key(), new Stamp(9, "remote"), null);
-    assertEquals(new Applied(0, 1, 1, 0), storage.apply(TABLE, 0, List.of(change(2), older)));
+    assertEquals(
+        new Applied(0, 1, 1, ConsumedUnits.NONE),
+        storage.apply(TABLE, 0, List.of(change(2), older)));
   }
 
   @Test

@@ -42,7 +42,7 @@ final class ChangeReceiver implements LinkService.Replicas {
       meters.receivedCopy(batch.changes().size());
     } else {
       meters.received(result);
-      services.usage().count(table, result.applied(), result.writeUnits());
+      services.usage().count(table, result.applied(), result.units());
     }
     return true;
   }

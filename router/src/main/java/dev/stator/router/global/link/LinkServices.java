@@ -5,6 +5,7 @@ import dev.stator.router.feed.FeedFollowers;
 import dev.stator.router.feed.RouterAssignment;
 import dev.stator.router.global.GlobalTables;
 import dev.stator.router.global.storage.ReplicaStorage;
+import dev.stator.router.plan.ConsumedUnits;
 import dev.stator.router.property.PropertyStore;
 import dev.stator.router.region.RegionChannels;
 import dev.stator.router.region.RegionServices;
@@ -32,6 +33,6 @@ public record LinkServices(
 
   /** Counts the write capacity of replicated changes. It never delays or refuses them. */
   public interface WriteUsage {
-    void count(TableRecord table, int writes, long units);
+    void count(TableRecord table, int writes, ConsumedUnits units);
   }
 }

@@ -4,6 +4,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.global.ReplicatedChange;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableSchema;
+import dev.stator.router.plan.ConsumedUnits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,17 +62,17 @@ public interface ReplicaStorage {
    * @param superseded changes that lost against a write from another region
    * @param duplicates changes that the key already had, that the floor has passed, or that a later
    *     write from their own region has replaced
-   * @param writeUnits consumed by the applied changes in the table and its local indexes
+   * @param units consumed by the applied changes
    */
-  record Applied(int applied, int superseded, int duplicates, long writeUnits) {
-    public static final Applied NONE = new Applied(0, 0, 0, 0);
+  record Applied(int applied, int superseded, int duplicates, ConsumedUnits units) {
+    public static final Applied NONE = new Applied(0, 0, 0, ConsumedUnits.NONE);
 
     public Applied plus(Applied other) {
       return new Applied(
           applied + other.applied,
           superseded + other.superseded,
           duplicates + other.duplicates,
-          writeUnits + other.writeUnits);
+          units.plus(other.units));
     }
   }
 
