@@ -409,6 +409,16 @@ groups:
           description: Partition {{ $labels.partition }} holds an item that expired {{ $value | humanizeDuration }} ago.
           runbook_url: docs/runbook.md#statorexpirylag
 
+      - alert: StatorRegionUnreachable
+        expr: min by (cluster, namespace, peer) (stator_region_reachable{job=~".*stator.*"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A paired region is unreachable
+          description: At least one router cannot reach the region {{ $labels.peer }}.
+          runbook_url: docs/runbook.md#statorregionunreachable
+
       - alert: StatorReplicationStalled
         expr: |-
           max by (cluster, namespace, table, peer) (stator_global_backlog_age_seconds{job=~".*stator.*"}) > 60

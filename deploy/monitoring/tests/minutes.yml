@@ -633,6 +633,23 @@ tests:
           - labels: ALERTS{alertname="StatorExpiryLag", alertstate="firing", severity="warning", partition="3"}
             value: 1
 
+  - name: StatorRegionUnreachable
+    interval: 1m
+    input_series:
+      - series: stator_region_reachable{job="stator", instance="db1:7302", peer="eu-west-1"}
+        values: 1x39 0x39
+      - series: stator_region_reachable{job="stator", instance="db2:7302", peer="eu-west-1"}
+        values: 1x79
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorRegionUnreachable"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorRegionUnreachable"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorRegionUnreachable", alertstate="firing", severity="warning", peer="eu-west-1"}
+            value: 1
+
   - name: StatorReplicationStalled
     interval: 1m
     input_series:

@@ -39,8 +39,12 @@ class MonitoredClusterTest {
           "StatorDiskFillingUp",
           "StatorMetadataBackupOld");
 
-  /** Its metrics need a second region. ReplicationTest checks that they are exported. */
-  private static final String REPLICATION_ALERT = "StatorReplicationStalled";
+  /**
+   * Their metrics need a second region. ReplicationTest and RegionCommandTest check that they are
+   * exported.
+   */
+  private static final Set<String> REGION_ALERTS =
+      Set.of("StatorRegionUnreachable", "StatorReplicationStalled");
 
   @TempDir Path temp;
 
@@ -98,7 +102,7 @@ class MonitoredClusterTest {
                     dashboards.stream()
                         .flatMap(each -> each.queriesWithoutData(prometheus).stream()),
                     rules.stream()
-                        .filter(rule -> !rule.name().equals(REPLICATION_ALERT))
+                        .filter(rule -> !REGION_ALERTS.contains(rule.name()))
                         .flatMap(rule -> notExported(prometheus, rule).stream()))
                 .toList();
           });
