@@ -199,7 +199,8 @@ final class Layout {
         number == 1 ? spec.firstRouterPort().choose(folder, assigned, FreePorts::isFree) : assigned;
     var own = new Ports(0, port, free.next());
     var flags = flags("--port", Integer.toString(own.service()), "--control-plane", controlPlane);
-    spec.routerFlags().forEach(flag -> flags.add(forRouter(flag, number)));
+    SavedRegion.complete(folder, spec.routerFlags())
+        .forEach(flag -> flags.add(forRouter(flag, number)));
     return process(
         ServerRole.ROUTER, number, zone(number), own, memory.shareOf(ServerKind.ROUTER), flags);
   }

@@ -11,15 +11,14 @@ public final class RegionOptions {
   @Option(
       names = "--region",
       paramLabel = "REGION",
-      description =
-          "Region in ARNs (default: us-east-1). Give the same one at every start of a directory.")
+      description = "Region in ARNs (default: the one that --dir last had, or us-east-1).")
   private @Nullable String region;
 
   @Option(
       names = "--region-port",
       paramLabel = "PORT",
       description =
-          "Port of the first router for paired regions; the others use the next ports. See 'stator region'.")
+          "Port of the first router for paired regions; the others use the next ports. It is saved in --dir. See 'stator region'.")
   private @Nullable Integer port;
 
   /** Returns the flags for all routers. */

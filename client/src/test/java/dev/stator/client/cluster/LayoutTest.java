@@ -64,8 +64,20 @@ class LayoutTest {
     assertThrows(CommandFailure.class, () -> layout(3));
   }
 
-  private Layout layout(int nodes) throws IOException {
-    var spec = new ClusterSpec(1, nodes, 1, folder);
+  @Test
+  void theRegionFlagsAreKeptUntilTheyAreReplaced() throws IOException {
+    var _ = layout(3, "--region=eu-west-1", "--region-port=7400", "--cors=*").processes();
+    var _ = layout(3, "--region-port=7500").processes();
+
+    var command = layout(3).processes().getLast().command();
+
+    assertEquals(
+        List.of("--region-port=7500", "--region=eu-west-1"),
+        command.stream().filter(flag -> flag.contains("=")).sorted().toList());
+  }
+
+  private Layout layout(int nodes, String... routerFlags) throws IOException {
+    var spec = new ClusterSpec(1, nodes, 1, folder).withRouterFlags(List.of(routerFlags));
     return new Layout(
         spec,
         nodes,

@@ -1,0 +1,41 @@
+package dev.stator.client.cluster;
+
+import dev.stator.runtime.file.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps the region flags of a cluster's routers in its directory. Without them, a restart would
+ * hide the cluster's tables and disconnect its peers.
+ */
+final class SavedRegion {
+  private static final String FILE = "region";
+  private static final List<String> PREFIXES = List.of("--region=", "--region-port=");
+
+  private SavedRegion() {}
+
+  /**
+   * Saves the region flags among {@code flags}, and returns {@code flags} with the saved ones that
+   * they omit.
+   */
+  static List<String> complete(Path directory, List<String> flags) throws IOException {
+    var file = directory.resolve(FILE);
+    var saved = Files.exists(file) ? Files.readAllLines(file) : List.<String>of();
+    var all = new ArrayList<>(flags);
+    for (var prefix : PREFIXES) {
+      if (flags.stream().noneMatch(flag -> flag.startsWith(prefix))) {
+        saved.stream().filter(flag -> flag.startsWith(prefix)).forEach(all::add);
+      }
+    }
+    var current =
+        all.stream().filter(flag -> PREFIXES.stream().anyMatch(flag::startsWith)).toList();
+    if (!current.equals(saved)) {
+      DurableFile.replace(file, String.join("\n", current).getBytes(StandardCharsets.UTF_8));
+    }
+    return all;
+  }
+}
