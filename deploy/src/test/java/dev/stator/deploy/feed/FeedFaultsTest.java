@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -65,11 +64,13 @@ class FeedFaultsTest {
     var subscription = routers.getFirst().feed.register(table, "test", false);
     var sink = new RecordingSink();
     var reported = new AtomicLong();
+    var faults = new Random(random.nextLong());
     Set<String> late = ConcurrentHashMap.newKeySet();
     sink.before =
         batch -> {
-          Thread.sleep(ThreadLocalRandom.current().nextInt(80));
-          if (ThreadLocalRandom.current().nextInt(20) == 0) {
+          // The delay is a fault: it makes batches overtake each other.
+          Thread.sleep(faults.nextInt(80));
+          if (faults.nextInt(20) == 0) {
             throw new IOException("the sink failed");
           }
           long delivered = reported.get();

@@ -12,6 +12,9 @@ public interface FeedFollower extends AutoCloseable {
    */
   FeedStatus status() throws InterruptedException;
 
+  /** Like {@link #status}, but never reuses a result, so it includes all earlier writes. */
+  FeedStatus freshStatus() throws InterruptedException;
+
   /**
    * Returns a version at or above that of every write that was acknowledged before this call. They
    * have all been delivered once {@link FeedStatus#deliveredVersion} reaches it. Blocks, and logs a

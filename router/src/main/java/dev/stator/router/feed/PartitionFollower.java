@@ -33,12 +33,6 @@ final class PartitionFollower implements AutoCloseable {
   private static final int RECORD_HEAP_BYTES = 256;
   private static final Duration GAP_REPORT_INTERVAL = Duration.ofSeconds(3);
 
-  /**
-   * Under load, this combines changes into batches, each of which costs a read, a call and a Raft
-   * round in the other region. A change after an idle period is not delayed.
-   */
-  private static final Duration READ_INTERVAL_MIN = Duration.ofMillis(50);
-
   private final FollowerParts parts;
   private final long partitionId;
   private final DeliveryWindow window;
@@ -124,7 +118,7 @@ final class PartitionFollower implements AutoCloseable {
       }
     }
     if (unreadBytes == 0) {
-      Thread.sleep(READ_INTERVAL_MIN.minusNanos(System.nanoTime() - startNanos));
+      Thread.sleep(parts.options().readInterval().minusNanos(System.nanoTime() - startNanos));
     }
   }
 

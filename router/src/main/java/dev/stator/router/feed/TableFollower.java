@@ -101,9 +101,18 @@ final class TableFollower implements FeedFollower {
 
   @Override
   public FeedStatus status() throws InterruptedException {
+    return status(/* reuse= */ true);
+  }
+
+  @Override
+  public FeedStatus freshStatus() throws InterruptedException {
+    return status(/* reuse= */ false);
+  }
+
+  private FeedStatus status(boolean reuse) throws InterruptedException {
     statusLock.lockInterruptibly();
     try {
-      if (status == null || System.nanoTime() - statusNanos > STATUS_REUSE.toNanos()) {
+      if (!reuse || status == null || System.nanoTime() - statusNanos > STATUS_REUSE.toNanos()) {
         var inspection = FeedInspection.run(parts.client(), parts.subscription());
         var backlogs = inspection.backlogs();
         status =

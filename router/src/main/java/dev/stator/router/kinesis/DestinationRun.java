@@ -29,8 +29,7 @@ final class DestinationRun implements Runnable {
   /** The longest that earlier changes are still delivered after disabling or deleting. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Longer than {@link FeedFollower#status} reuses a result, which could predate a write. */
-  private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(600);
+  private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(250);
 
   private final KinesisDestinations.Parts parts;
   private final TableRecord table;
@@ -167,8 +166,7 @@ final class DestinationRun implements Runnable {
     }
     long start = System.nanoTime();
     while (true) {
-      Thread.sleep(DRAIN_POLL_INTERVAL);
-      var status = follower.status();
+      var status = follower.freshStatus();
       var waited = Duration.ofNanos(System.nanoTime() - start);
       boolean onlyLaterChanges = status.backlogAge().plus(STEP_INTERVAL).compareTo(waited) < 0;
       // A gap means that another router has finished, and removed the consumer.
@@ -184,6 +182,7 @@ final class DestinationRun implements Runnable {
         parts.metrics().gap();
         return;
       }
+      Thread.sleep(DRAIN_POLL_INTERVAL);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.feed.FeedRecord;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
+import dev.stator.model.key.KeyItems;
 import dev.stator.model.stream.ItemChange;
 import dev.stator.router.json.JsonOutput;
 import java.io.ByteArrayOutputStream;
@@ -43,7 +44,9 @@ final class KinesisRecordWriter {
     if (!change.changesItem()) {
       return null;
     }
-    var keys = keys(Objects.requireNonNull(after == null ? before : after));
+    var keys =
+        KeyItems.of(
+            table.schema(), Objects.requireNonNull(after == null ? before : after), keyWriter);
     var partitionKey = digest(keys.toArray()).toString().replace("-", "");
     int limit = RECORD_BYTES_MAX - partitionKey.length();
     var data = within(limit, json(change, keys, before, after));
@@ -132,14 +135,6 @@ final class KinesisRecordWriter {
 
   private static UUID digest(byte[] bytes) {
     return UUID.nameUUIDFromBytes(bytes);
-  }
-
-  private Bytes keys(Bytes item) {
-    keyWriter.beginItem();
-    for (var key : table.schema().keys()) {
-      keyWriter.name(key.name()).value(Objects.requireNonNull(Items.attribute(item, key.name())));
-    }
-    return keyWriter.endItem().take();
   }
 
   private static int size(@Nullable Bytes item) {

@@ -1,11 +1,9 @@
 package dev.stator.storage.stream;
 
-import dev.stator.model.Bytes;
 import dev.stator.model.item.ItemWriter;
-import dev.stator.model.item.Items;
+import dev.stator.model.key.KeyItems;
 import dev.stator.model.stream.ItemChange;
 import dev.stator.model.table.StreamView;
-import dev.stator.model.table.TableSchema;
 import dev.stator.storage.partition.Mutation;
 import java.util.Objects;
 
@@ -24,16 +22,9 @@ final class StreamRecordBuilder {
             : before == null ? ItemChange.Kind.INSERT : ItemChange.Kind.MODIFY,
         mutation.cause() == Mutation.Cause.EXPIRY,
         mutation.version(),
-        keys(mutation.table(), Objects.requireNonNull(after == null ? before : after)),
+        KeyItems.of(
+            mutation.table(), Objects.requireNonNull(after == null ? before : after), writer),
         showsOld ? before : null,
         showsNew ? after : null);
-  }
-
-  private Bytes keys(TableSchema table, Bytes item) {
-    writer.beginItem();
-    for (var key : table.keys()) {
-      writer.name(key.name()).value(Objects.requireNonNull(Items.attribute(item, key.name())));
-    }
-    return writer.endItem().take();
   }
 }
