@@ -144,17 +144,23 @@ class BaseWithoutLogTest {
   void aReleasedBaseServesWithoutWaiting() throws Exception {
     cluster.disk("n1").releaseBase();
     cluster.disk("n2").releaseBase();
-    assertTrue(servesAfterItsFirstEntries());
+    assertTrue(servesAfterItsFirstEntries(BASE));
     assertAllHold(List.of("base", "first"));
   }
 
   @Test
   void aBaseThatNobodyReleasedWaits() throws Exception {
-    assertFalse(servesAfterItsFirstEntries());
+    assertFalse(servesAfterItsFirstEntries(BASE));
+  }
+
+  @Test
+  void aStateWithNothingAppliedServesWithoutWaiting() throws Exception {
+    give(LogPosition.NONE);
+    assertTrue(servesAfterItsFirstEntries(LogPosition.NONE));
   }
 
   /** The long election timeout makes any wait for a lease outlast the test. */
-  private boolean servesAfterItsFirstEntries() throws Exception {
+  private boolean servesAfterItsFirstEntries(LogPosition base) throws Exception {
     cluster.electionTimeout(LoopbackCluster.LONG_ELECTION_TIMEOUT);
     start(2);
     start(1);
@@ -162,7 +168,7 @@ class BaseWithoutLogTest {
     leader.campaign();
     cluster.await(
         "n1 applies its configuration entry and its lease entry",
-        () -> leader.status().appliedIndex() >= BASE.index() + 2);
+        () -> leader.status().appliedIndex() >= base.index() + 2);
     var _ = leader.propose("first".getBytes(StandardCharsets.UTF_8));
     cluster.await("n1 applies the write", () -> cluster.state("n1").entries().contains("first"));
     return leader.status().serving();

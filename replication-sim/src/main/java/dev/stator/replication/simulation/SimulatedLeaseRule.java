@@ -25,6 +25,6 @@ class SimulatedLeaseRule extends LeaseRule {
 
   /** Cancels the wait for earlier leases. */
   final void skipWait() {
-    opened(/* releasedBase= */ true);
+    opened(/* noEarlierLease= */ true);
   }
 }

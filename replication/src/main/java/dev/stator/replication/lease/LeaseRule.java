@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each instance generates a random incarnation. Every command entry carries (incarnation,
  *       sequence, D, release). The proposer records the send time once, before it appends the
  *       entry.
- *   <li>An instance without history (just created, or just given a snapshot) waits as if another
- *       held a lease. Applying another instance's entry stops serving and extends the wait to W =
- *       1.1 D after that entry <i>arrived</i> here.
+ *   <li>An instance without history (just opened with applied entries, or just given a snapshot)
+ *       waits as if another held a lease. Applying another instance's entry stops serving and
+ *       extends the wait to W = 1.1 D after that entry <i>arrived</i> here.
  *   <li>After applying its own entry of term t, an instance serves in t once the wait is over. The
  *       lease lasts D from the send time of the newest such entry. Raft's internal entries have no
  *       lease header and change nothing.
@@ -64,6 +64,10 @@ import org.jspecify.annotations.Nullable;
  * may have flushed past a lease that it no longer remembers, so it waits like any restarted
  * replica.
  *
+ * <p><b>Empty states.</b> A state with nothing applied need not wait either. Its replica applies
+ * the log from the first entry, and so sees every lease, unless it installs a snapshot and waits
+ * then.
+ *
  * <p>This class has no thread or clock. The owner serialises calls that change it ({@link #send},
  * {@link #opened}, {@link #applied}, {@link #release}, {@link #installed}, {@link #closed}); checks
  * may run on any thread. Only tests subclass it, to show that each part is needed.
@@ -93,11 +97,11 @@ public class LeaseRule {
   /**
    * Called when the state has been opened, before any entry is applied.
    *
-   * @param releasedBase whether the state is a base that no lease covers, with nothing applied
-   *     after it
+   * @param noEarlierLease whether the state is empty, or is a base that no lease covers with
+   *     nothing applied after it
    */
-  public void opened(boolean releasedBase) {
-    if (!closed && releasedBase) {
+  public void opened(boolean noEarlierLease) {
+    if (!closed && noEarlierLease) {
       lease = Lease.foreign(0);
     }
   }

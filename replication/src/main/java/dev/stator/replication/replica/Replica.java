@@ -58,7 +58,7 @@ public final class Replica<R> {
     var position = state.open();
     applied = position;
     synchronized (rule) {
-      rule.opened(state.releasedBase());
+      rule.opened(position.index() < 0 || state.releasedBase());
     }
     return position;
   }
