@@ -23,19 +23,23 @@ final class MemberLog {
   private final MemberFolder folder;
   private final @Nullable Replication shared;
   private final Closing closing;
-  private final Runnable onOpen;
+  private final Runnable wakeReconcilers;
   private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private volatile @Nullable RatisReplication ownReplication;
 
   /**
    * @param shared a Raft server that this process already has, or null to start one
    */
-  MemberLog(MemberContext member, @Nullable Replication shared, Closing closing, Runnable onOpen) {
+  MemberLog(
+      MemberContext member,
+      @Nullable Replication shared,
+      Closing closing,
+      Runnable wakeReconcilers) {
     this.member = member;
     this.folder = member.folder();
     this.shared = shared;
     this.closing = closing;
-    this.onOpen = onOpen;
+    this.wakeReconcilers = wakeReconcilers;
   }
 
   /** Opens the log now if it may, and runs the steps that wait for others in the background. */
@@ -56,7 +60,7 @@ final class MemberLog {
         startup.awaitAdmission(member.self());
         open();
       }
-      startup.finish();
+      startup.finish(wakeReconcilers);
     } catch (InterruptedException e) {
       LOG.debug("{} was closed before its start finished", memberId);
     } catch (IOException | RuntimeException e) {
@@ -74,7 +78,8 @@ final class MemberLog {
       ownReplication = own;
       replication = own;
     }
-    member.leadership().join(replication.open(folder.group(), initialVoters(), member.state()));
+    var log = replication.open(folder.group(), initialVoters(), member.state());
+    member.leadership().join(log);
     var seen = folder.clusterId();
     var held = member.metadata().image().clusterId();
     if (!seen.isEmpty() && !held.isEmpty() && !seen.equals(held)) {
@@ -82,8 +87,11 @@ final class MemberLog {
           "%s holds the metadata of cluster %s but belongs to cluster %s."
               .formatted(folder.path(), held, seen));
     }
+    if (log.status().voters().equals(List.of(member.config().memberId()))) {
+      log.campaign(); // The only voter need not wait for an election timeout.
+    }
     joined.complete(null);
-    onOpen.run();
+    wakeReconcilers.run();
   }
 
   private List<Peer> initialVoters() {

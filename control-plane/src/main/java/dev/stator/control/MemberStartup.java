@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class MemberStartup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberStartup.class);
   private static final Duration JOIN_RETRY_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final ControlPlaneConfig config;
   private final MemberFolder folder;
@@ -117,11 +117,15 @@ final class MemberStartup {
   }
 
   /** With the log open: gets a learner its vote, and binds the directory to the cluster. */
-  void finish() throws IOException, InterruptedException {
+  void finish(Runnable wakeReconcilers) throws IOException, InterruptedException {
     if (folder.joins()) {
       admission.awaitVote(leadership::serving);
     }
     while (metadata.get().image().clusterId().isEmpty()) {
+      if (leadership.serving()) {
+        wakeReconcilers
+            .run(); // One of them creates the ID, and they would otherwise wait a second.
+      }
       Thread.sleep(POLL_INTERVAL);
     }
     folder.noteCluster(metadata.get().image().clusterId());

@@ -52,6 +52,11 @@ public final class MapWatch implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
+  /**
+   * The first attempts are quicker, because a member that starts with this process is not ready.
+   */
+  private static final int QUICK_ATTEMPTS = 10;
+
   /** If the file falls further behind, the deltas are dropped and a snapshot is written. */
   private static final long UNSAVED_BYTES_MAX = 4 << 20;
 
@@ -199,7 +204,7 @@ public final class MapWatch implements AutoCloseable {
       }
       connected = false;
       try {
-        Thread.sleep(PAUSE);
+        Thread.sleep(turn < QUICK_ATTEMPTS ? PAUSE.dividedBy(5) : PAUSE);
       } catch (InterruptedException e) {
         return;
       }
