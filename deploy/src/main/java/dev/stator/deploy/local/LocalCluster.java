@@ -3,12 +3,11 @@ package dev.stator.deploy.local;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.upgrade.Finalization;
 import dev.stator.control.ControlPlane;
-import dev.stator.control.ControlPlaneConfig;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.router.Router;
-import dev.stator.router.RouterConfig;
 import dev.stator.router.region.wiring.RegionWiring;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.grpc.InProcessTransport;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.memory.MemoryMetrics;
@@ -25,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -35,22 +36,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A real cluster in one process: a control plane, three storage nodes in three simulated
- * availability zones and a router. The code is that of a deployed cluster; only the way from router
- * to node is a method call.
+ * availability zones and a router. The code is that of a deployed cluster, except that the router
+ * calls nodes directly, and calls to and from the control plane use an {@link InProcessTransport}.
  */
 public final class LocalCluster implements AutoCloseable {
   private static final List<String> ZONES = List.of("A", "B", "C");
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration READY_WITHIN = Duration.ofSeconds(60);
   private static final long READY_POLL_NANOS = 5_000_000;
 
   private final Closing parts = new Closing();
-  private final MemoryBudget memory;
   private final LocalConfig config;
   private final ControlPlane controlPlane;
   private final String controlPlaneAddress;
   private final Router router;
   private final List<StorageNode> nodes = new ArrayList<>();
+  private final Map<String, ItemExchange> exchanges = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable Throwable> refusal = new AtomicReference<>();
 
   /** Starts all components. Call {@link #awaitReady} before sending requests. */
@@ -69,117 +69,92 @@ public final class LocalCluster implements AutoCloseable {
   LocalCluster(
       Path data, LocalConfig config, CollectorRegistry registry, Health health, long heapBytes)
       throws IOException {
+    this(data, config, registry, health, heapBytes, new InProcessTransport());
+  }
+
+  /** Starts a cluster whose control plane uses TCP, as it does in separate processes. */
+  public static LocalCluster overTcp(Path data, LocalConfig config) throws IOException {
+    return new LocalCluster(
+        data,
+        config,
+        new CollectorRegistry(),
+        new Health(),
+        MemoryBudget.heapBytes(),
+        new InProcessTransport().onlyTo(_ -> false));
+  }
+
+  private LocalCluster(
+      Path data,
+      LocalConfig config,
+      CollectorRegistry registry,
+      Health health,
+      long heapBytes,
+      InProcessTransport transport)
+      throws IOException {
     this.config = config;
-    this.memory = MemoryBudget.forLocalCluster(heapBytes);
+    var memory = MemoryBudget.forLocalCluster(heapBytes);
+    var roles = new RoleConfigs(data, config, memory);
     var metrics = new PartsMetrics();
     registry.register(metrics);
     registry.register(new MemoryMetrics(memory));
     try {
-      var memberConfig = controlPlaneConfig(data, config, metrics.part());
+      var memberConfig = roles.controlPlane(metrics.part());
       controlPlane =
           SecuredData.start(
               memberConfig.data(),
               memberConfig.security(),
-              () -> parts.add(ControlPlane.start(memberConfig)));
+              () -> parts.add(transport.start(() -> ControlPlane.start(memberConfig))));
       controlPlaneAddress = controlPlane.serviceAddress();
-      Map<String, ItemExchange> exchanges = new ConcurrentHashMap<>();
-      parts.add(this::closeNodes);
+      var toControlPlane = transport.onlyTo(controlPlaneAddress::equals);
+      var nodeConfigs = new ArrayList<StorageNodeConfig>();
       for (String zone : ZONES) {
-        var nodeConfig = nodeConfig(data, zone, config, metrics.part());
-        var node =
-            SecuredData.start(
-                nodeConfig.data(), nodeConfig.security(), () -> startNode(nodeConfig));
-        node.registered().thenAccept(nodeId -> exchanges.put(nodeId, node.exchange()));
-        node.registered().whenComplete((nodeId, refused) -> refusal.compareAndSet(null, refused));
+        nodeConfigs.add(roles.node(zone, controlPlaneAddress, metrics.part()));
       }
+      var routerConfig = roles.router(controlPlaneAddress, exchanges);
+      var nodesStarted =
+          CompletableFuture.runAsync(
+              () -> nodeConfigs.forEach(each -> startNode(each, toControlPlane)),
+              Thread.ofPlatform().name("start-nodes")::start);
+      parts.add(() -> nodesStarted.handle((_, _) -> null).thenRun(this::closeNodes).join());
       router =
           parts.add(
-              Router.start(
-                  new RouterConfig(
-                      data.resolve("router"),
-                      config.host(),
-                      config.bind(),
-                      config.port(),
-                      /* advertisedEndpoint= */ "",
-                      List.of(controlPlaneAddress),
-                      config.account(),
-                      config.region(),
-                      ELECTION_TIMEOUT,
-                      !config.realLag(),
-                      config.insecure(),
-                      RouterConfig.LocalTriggers.ON,
-                      memory,
-                      exchanges::get,
-                      config.origins(),
-                      /* plainHttp= */ false,
-                      config.security(ProcessRole.ROUTER),
-                      config.console(),
-                      config.kinesis()),
-                  registry,
-                  health,
-                  /* az= */ null));
+              toControlPlane.start(
+                  () -> Router.start(routerConfig, registry, health, /* az= */ null)));
+      join(nodesStarted);
     } catch (IOException | RuntimeException e) {
       parts.close();
       throw e;
     }
   }
 
-  private StorageNode startNode(StorageNodeConfig nodeConfig) throws IOException {
-    var node = StorageNode.start(nodeConfig);
-    nodes.add(node);
-    return node;
+  private void startNode(StorageNodeConfig nodeConfig, InProcessTransport transport) {
+    try {
+      var node =
+          SecuredData.start(
+              nodeConfig.data(),
+              nodeConfig.security(),
+              () -> {
+                var started = transport.start(() -> StorageNode.start(nodeConfig));
+                nodes.add(started);
+                return started;
+              });
+      node.registered().thenAccept(nodeId -> exchanges.put(nodeId, node.exchange()));
+      node.registered().whenComplete((nodeId, refused) -> refusal.compareAndSet(null, refused));
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
   }
 
-  private static ControlPlaneConfig controlPlaneConfig(
-      Path data, LocalConfig config, CollectorRegistry metrics) throws IOException {
-    return new ControlPlaneConfig(
-        data.resolve("control-plane"),
-        "c1",
-        "127.0.0.1",
-        "127.0.0.1",
-        0,
-        0,
-        List.of(),
-        List.of(),
-        false,
-        3,
-        3,
-        3,
-        3,
-        config.splitNewTables(),
-        config.streamRetention(),
-        config.settings(),
-        ELECTION_TIMEOUT,
-        config.durable(),
-        metrics,
-        config.security(ProcessRole.CONTROL_PLANE),
-        config.objectStore().orDefaultIn(data));
-  }
-
-  /** A node's region is only a placement label. It is fixed, so that --region can change. */
-  private StorageNodeConfig nodeConfig(
-      Path data, String zone, LocalConfig config, CollectorRegistry metrics) throws IOException {
-    return new StorageNodeConfig(
-        data.resolve("node-" + zone.toLowerCase(java.util.Locale.ROOT)),
-        RouterConfig.DEFAULT_REGION,
-        zone,
-        "127.0.0.1",
-        "127.0.0.1",
-        0,
-        0,
-        "",
-        List.of(controlPlaneAddress),
-        "",
-        ELECTION_TIMEOUT,
-        false,
-        config.durable(),
-        config.expiryInterval(),
-        config.nodeLimits(),
-        memory,
-        config.plantedBugs(),
-        metrics,
-        config.security(ProcessRole.STORAGE_NODE),
-        config.objectStore().orDefaultIn(data));
+  /** Waits for a step, and throws its own exception, from which the caller chooses a message. */
+  private static void join(CompletableFuture<Void> step) throws IOException {
+    try {
+      step.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw cause;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   /** Waits until {@link #ready}, and moves data from an older release to the newest version. */

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Opens channels by address and keeps them until closed. Thread-safe. */
@@ -34,6 +35,7 @@ public final class GrpcChannels implements AutoCloseable {
   private final Security security;
   private final BiConsumer<String, String> tlsFailures;
   private final HostResolver resolver;
+  private final @Nullable InProcessTransport inProcess = InProcessTransport.current();
   private volatile Supplier<String> clusterId = () -> "";
 
   public GrpcChannels() {
@@ -98,6 +100,10 @@ public final class GrpcChannels implements AutoCloseable {
 
   @SuppressWarnings("deprecation") // The replacement of nameResolverFactory is a global registry.
   private ManagedChannel open(String address) {
+    var direct = inProcess == null || security.enabled() ? null : inProcess.channelTo(address);
+    if (direct != null) {
+      return direct.intercept(CallTarget.headers(address, () -> clusterId.get())).build();
+    }
     var stale = new StaleConnections(Hosts.hostOf(address), resolver);
     var builder =
         NettyChannelBuilder.forTarget(PeerNameResolver.TARGET)

@@ -10,6 +10,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -24,11 +26,13 @@ public final class GrpcServer implements AutoCloseable {
   static final int MESSAGE_BYTES_MAX = 16 << 20;
 
   private final Server server;
+  private final List<Server> servers = new ArrayList<>();
   private final EventLoopGroup events;
   private final ExecutorService executor;
 
   private GrpcServer(Server server, EventLoopGroup events, ExecutorService executor) {
     this.server = server;
+    servers.add(server);
     this.events = events;
     this.executor = executor;
   }
@@ -72,7 +76,12 @@ public final class GrpcServer implements AutoCloseable {
       GrpcTls.configure(builder, security);
     }
     try {
-      return new GrpcServer(builder.build().start(), events, executor);
+      var started = new GrpcServer(builder.build().start(), events, executor);
+      var inProcess = InProcessTransport.current();
+      if (inProcess != null && !security.enabled()) {
+        started.servers.add(inProcess.serve(host, started.port(), definitions, executor));
+      }
+      return started;
     } catch (IOException e) {
       events.shutdownGracefully(0, 1, TimeUnit.SECONDS);
       executor.shutdown();
@@ -94,13 +103,16 @@ public final class GrpcServer implements AutoCloseable {
 
   @Override
   public void close() {
-    server.shutdown();
+    servers.forEach(Server::shutdown);
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
     try {
-      if (!server.awaitTermination(500, TimeUnit.MILLISECONDS)) {
-        server.shutdownNow();
+      for (var each : servers) {
+        if (!each.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          each.shutdownNow();
+        }
       }
     } catch (InterruptedException e) {
-      server.shutdownNow();
+      servers.forEach(Server::shutdownNow);
       Thread.currentThread().interrupt();
     }
     executor.shutdown();

@@ -1,0 +1,94 @@
+package dev.stator.deploy.local;
+
+import dev.stator.control.ControlPlaneConfig;
+import dev.stator.router.RouterConfig;
+import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.memory.MemoryBudget;
+import dev.stator.runtime.security.ProcessRole;
+import dev.stator.storage.node.StorageNodeConfig;
+import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Derives the configuration of each role of a {@link LocalCluster}. */
+record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+  RouterConfig router(String controlPlaneAddress, Map<String, ItemExchange> exchanges)
+      throws IOException {
+    return new RouterConfig(
+        data.resolve("router"),
+        config.host(),
+        config.bind(),
+        config.port(),
+        /* advertisedEndpoint= */ "",
+        List.of(controlPlaneAddress),
+        config.account(),
+        config.region(),
+        ELECTION_TIMEOUT,
+        !config.realLag(),
+        config.insecure(),
+        RouterConfig.LocalTriggers.ON,
+        memory,
+        exchanges::get,
+        config.origins(),
+        /* plainHttp= */ false,
+        config.security(ProcessRole.ROUTER),
+        config.console(),
+        config.kinesis());
+  }
+
+  ControlPlaneConfig controlPlane(CollectorRegistry metrics) throws IOException {
+    return new ControlPlaneConfig(
+        data.resolve("control-plane"),
+        "c1",
+        "127.0.0.1",
+        "127.0.0.1",
+        0,
+        0,
+        List.of(),
+        List.of(),
+        false,
+        3,
+        3,
+        3,
+        3,
+        config.splitNewTables(),
+        config.streamRetention(),
+        config.settings(),
+        ELECTION_TIMEOUT,
+        config.durable(),
+        metrics,
+        config.security(ProcessRole.CONTROL_PLANE),
+        config.objectStore().orDefaultIn(data));
+  }
+
+  /** A node's region is only a placement label. It is fixed, so that --region can change. */
+  StorageNodeConfig node(String zone, String controlPlaneAddress, CollectorRegistry metrics)
+      throws IOException {
+    return new StorageNodeConfig(
+        data.resolve("node-" + zone.toLowerCase(java.util.Locale.ROOT)),
+        RouterConfig.DEFAULT_REGION,
+        zone,
+        "127.0.0.1",
+        "127.0.0.1",
+        0,
+        0,
+        "",
+        List.of(controlPlaneAddress),
+        "",
+        ELECTION_TIMEOUT,
+        false,
+        config.durable(),
+        config.expiryInterval(),
+        config.nodeLimits(),
+        memory,
+        config.plantedBugs(),
+        metrics,
+        config.security(ProcessRole.STORAGE_NODE),
+        config.objectStore().orDefaultIn(data));
+  }
+}
