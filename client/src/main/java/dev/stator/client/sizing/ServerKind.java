@@ -64,16 +64,18 @@ public enum ServerKind {
    * @throws IllegalArgumentException if an explicit size is below the minimum
    */
   public MemoryPlan plan(MemorySetting setting, Machine machine) {
-    return switch (setting) {
-      case Preset.SMALL -> plan(smallMib());
-      case Preset.AUTO ->
-          plan(Math.max(minimumMib(), machine.automaticMib(smallMib(), machinePercent)));
-      case Size size when size.mib() >= minimumMib() -> plan(size.mib());
-      case Size size ->
-          throw new IllegalArgumentException(
-              "memory must be at least %s, not %s. It covers the whole process, not only the heap."
-                  .formatted(new Size(minimumMib()), size));
-    };
+    // Not a pattern switch, because linking one would add 20 ms to every start, twice.
+    if (setting instanceof Size size) {
+      if (size.mib() < minimumMib()) {
+        throw new IllegalArgumentException(
+            "memory must be at least %s, not %s. It covers the whole process, not only the heap."
+                .formatted(new Size(minimumMib()), size));
+      }
+      return plan(size.mib());
+    }
+    return setting == Preset.SMALL
+        ? plan(smallMib())
+        : plan(Math.max(minimumMib(), machine.automaticMib(smallMib(), machinePercent)));
   }
 
   private MemoryPlan plan(long totalMib) {

@@ -1,8 +1,10 @@
 package dev.stator.deploy.settings;
 
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.CommandSpec;
@@ -10,16 +12,19 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Parses one command line with picocli. Values stay text until all sources have been merged. */
+/** Parses one command line. Values stay text until all sources have been merged. */
 final class Flags {
   private static final String CHECK_CONFIG = "--check-config";
 
   private final SettingsSchema schema;
-  private final CommandLine commandLine;
   private final Map<String, RawValue> values = new HashMap<>();
+  private boolean checkOnly;
 
   Flags(SettingsSchema schema) {
     this.schema = schema;
+  }
+
+  CommandLine commandLine() {
     var spec = CommandSpec.create().name(schema.command());
     schema.settings().forEach(setting -> spec.addOption(option(setting)));
     spec.addOption(option(ConfigFile.SETTING));
@@ -49,17 +54,44 @@ final class Flags {
         .expandAtFiles(false)
         .overwrittenOptionsAllowed(true)
         .posixClusteredShortOptionsAllowed(false);
-    commandLine = new CommandLine(spec);
-  }
-
-  CommandLine commandLine() {
-    return commandLine;
+    return new CommandLine(spec);
   }
 
   /** Returns the values by setting name. The last occurrence of a flag wins; assignments add up. */
   Map<String, RawValue> parse(List<String> arguments) {
+    return readPlain(arguments) ? values : parseWithPicocli(arguments);
+  }
+
+  /**
+   * Reads arguments of the forms {@code --name}, {@code --name value} and {@code --name=value}, or
+   * returns false if there is any other. The AOT cache cannot hold picocli's classes, so loading
+   * them would add 70 ms to every start.
+   */
+  private boolean readPlain(List<String> arguments) {
+    var settings = new HashMap<String, Setting<?>>();
+    schema.settings().forEach(setting -> settings.put(setting.flag(), setting));
+    settings.put(ConfigFile.SETTING.flag(), ConfigFile.SETTING);
+    var remaining = new ArrayDeque<>(arguments);
+    while (!remaining.isEmpty()) {
+      String[] parts = remaining.pop().split("=", 2);
+      var setting = settings.get(parts[0]);
+      if (setting == null) {
+        return false;
+      }
+      store(
+          setting,
+          parts.length == 2
+              ? parts[1]
+              : isValue(setting, remaining.peek()) ? remaining.pop() : null);
+    }
+    return true;
+  }
+
+  Map<String, RawValue> parseWithPicocli(List<String> arguments) {
+    values.clear();
     try {
-      commandLine.parseArgs(arguments.toArray(String[]::new));
+      checkOnly =
+          commandLine().parseArgs(arguments.toArray(String[]::new)).hasMatchedOption(CHECK_CONFIG);
       return values;
     } catch (UnmatchedArgumentException e) {
       String argument = e.getUnmatched().getFirst();
@@ -73,7 +105,7 @@ final class Flags {
   }
 
   boolean checkOnly() {
-    return commandLine.getParseResult().hasMatchedOption(CHECK_CONFIG);
+    return checkOnly;
   }
 
   private OptionSpec option(Setting<?> setting) {
@@ -92,18 +124,24 @@ final class Flags {
 
   /** Records a flag's value. A switch may have a value, and a missing value is reported later. */
   private IParameterPreprocessor capture(Setting<?> setting) {
-    String flagPrefix = setting.isSwitch() ? "-" : "--";
     return (remaining, _, _, context) -> {
       boolean attached = "=".equals(context.get("separator"));
-      boolean hasValue =
-          !remaining.isEmpty() && (attached || !remaining.peek().startsWith(flagPrefix));
-      String text = hasValue ? remaining.pop() : null;
-      var earlier = values.get(setting.name());
-      if (setting.takesAssignments() && text != null && earlier != null && earlier.text() != null) {
-        text = earlier.text() + "," + text;
-      }
-      values.put(setting.name(), new RawValue(text, RawValue.Source.FLAG, setting.flag()));
+      boolean hasValue = !remaining.isEmpty() && (attached || isValue(setting, remaining.peek()));
+      store(setting, hasValue ? remaining.pop() : null);
       return true;
     };
+  }
+
+  private static boolean isValue(Setting<?> setting, @Nullable String nextArgument) {
+    return nextArgument != null && !nextArgument.startsWith(setting.isSwitch() ? "-" : "--");
+  }
+
+  private void store(Setting<?> setting, @Nullable String text) {
+    var earlier = values.get(setting.name());
+    String all = text;
+    if (setting.takesAssignments() && text != null && earlier != null && earlier.text() != null) {
+      all = earlier.text() + "," + text;
+    }
+    values.put(setting.name(), new RawValue(all, RawValue.Source.FLAG, setting.flag()));
   }
 }

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,11 +48,13 @@ public final class Triggers implements AutoCloseable {
   private final TriggerMetrics metrics;
   private final FairMemory memory;
   private final Pace pace;
-  private final HttpClient http;
   private final Semaphore woken = new Semaphore(0);
   private final List<TriggerRun> runs = new ArrayList<>();
   private final Thread thread;
   private volatile boolean closing;
+
+  /** Created on first use, because it loads the trust store, which takes 60 ms of a start. */
+  private volatile @Nullable HttpClient http;
 
   /** Reports progress to the control plane and returns this router's assignments. */
   public interface ControlPlane {
@@ -79,12 +82,6 @@ public final class Triggers implements AutoCloseable {
     this.metrics = new TriggerMetrics(registry);
     this.memory = new FairMemory(memory);
     this.pace = pace;
-    this.http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .executor(Executors.newVirtualThreadPerTaskExecutor())
-            .build();
     this.thread = Thread.ofVirtual().name("triggers").start(this::run);
   }
 
@@ -208,13 +205,27 @@ public final class Triggers implements AutoCloseable {
     return switch (spec.target()) {
       case TriggerTarget.Http(var url, var property) ->
           new HttpDestination(
-              http,
+              http(),
               URI.create(url),
               timeout,
               property.isEmpty() ? null : () -> secrets.header(property));
       case TriggerTarget.Command(var line) -> new CommandDestination(line, timeout);
       case TriggerTarget.Folder(var path) -> new FolderDestination(Path.of(path));
     };
+  }
+
+  private synchronized HttpClient http() {
+    var client = http;
+    if (client == null) {
+      client =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .connectTimeout(CONNECT_TIMEOUT)
+              .executor(Executors.newVirtualThreadPerTaskExecutor())
+              .build();
+      http = client;
+    }
+    return client;
   }
 
   @Override
@@ -227,6 +238,9 @@ public final class Triggers implements AutoCloseable {
       thread.interrupt();
       Thread.currentThread().interrupt();
     }
-    http.shutdownNow();
+    var client = http;
+    if (client != null) {
+      client.shutdownNow();
+    }
   }
 }
