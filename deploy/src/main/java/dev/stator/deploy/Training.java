@@ -7,6 +7,8 @@ import dev.stator.router.Router;
 import dev.stator.router.RouterConfig;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.log.LogSetup;
+import dev.stator.runtime.log.ServerLogManager;
+import dev.stator.storage.store.NativeLibrary;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,15 +17,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
+import org.slf4j.LoggerFactory;
 
 /**
- * The workload from which the build records the AOT cache (loaded classes and method profiles). It
- * runs a cluster in one process and sends requests through a router that uses gRPC, as a deployed
- * router does. It also splits partitions, so that a real split does not pause for class loading.
+ * The workload from which the build records the AOT cache (loaded classes and method profiles).
+ * After the {@link LocalTraining}, it runs a cluster in one process with the transports of a
+ * deployed one: three replicas over TCP, and a router that uses gRPC. It also splits partitions, so
+ * that a real split does not pause for class loading.
  */
 final class Training {
-  private static final List<String> WORKLOADS = List.of("put", "get", "update", "cput");
-  private static final int SECONDS_EACH = 2;
+  /** A run of {@code stator bench}. */
+  private record Load(String workload, int connections, int seconds) {}
+
+  /**
+   * The JVM stores a method's profile only if it has optimized the method, which takes thousands of
+   * calls. One connection makes a Raft round for each put, and many connections make batches.
+   */
+  private static final List<Load> LOADS =
+      List.of(
+          new Load("get", 32, 1),
+          new Load("query", 32, 1),
+          new Load("update", 32, 1),
+          new Load("cput", 32, 1),
+          new Load("put", 64, 4),
+          new Load("put", 1, 3));
+
+  private static final Load DURING_SPLITS = new Load("put", 32, 2);
   private static final int PARTITIONS = 3;
 
   /** Of each table, so that every partition has something to be split. */
@@ -31,24 +50,28 @@ final class Training {
 
   private Training() {}
 
-  public static void main(String[] arguments) throws IOException {
-    Main.run(List.of("local", "--in-memory", "--port", "0", "--check-config"));
-    LogSetup.install(LogSetup.Form.PLAIN, Level.WARNING);
-    var folder = Files.createTempDirectory("stator-training-");
+  public static void main(String[] arguments) {
+    System.setProperty("java.util.logging.manager", ServerLogManager.class.getName());
+    int exitCode = 0;
     try (var parts = new Closing()) {
+      if (!Boolean.getBoolean("stator.packaged")) {
+        NativeLibrary.extractTo(Path.of(System.getProperty("stator.home"), "native"));
+      }
+      var folder = Files.createTempDirectory("stator-training-");
       parts.add(() -> TemporaryFolder.delete(folder));
+      LocalTraining.run(folder.resolve("local"));
+      LogSetup.install(LogSetup.Form.PLAIN, Level.WARNING);
       train(folder, parts);
+    } catch (IOException | InterruptedException | RuntimeException | Error e) {
+      LoggerFactory.getLogger(Training.class).error("The training failed", e);
+      exitCode = 1;
     }
-    System.exit(0);
+    System.exit(exitCode); // This also stops the local server.
   }
 
   private static void train(Path folder, Closing parts) throws IOException {
-    var cluster =
-        parts.add(
-            new LocalCluster(
-                folder,
-                LocalConfig.onFreePort(SLICES, /* durable= */ true),
-                new CollectorRegistry()));
+    var config = LocalConfig.onFreePort(SLICES, /* durable= */ true);
+    var cluster = parts.add(LocalCluster.overTcp(folder, config));
     cluster.awaitReady(folder);
     var router =
         parts.add(
@@ -59,12 +82,12 @@ final class Training {
                     0,
                     List.of(cluster.controlPlaneAddress())),
                 new CollectorRegistry()));
-    for (var workload : WORKLOADS) {
-      Main.run(bench(workload, router.address()));
+    for (var each : LOADS) {
+      Main.run(bench(each, router.address()));
     }
     var load =
         CompletableFuture.runAsync(
-            () -> Main.run(bench("put", router.address())), Thread.ofPlatform()::start);
+            () -> Main.run(bench(DURING_SPLITS, router.address())), Thread.ofPlatform()::start);
     var controlPlane = "--control-plane=" + cluster.controlPlaneAddress();
     for (int partition = 1; partition <= PARTITIONS; partition++) {
       Main.run(List.of("cluster", "split", Integer.toString(partition), controlPlane));
@@ -73,10 +96,12 @@ final class Training {
     Main.run(List.of("cluster", "status", controlPlane));
   }
 
-  private static List<String> bench(String workload, String endpoint) {
-    var command = new ArrayList<>(List.of("bench", workload, "--endpoint", endpoint));
-    command.addAll(List.of("--conns", "32", "--keys", "200", "--warmup", "0"));
-    command.addAll(List.of("--table", "Training", "--seconds", Integer.toString(SECONDS_EACH)));
+  private static List<String> bench(Load load, String endpoint) {
+    var command = new ArrayList<>(List.of("bench", load.workload(), "--endpoint", endpoint));
+    // A query needs a table with a sort key.
+    command.add("--table=" + (load.workload().equals("query") ? "Collections" : "Training"));
+    command.addAll(List.of("--keys=200", "--warmup=0"));
+    command.addAll(List.of("--conns=" + load.connections(), "--seconds=" + load.seconds()));
     return command;
   }
 }

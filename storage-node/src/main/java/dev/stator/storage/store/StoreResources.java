@@ -1,17 +1,11 @@
 package dev.stator.storage.store;
 
-import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.row.ValueCodec;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import org.rocksdb.Cache;
 import org.rocksdb.Env;
 import org.rocksdb.LRUCache;
-import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Priority;
 import org.rocksdb.RateLimiter;
-import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
 /**
@@ -54,44 +48,13 @@ public final class StoreResources implements AutoCloseable {
 
   /** Opens the resources for stores whose values pass through {@code codec}. */
   public static StoreResources open(StoreSizes sizes, ValueCodec codec) {
-    if (!Boolean.getBoolean("stator.packaged")) { // A package has it on java.library.path.
-      unpackLibrary();
-    }
-    RocksDB.loadLibrary();
+    NativeLibrary.load();
     return new StoreResources(sizes, codec);
   }
 
   /** Opens resources for a machine with two cores. */
   public static StoreResources open(long blockCacheBytes, long memtablesBytes) {
     return open(new StoreSizes(blockCacheBytes, memtablesBytes));
-  }
-
-  /**
-   * Unpacks the library into a directory that is deleted at once. Otherwise every killed process
-   * would leave a 17 MB file.
-   */
-  private static void unpackLibrary() {
-    try {
-      var folder = Files.createTempDirectory("stator-rocksdb-");
-      try {
-        NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
-      } finally {
-        DurableFile.delete(folder); // the loaded library stays mapped
-      }
-    } catch (IOException e) {
-      throw libraryFailure("unpacked into", e);
-    } catch (UnsatisfiedLinkError e) {
-      throw libraryFailure("loaded from", e);
-    }
-  }
-
-  private static UncheckedIOException libraryFailure(String step, Throwable cause) {
-    return new UncheckedIOException(
-        ("RocksDB's library cannot be %s the temporary directory %s (%s). That directory must be"
-                + " writable and not mounted noexec. To use another one, set"
-                + " STATOR_JAVA_OPTS=-Djava.io.tmpdir=DIR.")
-            .formatted(step, System.getProperty("java.io.tmpdir"), cause),
-        new IOException(cause));
   }
 
   public ValueCodec codec() {
