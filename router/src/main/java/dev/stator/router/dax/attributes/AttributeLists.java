@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,11 @@ public final class AttributeLists implements AutoCloseable {
 
   /** Never updated. Copying it is cheaper than a provider lookup. */
   private static final MessageDigest SHA_256 = newDigest();
+
+  private static final int ID_HINTS = 1_024;
+
+  /** The ID that was last found for each hash code of names. It saves computing SHA-256. */
+  private final AtomicLongArray idHints = new AtomicLongArray(ID_HINTS);
 
   private final Pool defined;
   private final Pool returned;
@@ -126,17 +132,31 @@ public final class AttributeLists implements AutoCloseable {
   }
 
   private @Nullable AttributeList find(long id) {
-    var list = id == AttributeList.EMPTY.id() ? AttributeList.EMPTY : defined.recent.find(id);
-    list = list != null ? list : returned.recent.find(id);
+    var list = id == AttributeList.EMPTY.id() ? AttributeList.EMPTY : findRecent(id);
     list = list != null ? list : defined.stored.find(id);
     return list != null ? list : returned.stored.find(id);
   }
 
-  /** After a hash collision with a known list, the hash of the hash is tried. */
+  private @Nullable AttributeList findRecent(long id) {
+    var list = defined.recent.find(id);
+    return list != null ? list : returned.recent.find(id);
+  }
+
   private AttributeList identify(Bytes names) {
     if (names.isEmpty()) {
       return AttributeList.EMPTY;
     }
+    int slot = names.hashCode() & (ID_HINTS - 1);
+    var list = findRecent(idHints.get(slot));
+    if (list == null || !list.encoded().equals(names)) {
+      list = identifyByHash(names);
+      idHints.set(slot, list.id());
+    }
+    return list;
+  }
+
+  /** After a hash collision with a known list, the hash of the hash is tried. */
+  private AttributeList identifyByHash(Bytes names) {
     for (var hash = sha256(names); ; hash = sha256(hash)) {
       long id = hash.buffer().getLong() >>> (Long.SIZE - ID_BITS);
       var known = find(id);

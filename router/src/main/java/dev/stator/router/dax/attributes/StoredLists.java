@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,12 +44,22 @@ final class StoredLists implements AutoCloseable {
   private static final Duration BURST = BATCH_INTERVAL.multipliedBy(200);
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
+  private static final int FOUND_IDS_MAX = 256;
+
+  /** Some IDs that one version of the properties contains. It saves a search for each reply. */
+  private record FoundIds(ClusterProperties properties, AtomicLongArray ids) {
+    FoundIds(ClusterProperties properties) {
+      this(properties, new AtomicLongArray(FOUND_IDS_MAX));
+    }
+  }
+
   private final PropertyStore properties;
   private final Security security;
   private final String prefix;
   private final long bytesMax;
   private final InstantSource clock;
   private final Map<Long, AttributeList> pending = new LinkedHashMap<>();
+  private volatile FoundIds found = new FoundIds(ClusterProperties.EMPTY);
   private long pendingBytes;
   private @Nullable Thread writer;
   private boolean failing;
@@ -71,7 +82,7 @@ final class StoredLists implements AutoCloseable {
   }
 
   @Nullable AttributeList find(long id) {
-    var property = property(id);
+    var property = property(properties.image(), id);
     if (property == null) {
       return null;
     }
@@ -84,17 +95,35 @@ final class StoredLists implements AutoCloseable {
     }
   }
 
-  private Map.@Nullable Entry<String, String> property(long id) {
+  private Map.@Nullable Entry<String, String> property(ClusterImage image, long id) {
     var keyPrefix = keyPrefix(id);
-    var first = properties.image().properties().ceilingEntry(keyPrefix);
+    var first = image.properties().ceilingEntry(keyPrefix);
     return first != null && first.getKey().startsWith(keyPrefix) ? first : null;
   }
 
   /** Stores a list in the background, unless it is stored or too much is pending. */
   void add(AttributeList list) {
-    if (list.encoded().length() <= LIST_BYTES_MAX && property(list.id()) == null) {
+    if (list.encoded().length() <= LIST_BYTES_MAX && !isStored(list.id())) {
       enqueue(list);
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The properties are the same object until one changes.
+  private boolean isStored(long id) {
+    var image = properties.image();
+    var known = found;
+    if (known.properties != image.propertySet()) {
+      known = new FoundIds(image.propertySet());
+      found = known;
+    }
+    int slot = (int) id & (FOUND_IDS_MAX - 1);
+    if (known.ids.get(slot) != id) {
+      if (property(image, id) == null) {
+        return false;
+      }
+      known.ids.set(slot, id);
+    }
+    return true;
   }
 
   private synchronized void enqueue(AttributeList list) {

@@ -22,6 +22,9 @@ public final class CborWriter {
       CBORGenerator.Feature.WRITE_MINIMAL_INTS.getMask()
           | CBORGenerator.Feature.ENCODE_USING_STANDARD_NEGATIVE_BIGINT_ENCODING.getMask();
 
+  /** Jackson needs at least 770 bytes. Unless it is given a buffer, it allocates 16,000. */
+  private static final int BUFFER_BYTES = 776;
+
   private interface Step {
     void run() throws IOException;
   }
@@ -30,7 +33,16 @@ public final class CborWriter {
   private @Nullable Embedded embedded;
 
   public CborWriter(OutputStream sink) {
-    this.generator = new CBORGenerator(JacksonContexts.create(), 0, FEATURES, null, sink);
+    this.generator =
+        new CBORGenerator(
+            JacksonContexts.create(),
+            /* stdFeatures= */ 0,
+            FEATURES,
+            /* codec= */ null,
+            sink,
+            new byte[BUFFER_BYTES],
+            /* offset= */ 0,
+            /* bufferRecyclable= */ false);
   }
 
   public CborWriter beginArray(int length) {

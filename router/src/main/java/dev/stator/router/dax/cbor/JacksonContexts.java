@@ -14,6 +14,7 @@ import com.fasterxml.jackson.core.util.BufferRecycler;
 final class JacksonContexts {
   private static final StreamReadConstraints READ_LIMITS =
       StreamReadConstraints.builder().maxNameLength(1 << 20).build();
+  private static final BufferRecycler BUFFERS = new SmallBuffers();
 
   private JacksonContexts() {}
 
@@ -22,21 +23,29 @@ final class JacksonContexts {
         READ_LIMITS,
         StreamWriteConstraints.defaults(),
         ErrorReportConfiguration.defaults(),
-        new SmallBuffers(),
+        BUFFERS,
         ContentReference.redacted(),
         /* managedResource= */ false);
   }
 
+  /** Allocates small buffers and keeps none, so that all threads can share it. */
   private static final class SmallBuffers extends BufferRecycler {
-    /** The generator needs at least 770 bytes. */
+    private static final int LENGTH_MIN = 64;
+
     @Override
-    protected int byteBufferLength(int kind) {
-      return 800;
+    public byte[] allocByteBuffer(int kind, int lengthMin) {
+      return new byte[Math.max(lengthMin, LENGTH_MIN)];
     }
 
     @Override
-    protected int charBufferLength(int kind) {
-      return 64;
+    public char[] allocCharBuffer(int kind, int lengthMin) {
+      return new char[Math.max(lengthMin, LENGTH_MIN)];
     }
+
+    @Override
+    public void releaseByteBuffer(int kind, byte[] buffer) {}
+
+    @Override
+    public void releaseCharBuffer(int kind, char[] buffer) {}
   }
 }

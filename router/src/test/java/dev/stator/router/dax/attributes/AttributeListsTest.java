@@ -85,6 +85,14 @@ class AttributeListsTest {
   }
 
   @Test
+  void namesWithTheSameHashCodeHaveDifferentIds() {
+    assertEquals(names("Aa").encoded().hashCode(), names("BB").encoded().hashCode());
+    long first = lists.idForReply(names("Aa"));
+    assertNotEquals(first, lists.idForReply(names("BB")));
+    assertEquals(first, lists.idForReply(names("Aa")));
+  }
+
+  @Test
   void otherRoutersKnowDefinedAndReturnedLists() {
     long defined = lists.define(names("ä", "b"));
     long returned = lists.idForReply(names("c"));
@@ -127,6 +135,7 @@ class AttributeListsTest {
   void aWriteStoresItsListAgainAfterAnEviction() {
     long id = lists.define(names("a"));
     awaitStored("defined", id);
+    assertEquals(id, lists.forWrite(id).id()); // Records that the list is stored.
     map.set(map.get().withProperties(ClusterProperties.EMPTY));
     Await.until(
         "the list is stored again",
