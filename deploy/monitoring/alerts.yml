@@ -552,6 +552,6 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Changes were dropped before they were backed up
-          description: Point-in-time recovery has a gap, or a running backup has failed. The tables are not affected.
+          summary: The change feed dropped changes that a consumer had not read
+          description: A backup, point-in-time recovery or a Kinesis destination has a gap, or another region needs a new copy. The tables are not affected.
           runbook_url: docs/runbook.md#statorchangefeedoverflowed
