@@ -19,7 +19,7 @@ public record FeedOptions(
 
   /** For a distant sink that does not depend on the order of changes. */
   public static final FeedOptions PIPELINED =
-      new FeedOptions(32, 1000, 512 << 10, Duration.ofMillis(50));
+      new FeedOptions(32, 1000, 512 << 10, Duration.ofMillis(100));
 
   /** For a sink that needs each partition's changes in order. */
   public static final FeedOptions ORDERED =
