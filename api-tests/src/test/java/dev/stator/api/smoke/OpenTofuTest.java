@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.api.harness.PrivateNetwork;
+import dev.stator.testing.Await;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Prerequisites;
@@ -19,21 +20,30 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applies the configuration in docs/terraform.md, in a network that has only loopback. */
+/** Applies the configurations in the docs, in a network that has only loopback. */
 @Soak
 class OpenTofuTest {
   private static final Path PLUGINS =
       Path.of(
           System.getProperty("user.home"), ".cache/stator/terraform-provider-aws-6.46.0/plugins");
   private static final Pattern HCL_BLOCK = Pattern.compile("(?s)```hcl\n(.*?)```");
+  private static final Pattern NGINX_BLOCK = Pattern.compile("(?s)```nginx\n(.*?)```");
+  private static final String NGINX_CONFIG =
+      """
+      daemon off; master_process off; user root; pid nginx.pid; error_log stderr;
+      events {}
+      http {
+        access_log off; client_body_temp_path body; proxy_temp_path proxy;
+        fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
+        $SERVER
+      }
+      """;
 
   @TempDir Path directory;
 
   @Test
   void theSecondPlanIsEmptyAndDestroyRemovesEverything() throws IOException {
-    Prerequisites.program("tofu");
-    Prerequisites.require(Files.isDirectory(PLUGINS), PLUGINS + " does not exist");
-    writeConfiguration();
+    writeConfiguration("docs/terraform.md");
     try (var network = new PrivateNetwork(directory);
         var stator =
             LocalStator.start(
@@ -63,9 +73,43 @@ class OpenTofuTest {
     }
   }
 
-  /** The mirror's first directory is the host in the provider's source address. */
-  private void writeConfiguration() throws IOException {
-    var page = Files.readString(Checkout.ROOT.resolve("docs/terraform.md"));
+  @Test
+  void aReplicaBlockCreatesAndDeletesTheReplica() throws IOException {
+    var page = writeConfiguration("docs/global-tables/README.md");
+    var proxyConfig =
+        Files.writeString(
+            directory.resolve("nginx.conf"),
+            NGINX_CONFIG.replace(
+                "$SERVER", NGINX_BLOCK.matcher(page).results().findFirst().orElseThrow().group(1)));
+    var nginx = Prerequisites.program("nginx").toString();
+    var proxy =
+        TestProcess.command(
+            new ArrayList<>(
+                List.of(nginx, "-p", directory.toString(), "-c", proxyConfig.toString())));
+    var regions = TestProcess.stator("local", "--in-memory", "--regions=us-east-1,eu-west-1");
+    try (var network = new PrivateNetwork(directory);
+        var _ = TestProcess.start(network.enter(proxy));
+        var stator = LocalStator.start(network.enter(regions))) {
+      Await.until("nginx listens", () -> network.get("127.0.0.1", 8080, "/").status() == 200);
+      tofu(network, stator, "init", "-plugin-dir=" + PLUGINS);
+      assertContains(tofu(network, stator, "apply", "-auto-approve"), "1 added");
+      assertContains(tofu(network, stator, "plan", "-detailed-exitcode"), "No changes.");
+      var replica = "{\"ResourceArn\":\"arn:aws:dynamodb:eu-west-1:000000000000:table/orders\"}";
+      assertContains(
+          network.call("127.0.0.1", 8001, "eu", "ListTagsOfResource", replica).text(), "shop");
+
+      assertContains(tofu(network, stator, "destroy", "-auto-approve"), "1 destroyed");
+      assertContains(network.call("127.0.0.1", 8001, "eu", "ListTables", "{}").text(), "[]");
+    }
+  }
+
+  /**
+   * Returns the page. The mirror's first directory is the host in the provider's source address.
+   */
+  private String writeConfiguration(String path) throws IOException {
+    Prerequisites.program("tofu");
+    Prerequisites.require(Files.isDirectory(PLUGINS), PLUGINS + " does not exist");
+    var page = Files.readString(Checkout.ROOT.resolve(path));
     Files.write(
         directory.resolve("main.tf"),
         HCL_BLOCK.matcher(page).results().map(block -> block.group(1)).toList());
@@ -81,13 +125,17 @@ class OpenTofuTest {
           """
               .formatted(hosts.findFirst().orElseThrow().getFileName()));
     }
+    return page;
   }
 
   private String tofu(PrivateNetwork network, LocalStator stator, String... arguments) {
     var command = TestProcess.command(new ArrayList<>(List.of("tofu")));
     command.command().addAll(List.of(arguments));
     command.command().addAll(List.of("-no-color", "-input=false"));
-    var environment = stator.asAdministrator(command).directory(directory.toFile()).environment();
+    var environment = command.directory(directory.toFile()).environment();
+    if (stator.endpoint().getScheme().equals("https")) {
+      stator.asAdministrator(command);
+    }
     // Only the documented provider block may select the endpoints.
     environment.keySet().removeIf(name -> name.matches("AWS_ENDPOINT_URL|TF_.*|(?i:.*_proxy)"));
     environment.put("HOME", directory.toString());
