@@ -16,6 +16,9 @@ import dev.stator.router.global.GlobalTables;
 import dev.stator.router.global.exchange.GlobalTableClient;
 import dev.stator.router.global.exchange.RecordExchange;
 import dev.stator.router.global.exchange.TableInspector;
+import dev.stator.router.global.settings.RecordEditor;
+import dev.stator.router.global.settings.SettingKeys;
+import dev.stator.router.global.settings.TableSettings;
 import dev.stator.router.operation.TestRouter;
 import dev.stator.router.property.PropertyStore;
 import java.time.InstantSource;
@@ -93,11 +96,15 @@ class ReplicaReconcilerTest {
             Replica.of(REGION, 1, Status.CREATING, "")));
     write(List.of(new Binding("id", 1).addTo(table())));
 
+    var editor = new RecordEditor(records.record(image(), "id"), REGION, 1);
+    editor.shareAll(TableSettings.of(image(), table()));
+    editor.share(SettingKeys.STREAM, SettingKeys.DEFAULT_STREAM_VIEW);
+    write(List.of(GlobalTables.replace(image(), "id", editor.record())));
+
     for (int i = 0; i < 10; i++) {
       step(image());
+      assertEquals(Status.CREATING, self().status());
     }
-
-    assertEquals(Status.CREATING, self().status());
   }
 
   private void requestAdoption() {
