@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * @param incarnation counts how often the region was added. An entry replaces all entries with
  *     lower incarnations.
  * @param adoptedTableUuid the existing table that becomes the replica, or empty to create a table
- * @param failure why the replica could not be created, or empty
+ * @param failure why the replica could not be created or did not complete its copy, or empty
  * @param appliedClock the {@link Setting#clock} up to which the region has applied the settings
  * @param overrides the settings that differ in this region
  */
@@ -74,9 +74,16 @@ public record Replica(
     return merge(of(region, incarnation, next, ""));
   }
 
+  /** Returns the replica as DELETING. A CREATING replica remains {@link #isIncomplete}. */
   public Replica leaving(Removal request) {
+    var reason = status == Status.CREATING ? "Removed while it was being created." : "";
     return merge(
-        new Replica(region, incarnation, Status.DELETING, request, "", "", 0, new TreeMap<>()));
+        new Replica(region, incarnation, Status.DELETING, request, "", reason, 0, new TreeMap<>()));
+  }
+
+  /** Whether this member may lack items, because it is not known to have become ACTIVE. */
+  public boolean isIncomplete() {
+    return status == Status.CREATING || !failure.isEmpty();
   }
 
   public Replica failed(String reason) {

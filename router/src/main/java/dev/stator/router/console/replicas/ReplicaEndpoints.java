@@ -1,6 +1,7 @@
 package dev.stator.router.console.replicas;
 
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.global.Replica;
 import dev.stator.router.console.endpoint.ConsoleEndpoint;
 import dev.stator.router.console.endpoint.ConsoleException;
 import dev.stator.router.console.endpoint.ConsoleJson;
@@ -51,7 +52,7 @@ public final class ReplicaEndpoints {
                 new ReplicaView(
                     replica.region(),
                     ReplicaStatuses.of(global, replica),
-                    replica.failure(),
+                    replica.status() == Replica.Status.CREATION_FAILED ? replica.failure() : "",
                     links.get(replica.region())))
             .toList();
     return new ReplicaList(services.region(), paired, replicas);

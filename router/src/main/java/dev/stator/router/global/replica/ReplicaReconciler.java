@@ -159,16 +159,16 @@ final class ReplicaReconciler {
   /**
    * The table accepts writes before the replica is ACTIVE, so that a waiter can rely on that.
    *
-   * <p>A leaving replica waits for an ACTIVE peer. So if only new replicas remain, the others left
-   * before their copies were complete.
+   * <p>A leaving replica waits for an ACTIVE peer. So if only incomplete replicas remain, the
+   * others left before the copies were complete.
    */
   private boolean join(State state, TableRecord table) {
     var open = ReplicaTables.identity(state.global(), state.self(), true);
     var closed = ReplicaTables.identity(state.global(), state.self(), false);
     if (!open.equals(table.schema().replica())
-        && state.peers().stream().allMatch(peer -> peer.status() == Status.CREATING)) {
+        && state.peers().stream().allMatch(Replica::isIncomplete)) {
       LOG.warn(
-          "The replica of table {} stays CREATING: the other replicas were removed before its copy was complete. Their regions keep their tables. Delete this one.",
+          "The replica of table {} stays CREATING: the other replicas were removed before its copy was complete. Their regions keep their tables. Delete this table and that of every other incomplete replica.",
           table.name());
       return true;
     }

@@ -90,20 +90,53 @@ class ReplicaReconcilerTest {
 
   @Test
   void aNewReplicaStaysClosedIfItsPeersAreEvicted() {
-    store(
-        List.of(
-            Replica.of("eu-west-1", 1, Status.EVICTED, ""),
-            Replica.of(REGION, 1, Status.CREATING, "")));
+    startJoining(Replica.of("eu-west-1", 1, Status.EVICTED, ""));
+
+    assertStaysClosed();
+  }
+
+  @Test
+  void aNewReplicaStaysClosedIfItsPeerLeavesWithAnIncompleteCopy() {
+    startJoining(Replica.of("eu-west-1", 1, Status.CREATING, "").leaving(Removal.DELETE_TABLE));
+
+    assertStaysClosed();
+  }
+
+  @Test
+  void aNewReplicaJoinsALeavingPeerWithACompleteCopy() {
+    startJoining(Replica.of("eu-west-1", 1, Status.ACTIVE, "").leaving(Removal.DELETE_TABLE));
+
+    step(image());
+
+    assertNotNull(table().schema().replica());
+  }
+
+  @Test
+  void incompleteReplicasAreDeletedOnceAllOfThemLeave() {
+    startJoining(Replica.of("eu-west-1", 1, Status.CREATING, "").leaving(Removal.DELETE_TABLE));
+    var global = records.record(image(), "id").with(self().leaving(Removal.DELETE_TABLE));
+    write(List.of(GlobalTables.replace(image(), "id", global)));
+
+    step(image());
+
+    assertNull(table());
+  }
+
+  private void startJoining(Replica peer) {
+    store(List.of(peer, Replica.of(REGION, 1, Status.CREATING, "")));
     write(List.of(new Binding("id", 1).addTo(table())));
 
     var editor = new RecordEditor(records.record(image(), "id"), REGION, 1);
     editor.shareAll(TableSettings.of(image(), table()));
     editor.share(SettingKeys.STREAM, SettingKeys.DEFAULT_STREAM_VIEW);
     write(List.of(GlobalTables.replace(image(), "id", editor.record())));
+  }
 
+  private void assertStaysClosed() {
     for (int i = 0; i < 10; i++) {
       step(image());
       assertEquals(Status.CREATING, self().status());
+      assertNull(table().schema().replica());
     }
   }
 
