@@ -1,6 +1,5 @@
 package dev.stator.control.scaling;
 
-import dev.stator.model.error.RequestException;
 import dev.stator.model.scaling.ScheduledAction;
 import dev.stator.proto.scaling.RunTimes;
 import java.util.Comparator;
@@ -31,16 +30,16 @@ record DueAction(ScheduledAction action, long runMillis, long nextMillis) {
   }
 
   private static DueAction of(ScheduledAction action, long nowMillis) {
-    RunTimes times;
     try {
-      times = RunTimes.of(action.schedule(), action.dueMillis());
-    } catch (RequestException e) {
+      var times = RunTimes.of(action.schedule(), action.dueMillis());
+      return new DueAction(
+          action, times.latest(action.dueMillis(), nowMillis), times.after(nowMillis));
+    } catch (RuntimeException e) {
+      // One invalid schedule must not stop the scaling of other targets.
       // The router that accepted it may know a time zone that this Java runtime does not.
-      LOG.error("Scheduled action {} runs for the last time: {}", action.name(), e.getMessage());
+      LOG.error("Scheduled action {} runs for the last time: {}", action.name(), e.toString());
       return new DueAction(action, action.dueMillis(), ScheduledAction.NEVER);
     }
-    return new DueAction(
-        action, times.latest(action.dueMillis(), nowMillis), times.after(nowMillis));
   }
 
   /** Returns the actions with this one moved to its next run. */

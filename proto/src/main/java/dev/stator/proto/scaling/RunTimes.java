@@ -6,6 +6,7 @@ import dev.stator.model.error.RequestException;
 import dev.stator.model.scaling.Schedule;
 import java.text.ParseException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -61,7 +62,7 @@ public final class RunTimes {
     }
     var cron = CRON.matcher(schedule.expression());
     if (cron.matches()) {
-      return new RunTimes(schedule, cron(cron.group(1), zone));
+      return new RunTimes(schedule, cron(cron.group(1), zone, anchorMillis));
     }
     throw RequestException.validation(
         "Schedule expressions must have the following syntax: rate(<number> <minutes|hours|days>), cron(<minutes> <hours> <day-of-month> <month> <day-of-week> <year>) or at(yyyy-MM-ddTHH:mm:ss).");
@@ -127,8 +128,7 @@ public final class RunTimes {
   }
 
   /** The syntax is that of Quartz without the seconds. */
-  @SuppressWarnings("JavaUtilDate")
-  private static LongUnaryOperator cron(String fields, ZoneId zone) {
+  private static LongUnaryOperator cron(String fields, ZoneId zone, long anchorMillis) {
     // Quartz does not limit years, and stores every year of a range.
     if (NUMBER
         .matcher(fields)
@@ -136,17 +136,42 @@ public final class RunTimes {
         .anyMatch(number -> Double.parseDouble(number.group()) > YEAR_MAX)) {
       throw invalidCron(fields, "No value can be greater than " + YEAR_MAX);
     }
-    CronExpression cron;
     try {
-      cron = new CronExpression("0 " + fields);
+      var cron = new CronExpression("0 " + fields);
+      cron.setTimeZone(TimeZone.getTimeZone(ZoneOffset.UTC));
+      LongUnaryOperator times = millis -> cronAfter(cron, zone, millis);
+      // Quartz parses some invalid fields, such as an empty list, and fails when it evaluates them.
+      long _ = times.applyAsLong(anchorMillis);
+      return times;
     } catch (ParseException e) {
       throw invalidCron(fields, String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      throw invalidCron(fields, "A field has no valid value");
     }
-    cron.setTimeZone(TimeZone.getTimeZone(zone));
-    return millis -> {
-      var next = cron.getNextValidTimeAfter(new Date(millis));
-      return next == null ? NEVER : next.getTime();
-    };
+  }
+
+  /**
+   * Evaluates a UTC expression on local time, because Quartz mishandles daylight saving. A skipped
+   * time does not run, and a repeated time runs at its second occurrence.
+   */
+  @SuppressWarnings("JavaUtilDate")
+  private static long cronAfter(CronExpression cron, ZoneId zone, long millis) {
+    var rules = zone.getRules();
+    var instant = Instant.ofEpochMilli(millis);
+    var local = LocalDateTime.ofInstant(instant, zone);
+    var overlap = rules.getTransition(local);
+    if (overlap != null && instant.isBefore(overlap.getInstant())) {
+      // All repeated times have their second occurrence ahead.
+      local = overlap.getDateTimeAfter().minusSeconds(1);
+    }
+    do {
+      var next = cron.getNextValidTimeAfter(Date.from(local.toInstant(ZoneOffset.UTC)));
+      if (next == null) {
+        return NEVER;
+      }
+      local = LocalDateTime.ofInstant(next.toInstant(), ZoneOffset.UTC);
+    } while (rules.getValidOffsets(local).isEmpty());
+    return local.atZone(zone).withLaterOffsetAtOverlap().toInstant().toEpochMilli();
   }
 
   private static RequestException invalidCron(String fields, String reason) {

@@ -68,12 +68,32 @@ class RunTimesTest {
         "cron(0 9 * * *)",
         "cron(0 9 * * 2 *)",
         "cron(60 9 * * ? *)",
+        "cron(L 9 * * ? *)",
+        "cron(, 9 * * ? *)",
         "cron(0 0 9 * * ? *)",
         "cron(0 9 * * ? 2026-2000000000)"
       })
   void invalidExpressionsAreRejected(String expression) {
     assertThrows(
         RequestException.class, () -> RunTimes.of(new Schedule(expression, null, null, null), NOW));
+  }
+
+  /** 27 March 2027 is a Saturday, and Jerusalem skips 02:30 on the Friday before. */
+  @Test
+  void aNearestWeekdayWithoutThatTimeIsSkipped() {
+    var times =
+        RunTimes.of(new Schedule("cron(30 2 27W * ? *)", "Asia/Jerusalem", null, null), NOW);
+
+    assertEquals(millis("2027-04-26T23:30"), times.after(millis("2027-03-01T00:00")));
+  }
+
+  /** Berlin has 02:30 at 00:30 and at 01:30 UTC. */
+  @ParameterizedTest
+  @ValueSource(strings = {"00:00", "00:30", "00:45", "01:00", "01:29"})
+  void aRepeatedTimeRunsAtItsSecondOccurrence(String now) {
+    var times = RunTimes.of(new Schedule("cron(30 2 * * ? *)", "Europe/Berlin", null, null), NOW);
+
+    assertEquals(millis("2026-10-25T01:30"), times.after(millis("2026-10-25T" + now)));
   }
 
   @Test
