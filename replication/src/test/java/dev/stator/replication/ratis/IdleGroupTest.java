@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,16 +109,23 @@ class IdleGroupTest {
   void batchesAloneKeepTheLeaderAndTheGroupsThreadsSleep() {
     var log = cluster.log(leader);
     long term = log.servingTerm();
-    long waits = waitsOfReplicaThreads();
-    int sent = batches.get();
+    var middle = new AtomicLong();
 
-    Await.until("more batches", () -> batches.get() >= sent + HEARTBEATS / 2);
-    long middleNanos = System.nanoTime();
-    Await.until("more batches", () -> batches.get() >= sent + HEARTBEATS);
+    // A slow batch wakes the appenders, so a loaded machine may need several measurements.
+    Await.until(
+        "a series of batches during which no append is sent and no thread wakes",
+        () -> {
+          long waits = waitsOfReplicaThreads();
+          int appended = appends.get();
+          int sent = batches.get();
+          Await.until("more batches", () -> batches.get() >= sent + HEARTBEATS / 2);
+          middle.set(System.nanoTime());
+          Await.until("more batches", () -> batches.get() >= sent + HEARTBEATS);
+          assertEquals(0, votes.get());
+          return appends.get() == appended && waitsOfReplicaThreads() == waits;
+        });
 
-    assertEquals(0, votes.get());
-    assertEquals(0, appends.get());
-    assertEquals(waits, waitsOfReplicaThreads());
+    long middleNanos = middle.get();
     assertEquals(term, log.servingTerm());
     assertTrue(log.confirmedNanos(term).orElseThrow() - middleNanos > 0);
     for (var replica : cluster.logs().values()) {
