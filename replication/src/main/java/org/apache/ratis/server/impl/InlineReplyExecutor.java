@@ -6,21 +6,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.util.TimeDuration;
 
 /**
  * Replaces a division's executor, so that a follower replies on the thread that fsynced the
  * entries. Ratis would wake a pool thread for each reply. Tasks from other threads still go to the
  * pool.
  *
- * <p>The reply takes the log's write lock. A holder of that lock waits for the log's thread only if
- * the log's queue is full. A follower's queue never is: the leader sends further entries only after
- * a reply, and a request is far smaller than the queue.
+ * <p>The reply takes the log's write lock, whose holder may be waiting for room in the queue of the
+ * log's thread. That thread therefore replies only if it gets the lock without waiting.
  */
 public final class InlineReplyExecutor extends AbstractExecutorService {
   private final ExecutorService pool;
+  private final RaftLogBase log;
   private final BooleanSupplier onLogThread;
 
-  private InlineReplyExecutor(ExecutorService pool, BooleanSupplier onLogThread) {
+  private InlineReplyExecutor(ExecutorService pool, RaftLogBase log, BooleanSupplier onLogThread) {
+    this.log = log;
     this.pool = pool;
     this.onLogThread = onLogThread;
   }
@@ -30,7 +33,9 @@ public final class InlineReplyExecutor extends AbstractExecutorService {
     try {
       var field = RaftServerImpl.class.getDeclaredField("serverExecutor");
       field.setAccessible(true);
-      field.set(division, new InlineReplyExecutor(pool, onLogThread));
+      field.set(
+          division,
+          new InlineReplyExecutor(pool, (RaftLogBase) division.getRaftLog(), onLogThread));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("cannot replace the executor of this version of Ratis", e);
     }
@@ -38,10 +43,20 @@ public final class InlineReplyExecutor extends AbstractExecutorService {
 
   @Override
   public void execute(Runnable task) {
-    if (onLogThread.getAsBoolean()) {
-      task.run();
-    } else {
+    if (!onLogThread.getAsBoolean() || !tryRun(task)) {
       pool.execute(task);
+    }
+  }
+
+  private boolean tryRun(Runnable task) {
+    try (var lock = log.tryWriteLock(TimeDuration.ZERO)) {
+      if (lock != null) {
+        task.run();
+      }
+      return lock != null;
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 
