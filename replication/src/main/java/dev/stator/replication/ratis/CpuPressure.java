@@ -1,7 +1,5 @@
 package dev.stator.replication.ratis;
 
-import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
@@ -23,7 +21,7 @@ final class CpuPressure implements BooleanSupplier {
   private volatile boolean queried;
 
   /**
-   * @param load the share of CPU in use since its last call, or a negative number if unknown
+   * @param load the share of CPU recently in use, or a negative number if unknown
    */
   CpuPressure(DoubleSupplier load) {
     this.load = load;
@@ -34,10 +32,7 @@ final class CpuPressure implements BooleanSupplier {
     if (fixed != null) {
       return new CpuPressure(Boolean.parseBoolean(fixed) ? () -> 1 : () -> 0);
     }
-    return new CpuPressure(() ->
-        ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-            ? system.getCpuLoad()
-            : -1);
+    return new CpuPressure(MachineLoad.SHARED::get);
   }
 
   @Override
