@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * commands. There is no linger after an entry of one command.
  *
  * <p><b>Short of CPU.</b> On a busy machine a round costs other clients more than a linger does.
- * The linger then waits for all n commands, for up to half of the round's duration, and a second
- * entry is sent only when it is full. Commands that arrive one at a time would still run rounds
- * back to back. So after a round that was delayed by queueing ({@link Congestion}), a small batch
- * of several clients waits for as long as that delay. A single client never waits.
+ * The linger is then longer, and waits for n commands beyond those already queued. A second entry
+ * is sent only when it is full. Commands that arrive one at a time would still run rounds back to
+ * back. So after a round that was delayed by queueing ({@link Congestion}), a small batch of
+ * several clients waits for as long as that delay. A single client with one command at a time never
+ * waits.
  *
  * <p><b>Background commands.</b> A command that no client waits for, such as index rows, joins the
  * next entry. If nothing else arrives it gets its own entry, but not within an interval after the
@@ -322,16 +323,23 @@ final class GroupCommit<R> {
   /** Starts the linger after a round, because the batch's clients may send again soon. */
   private void startLinger(Batch<R> batch) {
     shortOfCpu = log.isShortOfCpu();
-    int commands = batch.commands().size();
-    lingerCommands = shortOfCpu && commands > 1 ? commands : commands / 2;
     long thisRound = ++round;
     long roundNanos = nanoClock.getAsLong() - batch.sentNanos;
-    long lingerNanos =
-        shortOfCpu
-            ? Math.min(roundNanos / 2, ReplicaLimits.BUSY_LINGER_NANOS_MAX)
-            : Math.min(roundNanos / 4, ReplicaLimits.LINGER_NANOS_MAX);
+    int commands = batch.commands().size();
+    int answered = commands - batch.background;
+    int clients = answered + queue.size() - backgroundQueued;
+    long lingerNanos;
+    if (shortOfCpu) {
+      lingerCommands = answered > 1 ? clients : 0;
+      lingerNanos =
+          Math.min(
+              Math.max(roundNanos / 2, answered * ReplicaLimits.BUSY_LINGER_NANOS_PER_COMMAND),
+              ReplicaLimits.BUSY_LINGER_NANOS_MAX);
+    } else {
+      lingerCommands = commands / 2;
+      lingerNanos = Math.min(roundNanos / 4, ReplicaLimits.LINGER_NANOS_MAX);
+    }
     long delayNanos = congestion.delayNanos(roundNanos);
-    int clients = commands - batch.background + queue.size() - backgroundQueued;
     congested =
         shortOfCpu
             && clients > 1

@@ -17,7 +17,10 @@ public final class ReplicaLimits {
   public static final long LINGER_NANOS_MAX = 2_000_000;
 
   /** The same while the machine is short of CPU. */
-  public static final long BUSY_LINGER_NANOS_MAX = 5_000_000;
+  public static final long BUSY_LINGER_NANOS_MAX = 10_000_000;
+
+  /** How long a busy machine waits for each client of the last entry to send again. */
+  public static final long BUSY_LINGER_NANOS_PER_COMMAND = 500_000;
 
   /** The shortest interval between entries that carry only background commands. */
   public static final long BACKGROUND_INTERVAL_NANOS = 10_000_000;

@@ -144,12 +144,13 @@ class GroupCommitTest {
   void aBusyMachineLingersForAllClientsOfTheLastEntry() {
     shortOfCpu = true;
     round(1, "a", "b", "c", "d");
+    propose("early");
     nowNanos += 1_000_000;
     applied(1);
     List.of("e", "f", "g").forEach(this::propose);
     assertEquals(2, entries.size());
     propose("h");
-    assertEquals(List.of("e", "f", "g", "h"), entries.getLast());
+    assertEquals(List.of("early", "e", "f", "g", "h"), entries.getLast());
   }
 
   @Test
