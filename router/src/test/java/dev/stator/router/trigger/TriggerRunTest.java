@@ -238,8 +238,8 @@ class TriggerRunTest {
       assertEquals(List.of(range(1, 6), range(3, 6), range(4, 6)), endpoint.events());
       assertEquals(1, rig.tracker.health().givenUp(), "the third, and no other");
       assertEquals(5, rig.tracker.health().delivered());
-      put(1);
       endpoint.answer(event -> new Answer(200, "{\"batchItemFailures\": [{\"item\": 1}]}"));
+      put(1);
       Await.until("it is given up", () -> rig.next(1) == 8);
       assertEquals(2, rig.tracker.health().givenUp(), "an answer without sense is a failure");
     }
