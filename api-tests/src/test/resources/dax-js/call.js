@@ -23,12 +23,20 @@ const decodeBinaries = (key, value) => (key === 'B' ? binary(value) : key === 'B
 const encodeBinaries = (_, value) =>
   value === null ? undefined : value?.type === 'Buffer' ? Buffer.from(value.data).toString('base64') : value
 
+const CALL_TIMEOUT_MILLIS = 15_000
+
+/**
+ * The client never completes a call on a pooled connection that the server has closed.
+ * @returns {Promise<never>}
+ */
+const timeout = () => new Promise((_, reject) => setTimeout(() => reject(new Error('no answer in time')), CALL_TIMEOUT_MILLIS))
+
 /** @param {string} line */
 async function call(line) {
   const space = line.indexOf(' ')
   const method = line[0].toLowerCase() + line.slice(1, space)
   try {
-    const body = await dax[method](JSON.parse(line.slice(space + 1), decodeBinaries))
+    const body = await Promise.race([dax[method](JSON.parse(line.slice(space + 1), decodeBinaries)), timeout()])
     return { error: '', message: '', local: false, body }
   } catch (/** @type {any} */ error) {
     const body = { CancellationReasons: error.cancellationReasons }
