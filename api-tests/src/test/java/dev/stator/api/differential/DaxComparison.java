@@ -38,6 +38,7 @@ public final class DaxComparison {
               "|",
               "reserved keyword",
               "Syntax error",
+              "The expression can not be empty",
               "redundant parentheses",
               "section can only be used once",
               "ExpressionAttribute(Names|Values) (must not be empty|can only be|contains invalid|unused)",
