@@ -88,7 +88,7 @@ final class Lane {
     }
   }
 
-  /** The run is over and this operation has outlasted all patience. */
+  /** The run is over and this operation has timed out. */
   void abandon() {
     if (phase != Phase.FINISHED) {
       disconnect();
