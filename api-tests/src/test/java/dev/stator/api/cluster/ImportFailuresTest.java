@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.client.cluster.ServerProcess;
+import java.util.List;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.StoreDirectory;
 import dev.stator.client.cluster.ClusterSpec;
@@ -58,7 +60,11 @@ class ImportFailuresTest {
 
       String cancelled = startImport(client, "Cancelled");
       Await.until("rows are loaded", () -> job(cluster, cancelled).progress().items() > 0);
+      // Without a majority, the import cannot finish while the command starts.
+      var majority = List.of(cluster.process("n1"), cluster.process("n2"));
+      majority.forEach(ServerProcess::pause);
       stator(cluster, "backup", "jobs", "--cancel", cancelled);
+      majority.forEach(ServerProcess::resume);
       Await.until("the import is cancelled", () -> job(cluster, cancelled).ended());
       assertEquals(DataJob.State.CANCELLED, job(cluster, cancelled).state());
       assertFalse(client.call("ListTables", "{}").text().contains("Cancelled"));
