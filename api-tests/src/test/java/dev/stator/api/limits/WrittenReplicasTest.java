@@ -43,7 +43,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
  * Writes large items to many partitions while a storage node is killed and restarted. Their logs
- * would not fit into a node's heap. Each node has 128 written replicas. The replication module's
+ * would not fit into a node's heap. Each node has 120 written replicas. The replication module's
  * LogLimitsTest checks the log's limits in CI.
  */
 @Soak
@@ -56,7 +56,9 @@ class WrittenReplicasTest {
   /** A table with 12,000 WCU starts with 12 partitions. */
   private static final int FIRST_PARTITIONS = 12;
 
-  private static final int PARTITIONS_PER_TABLE = 32;
+  /** With the partitions between the tables, that is close to a node's limit of 128 replicas. */
+  private static final int PARTITIONS_PER_TABLE = 30;
+
   private static final int LARGE_ITEM_BYTES = 200_000;
   private static final int LARGEST_ITEM_BYTES = 400_000;
 
