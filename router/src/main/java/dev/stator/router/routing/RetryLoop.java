@@ -43,7 +43,7 @@ final class RetryLoop {
   /** Calls, by node, that timed out but may still be answered. */
   private final Map<String, CompletableFuture<StorageReply>> unanswered = new HashMap<>(4);
 
-  /** Nodes whose attempt timed out. Leader hints that name them are ignored. */
+  /** Nodes whose attempt timed out and has not ended. Leader hints that name them are ignored. */
   private final Set<String> silent = new HashSet<>(4);
 
   /** The number of failed attempts since the last pause. */
@@ -168,6 +168,7 @@ final class RetryLoop {
         return late;
       }
       node = next(partition, node, reply);
+      recordLateRejections();
     }
   }
 
@@ -390,6 +391,18 @@ final class RetryLoop {
       }
     }
     return null;
+  }
+
+  /** A node that has replied is not silent. It may be a slow leader, so it can be asked again. */
+  private void recordLateRejections() {
+    unanswered.forEach((node, late) -> {
+      if (late.isDone()
+          && silent.remove(node)
+          && late.state() == Future.State.SUCCESS
+          && late.resultNow() instanceof StorageReply.Overloaded(var reason, var cause)) {
+        handleOverload(reason, cause);
+      }
+    });
   }
 
   // ------------------------------------------------------------------------------------------------ waiting

@@ -3,6 +3,7 @@ package dev.stator.router.routing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.Collections;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.error.ErrorCode;
@@ -179,6 +180,34 @@ class StorageClientTest {
     nodes.answers("n3", new StorageReply.NotLeader("n1"));
     assertEquals(APPLIED, write());
     assertEquals(List.of("n1", "n2"), nodes.asked);
+  }
+
+  @Test
+  void aSlowLeaderIsAskedAgainAfterItsLateRejection() {
+    rejectsLate(new StorageReply.Unknown(null), WRITTEN);
+    assertEquals(APPLIED, write());
+  }
+
+  @Test
+  void aLateOverloadCountsTowardsThrottling() {
+    rejectsLate(new StorageReply.Overloaded(), new StorageReply.Overloaded());
+    assertEquals(ErrorCode.THROTTLING, assertThrows(RequestException.class, this::write).code());
+    assertEquals(LIMITS.overloadedAttemptsMax(), Collections.frequency(nodes.asked, "n1"));
+  }
+
+  /** The leader answers its first call only after the router has turned to a follower. */
+  private void rejectsLate(StorageReply first, StorageReply later) {
+    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 100, 1, 20, 4, 100, 1 << 20));
+    var late = new CompletableFuture<StorageReply>();
+    nodes.when("n1", _ -> late.isDone() ? CompletableFuture.completedFuture(later) : late);
+    for (var follower : List.of("n2", "n3")) {
+      nodes.when(
+          follower,
+          _ -> {
+            late.complete(first);
+            return CompletableFuture.completedFuture(new StorageReply.NotLeader("n1"));
+          });
+    }
   }
 
   @Test
