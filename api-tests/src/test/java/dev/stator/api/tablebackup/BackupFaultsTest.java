@@ -157,24 +157,22 @@ class BackupFaultsTest {
   }
 
   private void aBackupWhoseFeedOverflowsFailsAndLeavesNothing() throws IOException {
-    // A file in place of the directory makes every upload fail, as an outage would.
-    var data = backupsDirectory().resolve("data");
-    DurableFile.delete(data);
-    Files.createDirectories(backupsDirectory());
-    Files.createFile(data);
     cluster.admin().settings().set(FeedSettings.BACKLOG_LIMIT.name(), "1KiB");
-
     String arn = createBackup();
-    putFiller(0);
+
+    // Without its ID file the store counts as unmounted, so uploads fail and are retried.
+    var idFile = backupsDirectory().resolveSibling("store-id");
+    var hidden = Files.move(idFile, cluster.folder().resolve("hidden-store-id"));
     assertThrows(ResourceInUseException.class, () -> dynamo.deleteTable(r -> r.tableName(TABLE)));
     assertThrows(BackupInUseException.class, () -> dynamo.deleteBackup(r -> r.backupArn(arn)));
+    putFiller(0);
     Await.until(
         "the feed overflows",
         () ->
             cluster.processes(ServerRole.STORAGE_NODE).stream()
                 .anyMatch(node -> node.logTail(200).contains("unread changes")));
     cluster.admin().settings().set(BackupSettings.CPU_PERCENT.name(), "100");
-    Files.delete(data);
+    Files.move(hidden, idFile);
 
     String id = BackupArn.parse(arn).id();
     Await.until("the job ends", () -> DataJob.find(cluster.admin().image(), id).ended());
