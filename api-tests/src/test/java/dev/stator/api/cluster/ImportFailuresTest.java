@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.client.cluster.ServerProcess;
-import java.util.List;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.StoreDirectory;
 import dev.stator.client.cluster.ClusterSpec;
+import dev.stator.client.cluster.ServerProcess;
 import dev.stator.client.cluster.ThrowawayCluster;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.tableimport.ImportCounts;
@@ -19,6 +18,7 @@ import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

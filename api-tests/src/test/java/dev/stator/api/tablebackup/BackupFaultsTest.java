@@ -20,7 +20,6 @@ import dev.stator.model.settings.BackupSettings;
 import dev.stator.model.settings.FeedSettings;
 import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.proto.tablebackup.BackupRecords;
-import dev.stator.runtime.file.DurableFile;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Soak;

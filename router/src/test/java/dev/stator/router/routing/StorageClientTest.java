@@ -3,7 +3,6 @@ package dev.stator.router.routing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.util.Collections;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.error.ErrorCode;
@@ -22,6 +21,7 @@ import dev.stator.router.memory.RequestMemory;
 import dev.stator.testing.Await;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
