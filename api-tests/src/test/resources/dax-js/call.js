@@ -1,6 +1,7 @@
 // @ts-check
 // Reads lines of "Operation JSON", calls AWS's DAX client at DAX_URL, and prints one JSON line for each.
 const readline = require('node:readline')
+const { setTimeout } = require('node:timers')
 const { Dax } = require('@amazon-dax-sdk/client-dax')
 
 const dax = new Dax({
