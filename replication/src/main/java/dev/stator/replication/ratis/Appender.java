@@ -233,6 +233,9 @@ final class Appender extends LogAppenderBase {
       if (entries.isEmpty() || (previous == null && !followsSnapshot)) {
         return false; // purged meanwhile
       }
+      if (DivisionBridge.leaverWaits(getServer(), getFollowerId(), entries)) {
+        return heartbeat();
+      }
       var request =
           getLeaderState()
               .newAppendEntriesRequestProto(getFollower(), entries, previous, getCallId());
