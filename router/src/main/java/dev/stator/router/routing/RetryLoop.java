@@ -11,10 +11,6 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.memory.RequestMemory;
 import dev.stator.rpc.node.ItemExchange;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -40,11 +36,7 @@ final class RetryLoop {
   private final RetryBackoff backoff;
   private final ReplyMeter replies;
 
-  /** Calls, by node, that timed out but may still be answered. */
-  private final Map<String, CompletableFuture<StorageReply>> unanswered = new HashMap<>(4);
-
-  /** Nodes whose attempt timed out and has not ended. Leader hints that name them are ignored. */
-  private final Set<String> silent = new HashSet<>(4);
+  private final OverdueCalls overdue = new OverdueCalls();
 
   /** The number of failed attempts since the last pause. */
   private int failedSincePause;
@@ -168,7 +160,7 @@ final class RetryLoop {
         return late;
       }
       node = next(partition, node, reply);
-      recordLateRejections();
+      overdue.drainLateReplies(this::recordLateRejection);
     }
   }
 
@@ -178,7 +170,7 @@ final class RetryLoop {
       copies.add(started.node, started.reply);
     }
     started = null;
-    unanswered.clear();
+    overdue.dropCalls();
     failedSincePause = 0;
     namedItself = false;
     backoff.reset();
@@ -232,7 +224,7 @@ final class RetryLoop {
     }
     namedItself = false;
     String next =
-        named == null || named.isEmpty() || silent.contains(named)
+        named == null || named.isEmpty() || overdue.isSilent(named)
             ? other(partition, asked)
             : named;
     client.leaders.doubt(partition, asked, next);
@@ -293,16 +285,14 @@ final class RetryLoop {
   private String other(PartitionRecord partition, String asked) {
     var replicas = partition.replicas();
     var known = client.leaders.of(partition);
-    if (!known.equals(asked) && replicas.contains(known) && !silent.contains(known)) {
+    if (!known.equals(asked) && replicas.contains(known) && !overdue.isSilent(known)) {
       return known;
     }
-    if (silent.containsAll(replicas)) {
-      silent.clear();
-    }
+    overdue.resetIfAllSilent(replicas);
     int at = replicas.indexOf(asked);
     for (int i = 1; i <= replicas.size(); i++) {
       var candidate = replicas.get((at + i) % replicas.size());
-      if (!silent.contains(candidate)) {
+      if (!overdue.isSilent(candidate)) {
         return candidate;
       }
     }
@@ -316,7 +306,7 @@ final class RetryLoop {
    * waiting for.
    */
   private @Nullable StorageReply ask(PartitionRecord partition, String node, StorageCall call) {
-    var reply = unanswered.remove(node);
+    var reply = overdue.take(node);
     if (started != null) {
       reply = started.reply;
       started = null;
@@ -364,7 +354,7 @@ final class RetryLoop {
         && client.leaders.of(partition).equals(node)
         && !isElsewhere(partition)) {
       if (System.nanoTime() >= until) {
-        silent.add(node);
+        overdue.markSilent(node);
         break;
       }
       try {
@@ -377,32 +367,18 @@ final class RetryLoop {
         throw RetryBackoff.interrupted();
       }
     }
-    unanswered.put(node, reply);
+    overdue.add(node, reply);
     return null;
   }
 
   private @Nullable StorageReply lateAnswer() {
-    for (var late : unanswered.values()) {
-      if (late.isDone() && !late.isCompletedExceptionally()) {
-        var reply = late.getNow(null);
-        if (reply != null && isAnswer(reply)) {
-          return reply;
-        }
-      }
-    }
-    return null;
+    return overdue.findReply(RetryLoop::isAnswer);
   }
 
-  /** A node that has replied is not silent. It may be a slow leader, so it can be asked again. */
-  private void recordLateRejections() {
-    unanswered.forEach((node, late) -> {
-      if (late.isDone()
-          && silent.remove(node)
-          && late.state() == Future.State.SUCCESS
-          && late.resultNow() instanceof StorageReply.Overloaded(var reason, var cause)) {
-        handleOverload(reason, cause);
-      }
-    });
+  private void recordLateRejection(StorageReply rejection) {
+    if (rejection instanceof StorageReply.Overloaded(var reason, var cause)) {
+      handleOverload(reason, cause);
+    }
   }
 
   // ------------------------------------------------------------------------------------------------ waiting

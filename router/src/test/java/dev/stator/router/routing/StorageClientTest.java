@@ -4,14 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.error.ErrorCode;
-import dev.stator.model.error.OverloadCause;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.key.KeyRange;
-import dev.stator.model.table.KeyAttribute;
-import dev.stator.model.table.KeyType;
-import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.RangePage;
 import dev.stator.proto.item.RangeRead;
@@ -19,53 +14,15 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.memory.RequestMemory;
 import dev.stator.testing.Await;
-import io.prometheus.client.CollectorRegistry;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Execution(ExecutionMode.CONCURRENT)
-class StorageClientTest {
-  /** Longer than the test timeout: a test fails if the client waits this long. */
-  private static final long NEVER = Duration.ofHours(1).toMillis();
-
-  private static final RoutingLimits LIMITS = limits(NEVER, 1, 20);
-  private static final RoutingLimits SHORT_DEADLINE =
-      new RoutingLimits(200, 100, 1, 20, 4, 100, 1 << 20);
-  private static final TableSchema TABLE =
-      new TableSchema(0x02000000, 1, "Songs", new KeyAttribute("pk", KeyType.S), null);
-  private static final Bytes KEY = Bytes.utf8("row key");
-  private static final Bytes COMMAND = Bytes.utf8("command");
-  private static final Outcome.Applied APPLIED = new Outcome.Applied(null, null, 0, 10, 1);
-  private static final Outcome FAILED = new Outcome.ConditionFailed(null, 0);
-  private static final StorageReply WRITTEN = new StorageReply.Written(APPLIED);
-
-  private final ScriptedNodes nodes = new ScriptedNodes();
-  private final CollectorRegistry registry = new CollectorRegistry();
-  private final RoutingMetrics metrics = new RoutingMetrics(registry);
-  private StorageClient client = client(LIMITS);
-
-  private static RoutingLimits limits(
-      long attemptMillis, long firstPauseMillis, long pauseMaxMillis) {
-    return new RoutingLimits(
-        10 * NEVER, attemptMillis, firstPauseMillis, pauseMaxMillis, 4, 100, 1 << 20);
-  }
-
-  private StorageClient client(RoutingLimits limits) {
-    return new StorageClient(ScriptedNodes::onePartition, nodes, limits, false, metrics);
-  }
-
-  private Outcome write() {
-    return client.write(TABLE, KEY, COMMAND, RequestMemory.unlimited());
-  }
-
+/** Finding the leader, slow replicas and unknown outcomes. */
+class StorageClientTest extends StorageClientFixture {
   @Test
   void theFirstLeaderIsAskedFirstAndTheHintFollowed() {
     nodes.answers("n1", new StorageReply.NotLeader("n3"));
@@ -234,76 +191,6 @@ class StorageClientTest {
   }
 
   @Test
-  void aFullQueueIsTriedAFewTimes() {
-    nodes.answers("n1", new StorageReply.Overloaded());
-    assertEquals(ErrorCode.THROTTLING, assertThrows(RequestException.class, this::write).code());
-    assertEquals(4, nodes.asked.size());
-  }
-
-  @Test
-  void aThrottlingErrorKeepsTheCauseOfTheOverload() {
-    nodes.answers("n1", new StorageReply.Overloaded("", OverloadCause.INDEX_LAG));
-    assertEquals(
-        OverloadCause.INDEX_LAG, assertThrows(RequestException.class, this::write).overloadCause());
-  }
-
-  @Test
-  void aWriteThatPerhapsHappenedIsNotThrottled() {
-    client = client(SHORT_DEADLINE);
-    nodes.isDown("n1");
-    nodes.answers("n2", new StorageReply.Overloaded());
-    nodes.answers("n3", new StorageReply.Overloaded());
-    assertEquals(
-        ErrorCode.INTERNAL_SERVER_ERROR, assertThrows(RequestException.class, this::write).code());
-  }
-
-  @Test
-  void aWriteThatASilentNodeRefusesLateIsThrottled() {
-    var late = new CompletableFuture<StorageReply>();
-    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 100, 1, 20, 4, 100, 1 << 20));
-    nodes.when("n1", call -> late);
-    nodes.when(
-        "n2",
-        call -> {
-          late.complete(new StorageReply.Overloaded());
-          return CompletableFuture.completedFuture(new StorageReply.Overloaded());
-        });
-    assertEquals(ErrorCode.THROTTLING, assertThrows(RequestException.class, this::write).code());
-  }
-
-  private Outcome limitedWrite() {
-    return client
-        .limited(
-            _ -> new RequestException(ErrorCode.PROVISIONED_THROUGHPUT_EXCEEDED, "Over the limit"))
-        .write(TABLE, KEY, COMMAND, RequestMemory.unlimited());
-  }
-
-  private void throttlesLimitedCalls(String node) {
-    nodes.when(
-        node,
-        call ->
-            CompletableFuture.completedFuture(
-                call instanceof StorageCall.Limited
-                    ? new StorageReply.Throttled(true, TABLE.tableId(), 0)
-                    : WRITTEN));
-  }
-
-  @Test
-  void aPartitionLimitThrottlesWithoutARetry() {
-    throttlesLimitedCalls("n1");
-    assertEquals("Over the limit", assertThrows(RequestException.class, this::limitedWrite).text());
-    assertEquals(List.of("n1"), nodes.asked);
-  }
-
-  @Test
-  void aWriteThatMayHaveBeenAppliedIsSentAgainWithoutThePartitionLimit() {
-    nodes.answers("n1", new StorageReply.Unknown("n2"));
-    throttlesLimitedCalls("n2");
-    assertEquals(APPLIED, limitedWrite());
-    assertEquals(List.of("n1", "n2", "n2"), nodes.asked);
-  }
-
-  @Test
   void aFailedConditionIsNotReportedWhileAnotherCopyCanStillBeApplied() {
     client = client(limits(100, 1, 20));
     nodes.answers("n2", new StorageReply.Written(FAILED));
@@ -376,114 +263,5 @@ class StorageClientTest {
           assertEquals(found, client.read(1, KEY, false, RequestMemory.unlimited()));
           return nodes.asked.containsAll(List.of("n2", "n3"));
         });
-  }
-
-  // ------------------------------------------------------------------------------------------------- splits
-
-  /** The child of a split at "m" of {@link ScriptedNodes#onePartition}. */
-  private static final PartitionRecord CHILD =
-      new PartitionRecord(8, Bytes.utf8("m"), null, 2, List.of("n1", "n2", "n3"), "n2", true);
-
-  private static final StorageReply MOVED = new StorageReply.Moved(List.of(CHILD));
-
-  /** A node that led the parent alone, and answers for the child as is said. */
-  private void afterTheSplit(String node, Supplier<StorageReply> child) {
-    nodes.when(
-        node,
-        call -> CompletableFuture.completedFuture(call.partitionId() == 8 ? child.get() : MOVED));
-  }
-
-  private double moved() {
-    return registry.getSampleValue("stator_router_moved_answers_total");
-  }
-
-  @Test
-  void aKeyThatMovedIsAskedForAtOnceWhereItIs() {
-    var slow = client(limits(NEVER, NEVER, NEVER));
-    afterTheSplit("n1", () -> new StorageReply.NotLeader("n2"));
-    nodes.answers("n2", WRITTEN);
-    assertEquals(APPLIED, slow.write(TABLE, KEY, COMMAND, RequestMemory.unlimited()));
-    assertEquals(List.of("n1", "n2"), nodes.asked, "the child's first leader comes first");
-    assertEquals(
-        List.of(new StorageCall.Write(7, COMMAND), new StorageCall.Write(8, COMMAND)), nodes.calls);
-    slow.write(TABLE, KEY, COMMAND, RequestMemory.unlimited());
-    assertEquals(List.of("n1", "n2", "n2"), nodes.asked, "where it went is remembered");
-    assertEquals(1.0, moved());
-    nodes.answers("n1", WRITTEN);
-    slow.write(TABLE, Bytes.utf8("a key that stayed"), COMMAND, RequestMemory.unlimited());
-    assertEquals("n1", nodes.asked.getLast());
-  }
-
-  /** Twenty pauses that double from one millisecond would exceed the test timeout. */
-  @Test
-  void aChildThatIsNotServedYetIsAskedAgainAndAgainWithShortPauses() {
-    var limits = limits(NEVER, 1, NEVER);
-    var times = new AtomicInteger();
-    afterTheSplit("n1", () -> new StorageReply.NoPartition());
-    afterTheSplit("n3", () -> new StorageReply.NoPartition());
-    afterTheSplit(
-        "n2",
-        () -> {
-          int time = times.incrementAndGet();
-          if (time < 5) {
-            return new StorageReply.NoPartition();
-          }
-          return time < 21 ? new StorageReply.NotLeader(null) : WRITTEN;
-        });
-    assertEquals(APPLIED, client(limits).write(TABLE, KEY, COMMAND, RequestMemory.unlimited()));
-    assertEquals(21, times.get());
-    assertEquals(1, nodes.calls.stream().filter(call -> call.partitionId() == 7).count());
-  }
-
-  @Test
-  void aChildWhoseFirstLeaderDiedIsFound() {
-    afterTheSplit("n1", () -> new StorageReply.NotLeader("n3"));
-    nodes.isDown("n2");
-    afterTheSplit("n3", () -> WRITTEN);
-    assertEquals(APPLIED, write());
-  }
-
-  @Test
-  void aChildThatNamesNoLeaderForLongIsSoughtElsewhere() {
-    afterTheSplit("n2", () -> new StorageReply.NotLeader(null));
-    afterTheSplit("n1", () -> new StorageReply.NotLeader("n3"));
-    afterTheSplit("n3", () -> WRITTEN);
-    assertEquals(APPLIED, write());
-  }
-
-  @Test
-  void aKeyThatIsOnItsWayIsAskedForAgainWhereItWas() {
-    var times = new AtomicInteger();
-    nodes.when(
-        "n1",
-        call ->
-            CompletableFuture.completedFuture(
-                times.incrementAndGet() < 5 ? new StorageReply.Moved(List.of()) : MOVED));
-    nodes.answers("n2", WRITTEN);
-    assertEquals(APPLIED, write());
-    assertEquals(List.of("n1", "n1", "n1", "n1", "n1", "n2"), nodes.asked);
-    assertEquals(5.0, moved());
-  }
-
-  @Test
-  void whoWaitsForASilentParentLeavesWhenTheChildIsKnown() throws Exception {
-    nodes.isSilent("n1");
-    nodes.answers("n2", WRITTEN);
-    var first = CompletableFuture.supplyAsync(this::write, Thread::startVirtualThread);
-    Await.until("the first attempt", () -> !nodes.asked.isEmpty());
-    client.locations.learn(List.of(CHILD));
-    assertEquals(APPLIED, first.get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-    assertEquals(List.of("n1", "n2"), nodes.asked);
-  }
-
-  @Test
-  void aReplicaThatLagsBehindAJoinIsPassedOver() {
-    var found = new StorageReply.Found(null, 0, 0);
-    nodes.answers("n1", found);
-    nodes.answers("n2", new StorageReply.Moved(List.of()));
-    nodes.answers("n3", new StorageReply.Moved(List.of()));
-    for (int i = 0; i < 20; i++) {
-      assertEquals(found, client.read(1, KEY, false, RequestMemory.unlimited()));
-    }
   }
 }

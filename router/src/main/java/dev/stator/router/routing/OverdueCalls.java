@@ -1,0 +1,74 @@
+package dev.stator.router.routing;
+
+import dev.stator.proto.item.StorageReply;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of one request that {@link RetryLoop} stopped waiting for, and that may still be
+ * answered. A node is silent from the timeout of its call until that call ends. Belongs to the
+ * request's thread.
+ */
+final class OverdueCalls {
+  private final Map<String, CompletableFuture<StorageReply>> byNode = new HashMap<>(4);
+  private final Set<String> silent = new HashSet<>(4);
+
+  void add(String node, CompletableFuture<StorageReply> reply) {
+    byNode.put(node, reply);
+  }
+
+  /** Removes and returns the node's call, if it has one. */
+  @Nullable CompletableFuture<StorageReply> take(String node) {
+    return byNode.remove(node);
+  }
+
+  /** Drops the calls, but keeps the silent nodes, which may also hold the next partition. */
+  void dropCalls() {
+    byNode.clear();
+  }
+
+  void markSilent(String node) {
+    silent.add(node);
+  }
+
+  boolean isSilent(String node) {
+    return silent.contains(node);
+  }
+
+  /** If all replicas are silent, makes each of them eligible again. */
+  void resetIfAllSilent(List<String> replicas) {
+    if (silent.containsAll(replicas)) {
+      silent.clear();
+    }
+  }
+
+  /** Returns a reply that has arrived and matches, or null. */
+  @Nullable StorageReply findReply(Predicate<StorageReply> matches) {
+    for (var call : byNode.values()) {
+      if (call.state() == Future.State.SUCCESS && matches.test(call.resultNow())) {
+        return call.resultNow();
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Ends the silence of each node whose call has ended, and passes on its reply. Such a node may be
+   * a slow leader, so it can be asked again.
+   */
+  void drainLateReplies(Consumer<StorageReply> consumer) {
+    byNode.forEach((node, call) -> {
+      if (call.isDone() && silent.remove(node) && call.state() == Future.State.SUCCESS) {
+        consumer.accept(call.resultNow());
+      }
+    });
+  }
+}
