@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>A follower learns of a commit from the next request, or from a heartbeat if no entry follows
  * soon. During a slow request, heartbeats are sent in parallel so that neither side times out. An
  * unresponsive follower gets only heartbeats until it responds. A departing voter is sent no entry
- * that no other remaining voter holds ({@link DivisionBridge#leaverWaits}).
+ * that no other remaining voter holds ({@link DepartingVoterLimit}).
  *
  * <p>While the group is idle, the thread sleeps and {@link HeartbeatSender} sends the heartbeats.
  *
@@ -63,6 +63,7 @@ final class Appender extends LogAppenderBase {
   private final BufferPool memory;
   private final LogHolds holds;
   private final FollowerPacing pacing;
+  private final DepartingVoterLimit departure;
   private final Semaphore woken = new Semaphore(0);
   private final AtomicBoolean heartbeatAside = new AtomicBoolean();
   private volatile long commitTold = RaftLog.INVALID_LOG_INDEX;
@@ -86,6 +87,8 @@ final class Appender extends LogAppenderBase {
     calls = (PeerCalls) getServerRpc();
     calls.addRaftPeers(follower.getPeer());
     memory = calls.sendingTo(follower.getId());
+    departure =
+        new DepartingVoterLimit(follower.getId(), () -> DivisionBridge.matchIndexes(division));
     holds =
         division.getStateMachine() instanceof RatisStateMachine<?> own
             ? own.holds()
@@ -129,7 +132,7 @@ final class Appender extends LogAppenderBase {
       return Math.min(heartbeat, paused);
     }
     if (hasAppendEntries()) {
-      return leaverWaits() ? Math.min(heartbeat, SOON_NANOS) : 0;
+      return waitsForRemainingVoters() ? Math.min(heartbeat, SOON_NANOS) : 0;
     }
     long nudge = nudgeAtNanos - System.nanoTime();
     boolean mayBeDue = nudge > 0 && commitTold < getFollower().getNextIndex() - 1;
@@ -162,8 +165,8 @@ final class Appender extends LogAppenderBase {
     }
   }
 
-  private boolean leaverWaits() {
-    return DivisionBridge.leaverWaits(getServer(), getFollowerId());
+  private boolean waitsForRemainingVoters() {
+    return departure.blocks(getServer().getRaftConf(), getRaftLog().getNextIndex() - 1);
   }
 
   /** False when the follower is none the further for it. */
@@ -182,7 +185,7 @@ final class Appender extends LogAppenderBase {
       }
       boolean probe = !answers;
       long committed = getRaftLog().getLastCommittedIndex();
-      boolean withEntries = !probe && hasAppendEntries() && !leaverWaits();
+      boolean withEntries = !probe && hasAppendEntries() && !waitsForRemainingVoters();
       boolean taken = withEntries ? append() : heartbeat();
       long next = getFollower().getNextIndex();
       holds.replicating(getFollowerId().toString(), next, taken && next > committed);
@@ -233,7 +236,7 @@ final class Appender extends LogAppenderBase {
       if (entries.isEmpty() || (previous == null && !followsSnapshot)) {
         return false; // purged meanwhile
       }
-      if (DivisionBridge.leaverWaits(getServer(), getFollowerId(), entries)) {
+      if (departure.blocks(getServer().getRaftConf(), entries)) {
         return heartbeat();
       }
       var request =

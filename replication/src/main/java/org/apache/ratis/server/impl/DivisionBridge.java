@@ -1,12 +1,9 @@
 package org.apache.ratis.server.impl;
 
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -134,51 +131,6 @@ public final class DivisionBridge {
     var configuration = server.getRaftConf();
     return !configuration.containsInConf(server.getId())
         && !configuration.getCurrentPeers().isEmpty();
-  }
-
-  /**
-   * Whether a follower that is to leave must wait for the log's end, which no other yet holds who
-   * stays. Were it to hold more than they when the leader ends, it would vote for none of them, and
-   * could not be elected itself. Where nobody else stays there is nothing to wait for.
-   */
-  public static boolean leaverWaits(RaftServer.Division division, RaftPeerId follower) {
-    var configuration = ((RaftServerImpl) division).getRaftConf();
-    return leaverWaits(division, configuration, follower, division.getRaftLog().getNextIndex() - 1);
-  }
-
-  /**
-   * The same for entries that have been read from the log. A voter change can begin after the first
-   * check, and Ratis appends its entry before it makes that configuration the current one.
-   */
-  public static boolean leaverWaits(
-      RaftServer.Division division, RaftPeerId follower, List<LogEntryProto> entries) {
-    var configuration = ((RaftServerImpl) division).getRaftConf();
-    if (!configuration.isStable()) {
-      return leaverWaits(division, configuration, follower, entries.getLast().getIndex());
-    }
-    for (var entry : entries) {
-      var change = entry.getConfigurationEntry();
-      if (change.getOldPeersCount() > 0
-          && entry.getIndex() > configuration.getLogEntryIndex()
-          && change.getPeersList().stream()
-              .noneMatch(peer -> peer.getId().equals(follower.toByteString()))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean leaverWaits(
-      RaftServer.Division division,
-      RaftConfigurationImpl configuration,
-      RaftPeerId follower,
-      long last) {
-    if (configuration.isStable() || configuration.containsInConf(follower)) {
-      return false;
-    }
-    var staying = new HashMap<>(matchIndexes(division));
-    staying.keySet().removeIf(peer -> !configuration.containsInConf(peer));
-    return !staying.isEmpty() && staying.values().stream().noneMatch(held -> held >= last);
   }
 
   /**
