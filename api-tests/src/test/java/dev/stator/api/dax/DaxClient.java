@@ -22,4 +22,9 @@ public interface DaxClient extends AutoCloseable {
   static String url(LocalStator stator) {
     return stator.process().awaitOutput("DAX: (daxs?://\\S+)\n").group(1);
   }
+
+  /** Whether the client omits an expression that is an empty string. */
+  default boolean dropsEmptyExpressions() {
+    return false;
+  }
 }

@@ -47,6 +47,11 @@ public final class JavaScriptDaxClient implements DaxClient {
   }
 
   @Override
+  public boolean dropsEmptyExpressions() {
+    return true;
+  }
+
+  @Override
   public void close() {
     process.destroyForcibly();
   }

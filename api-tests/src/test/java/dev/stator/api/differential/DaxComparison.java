@@ -38,7 +38,6 @@ public final class DaxComparison {
               "|",
               "reserved keyword",
               "Syntax error",
-              "The expression can not be empty",
               "redundant parentheses",
               "section can only be used once",
               "ExpressionAttribute(Names|Values) (must not be empty|can only be|contains invalid|unused)",
@@ -126,6 +125,11 @@ public final class DaxComparison {
     var raw = http.call(step.operation(), step.json());
     boolean failed = raw.status() != 200;
     if (failed && LOST_IN_CLIENT.matcher(raw.text()).find()) {
+      return null;
+    }
+    if (failed
+        && client.dropsEmptyExpressions()
+        && raw.text().contains("The expression can not be empty")) {
       return null;
     }
     var expected =
