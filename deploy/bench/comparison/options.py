@@ -14,6 +14,7 @@ class Options(NamedTuple):
     keys: int
     warmup: int
     memory: str | None
+    balancer: bool
     round_trip_ms: int
     json: Path
 
@@ -55,6 +56,12 @@ def parse_options(description: str, sections: list[str]) -> Options:
         metavar="SIZE",
         help="memory of all Stator servers together, such as 3g; the sections partitions and idle always use small "
         "(default: STATOR_MEMORY, or auto)",
+    )
+    add(
+        "--no-balancer",
+        dest="balancer",
+        action="store_false",
+        help="keep the table on one partition; does not affect the sections local, partitions and idle",
     )
     add("--round-trip-ms", type=positive, default=2, metavar="MS", help="round trip between zones (default: 2)")
     add(

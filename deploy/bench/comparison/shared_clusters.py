@@ -25,7 +25,7 @@ class SharedClusters:
     def stator(self) -> StatorCluster:
         options = self._options
         progress("Starting Stator")
-        cluster = self._stack.enter_context(start_default_cluster(options.memory))
+        cluster = self._stack.enter_context(start_default_cluster(options.memory, options.balancer))
         if "startup" in options.sections:
             progress(f"Measuring the first {STARTUP_SECONDS} s")
             self.first_puts = cluster.endpoint.measure(PUTS, STARTUP_SECONDS, options.keys)
