@@ -421,7 +421,7 @@ final class RetryLoop {
 
   /** See {@link WriteCopies#finalOutcome}. */
   @Nullable Outcome finalOutcome(Outcome latest) {
-    return copies.finalOutcome(latest, client.timeouts);
+    return copies.finalOutcome(latest, client.timeouts, deadlineNanos);
   }
 
   private static RequestException throttled(OverloadCause cause) {

@@ -5,7 +5,10 @@ import dev.stator.proto.item.StorageReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,21 +69,15 @@ final class WriteCopies {
 
   /**
    * Returns the write's final outcome, given that of its latest copy. A failure is final only if no
-   * other copy can be applied after it, so this waits briefly for their replies.
+   * other copy can be applied after it, so this waits for their replies.
    *
    * @return null if it is unknown
    */
-  @Nullable Outcome finalOutcome(Outcome latest, RequestTimeouts timeouts) {
+  @Nullable Outcome finalOutcome(Outcome latest, RequestTimeouts timeouts, long deadlineNanos) {
     if (unanswered.isEmpty() || latest instanceof Outcome.Applied) {
       return latest;
     }
-    try {
-      timeouts.await(
-          CompletableFuture.allOf(
-              unanswered.stream().map(Copy::reply).toArray(CompletableFuture<?>[]::new)));
-    } catch (InterruptedException e) {
-      throw RetryBackoff.interrupted();
-    }
+    awaitReplies(timeouts, deadlineNanos);
     boolean settled = true;
     for (var copy : unanswered) {
       if (!copy.isAnswered()) {
@@ -90,5 +87,25 @@ final class WriteCopies {
       }
     }
     return settled ? latest : null;
+  }
+
+  /**
+   * Waits only briefly if the first node has not replied, because it has probably failed, and the
+   * client's retry gets a result sooner. If it has replied, the nodes are merely slow, so this
+   * waits until the deadline.
+   */
+  private void awaitReplies(RequestTimeouts timeouts, long deadlineNanos) {
+    var replies =
+        CompletableFuture.allOf(
+            unanswered.stream().map(Copy::reply).toArray(CompletableFuture<?>[]::new));
+    try {
+      if (!timeouts.await(replies) && unanswered.getFirst().isAnswered()) {
+        replies.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      // The caller checks each copy.
+    } catch (InterruptedException e) {
+      throw RetryBackoff.interrupted();
+    }
   }
 }

@@ -17,6 +17,7 @@ import dev.stator.testing.Await;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -202,6 +203,32 @@ class StorageClientTest extends StorageClientFixture {
     nodes.isDown("n1");
     assertEquals(
         ErrorCode.INTERNAL_SERVER_ERROR, assertThrows(RequestException.class, this::write).code());
+  }
+
+  /** The follower replies only after the router has begun to wait for the deadline. */
+  @Test
+  void aSlowLeadersFailedConditionWaitsForTheCopyAtASlowFollower() throws Exception {
+    client = client(limits(100, 1, 20));
+    var leader = new CompletableFuture<StorageReply>();
+    var follower = new CompletableFuture<StorageReply>();
+    nodes.when("n1", _ -> leader);
+    nodes.when(
+        "n2",
+        _ -> {
+          leader.complete(new StorageReply.Written(FAILED));
+          return follower;
+        });
+    var outcome = new FutureTask<>(this::write);
+    var thread = Thread.startVirtualThread(outcome);
+    Await.until(
+        "the router waits for the follower",
+        () ->
+            outcome.isDone()
+                || (leader.isDone() && thread.getState() == Thread.State.TIMED_WAITING));
+
+    follower.complete(new StorageReply.NotLeader("n1"));
+
+    assertEquals(FAILED, outcome.get());
   }
 
   @Test
