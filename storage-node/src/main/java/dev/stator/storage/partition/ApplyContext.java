@@ -41,6 +41,7 @@ public final class ApplyContext {
   private final StoreBatch batch;
   private final @Nullable StoredVoters voters;
   private final boolean alone;
+  private final int semanticsVersion;
   private final Map<Bytes, DeclaredRow> rows;
   private final List<Runnable> afterCommit = new ArrayList<>(0);
   private final List<RowChange> changedRows = new ArrayList<>();
@@ -53,7 +54,8 @@ public final class ApplyContext {
       PartitionStore store,
       StoredRange range,
       @Nullable StoredVoters voters,
-      StoredPosition applied) {}
+      StoredPosition applied,
+      int semanticsVersion) {}
 
   ApplyContext(
       LogPosition position, long physicalMillis, int commands, Start start, RowFamilies families) {
@@ -64,12 +66,18 @@ public final class ApplyContext {
     this.store = start.store;
     this.range = start.range;
     this.voters = start.voters;
+    this.semanticsVersion = start.semanticsVersion;
     this.clock = HybridClock.next(start.applied.clock(), physicalMillis);
     this.batch = store.begin(start.applied.digest(), families);
   }
 
   public LogPosition position() {
     return position;
+  }
+
+  /** Returns the version of the rules by which this entry is applied. */
+  public int semanticsVersion() {
+    return semanticsVersion;
   }
 
   public StoreBatch batch() {

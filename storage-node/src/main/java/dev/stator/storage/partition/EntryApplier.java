@@ -85,14 +85,13 @@ final class EntryApplier {
       ApplyContext.Start start,
       Consumer<StoredPosition> onCommit) {
     digests.compare(stamp.digestIndex(), stamp.digest());
-    int version = semanticsVersion;
     var entry =
         new ApplyContext(position, stamp.physicalMillis(), entryCommands.size(), start, families);
     entryCommands.forEach(command -> commands.rowKeys(command).forEach(entry::declare));
     var outcomes = new ArrayList<Outcome>(entryCommands.size());
     for (var command : entryCommands) {
       outcomes.add(
-          command.body().minSemanticsVersion() > version
+          command.body().minSemanticsVersion() > entry.semanticsVersion()
               ? Refusals.NEEDS_UPGRADE
               : commands.apply(command, entry));
     }

@@ -202,7 +202,9 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
       var decoded = new ArrayList<LogCommand>(commands.size());
       commands.forEach(command -> decoded.add(CommandCodec.decode(command)));
       var current = applier();
-      var start = new ApplyContext.Start(current.core().store(), requireRange(), voters, applied);
+      var start =
+          new ApplyContext.Start(
+              current.core().store(), requireRange(), voters, applied, current.semanticsVersion());
       requireNext(position);
       var outcomes =
           current.apply(

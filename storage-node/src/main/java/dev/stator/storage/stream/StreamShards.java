@@ -47,7 +47,7 @@ final class StreamShards {
 
   /**
    * The open shards by table ID. Sorted, because the order of writes must not depend on the order
-   * of insertion.
+   * of insertion. Trimming updates only {@link #shards}.
    */
   private final TreeMap<Integer, TreeMap<ShardId, StoredShard>> open = new TreeMap<>();
 
@@ -149,7 +149,9 @@ final class StreamShards {
   private void closeAllBut(@Nullable String label, int tableId, ApplyContext entry) {
     for (var shard : List.copyOf(openOf(tableId))) {
       if (label == null || !shard.isOf(tableId, label)) {
-        close(shard.closed(sequence.peek(entry), entry.clock()), entry);
+        // Version 1 loses the trim position here. Its logs must replay to the same digests.
+        var current = entry.semanticsVersion() >= 2 ? get(shard.id()) : shard;
+        close(current.closed(sequence.peek(entry), entry.clock()), entry);
       }
     }
   }

@@ -219,6 +219,29 @@ class StreamShardsTest {
   }
 
   @Test
+  void aClosedShardKeepsItsTrimPosition() {
+    replica.apply(command(new LogCommand.RaiseSemanticsVersion(2)));
+    assertEquals(SequenceNumber.of(4), trimAndCloseShard().trimmed());
+  }
+
+  /** A log of the first release must replay to the digests that its entries carry. */
+  @Test
+  void version1ClosesAShardWithItsEarlierTrimPosition() {
+    assertEquals(1, trimAndCloseShard().trimmed().index());
+  }
+
+  private StoredShard trimAndCloseShard() {
+    replica.apply(set(streamed(StreamView.KEYS_ONLY, 1)));
+    for (int i = 0; i < 6; i++) {
+      replica.apply(command(put("x", i)));
+    }
+    var id = open(replica).getFirst().id();
+    trim(0, new LogCommand.ShardTrim(id, SequenceNumber.of(4)));
+    replica.apply(set(Commands.table(Commands.TABLE.tableId(), 2)));
+    return StreamRows.shards(replica.store()).get(id);
+  }
+
+  @Test
   void ageIsFoundByTheTimeOfChanges() {
     var random = new Random(Seeds.get());
     replica.apply(set(streamed(StreamView.KEYS_ONLY, 1)));

@@ -1,9 +1,14 @@
 package dev.stator.chaos.sim.node;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.PartitionStateMachine;
+import dev.stator.storage.row.CoreFamilies;
+import dev.stator.storage.row.StoredLong;
+import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.row.StoredRange;
+import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.ReplicaFolder;
 import dev.stator.storage.store.StoreResources;
 import java.io.IOException;
@@ -14,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The folders of simulated replicas. They are in a memory file system if there is one: fsync would
  * take most of the time and test nothing, because a crash is simulated by discarding unflushed
- * data. A new replica is a copy of one empty store.
+ * data. A new replica is a copy of an empty store.
  */
 public final class SimulatedDisk implements AutoCloseable {
   private static final Path MEMORY = Path.of("/dev/shm");
@@ -35,9 +40,28 @@ public final class SimulatedDisk implements AutoCloseable {
             ? Files.createTempDirectory(MEMORY, "stator-sim-")
             : Files.createTempDirectory("stator-sim-");
     var resources = StoreResources.open(64 << 20, 64 << 20);
-    PartitionStateMachine.initialise(
-        new ReplicaFolder(root.resolve("empty")), resources, EVERYTHING);
-    return new SimulatedDisk(root, resources);
+    var disk = new SimulatedDisk(root, resources);
+    for (int version = ClusterVersion.OLDEST; version <= ClusterVersion.LATEST; version++) {
+      disk.createEmptyStore(version);
+    }
+    return disk;
+  }
+
+  private void createEmptyStore(int semanticsVersion) throws IOException {
+    var folder = emptyStore(semanticsVersion);
+    PartitionStateMachine.initialise(folder, resources, EVERYTHING);
+    if (semanticsVersion > ClusterVersion.OLDEST) {
+      try (var store = PartitionStore.open(folder.current(), resources)) {
+        var batch = store.begin(0);
+        batch.put(CoreFamilies.SEMANTICS_VERSION, StoredLong.encode(semanticsVersion));
+        store.commit(batch, StoredPosition.NONE);
+        store.flush();
+      }
+    }
+  }
+
+  private ReplicaFolder emptyStore(int semanticsVersion) {
+    return new ReplicaFolder(root.resolve("empty-" + semanticsVersion));
   }
 
   StoreResources resources() {
@@ -49,8 +73,8 @@ public final class SimulatedDisk implements AutoCloseable {
   }
 
   /** Creates a replica that owns all keys and has applied nothing. */
-  void makeReplica(ReplicaFolder folder) throws IOException {
-    var empty = new ReplicaFolder(root.resolve("empty")).current();
+  void makeReplica(ReplicaFolder folder, int semanticsVersion) throws IOException {
+    var empty = emptyStore(semanticsVersion).current();
     Files.createDirectories(folder.current());
     try (var files = Files.newDirectoryStream(empty)) {
       for (Path file : files) {

@@ -6,6 +6,7 @@ import dev.stator.chaos.sim.check.PartitionHistory;
 import dev.stator.chaos.sim.check.Violations;
 import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.model.capacity.Limits;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.Outcome;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
@@ -58,6 +59,12 @@ public final class SimulatedNode {
       Consumer<String> crash,
       boolean indexed,
       Map<Long, Long> writesPausedUntil) {
+
+    /** Version 1 can diverge when it closes a trimmed shard, so runs that trim use the latest. */
+    int semanticsVersion() {
+      return indexed ? ClusterVersion.LATEST : ClusterVersion.OLDEST;
+    }
+
     /** Replaces the write gate, which is closed while a partition drains its index queue. */
     public boolean writesPaused(long partitionId) {
       return simulation.nowNanos() < writesPausedUntil.getOrDefault(partitionId, 0L);
@@ -145,7 +152,7 @@ public final class SimulatedNode {
   /** Creates an initial replica that owns all keys. Call this before the first start. */
   public void createInitial(long partitionId, List<Peer> initialVoters) throws IOException {
     var folder = newFolder();
-    world.disk().makeReplica(folder);
+    world.disk().makeReplica(folder, world.semanticsVersion());
     catalog.put(partitionId, new CatalogEntry(initialVoters, true, folder, false));
   }
 
@@ -253,7 +260,7 @@ public final class SimulatedNode {
     if (known == null || known.removed()) {
       var folder = newFolder();
       if (hasRange) {
-        world.disk().makeReplica(folder);
+        world.disk().makeReplica(folder, world.semanticsVersion());
       }
       add(partitionId, new CatalogEntry(List.of(), hasRange, folder, false));
     }
