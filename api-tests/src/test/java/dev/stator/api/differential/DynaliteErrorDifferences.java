@@ -73,6 +73,8 @@ final class DynaliteErrorDifferences {
               .request("'[SB]':''"),
           unchecked("an index's throughput", "ProvisionedThroughput is not specified for index")
               .in("CreateTable"),
+          unchecked("the enum of an index's KeyType", "SecondaryIndexes.*keyType' f" + CONSTRAINT)
+              .in("CreateTable"),
           unchecked(
                   "that the fallback of if_not_exists exists",
                   "attribute that does not exist in the item")

@@ -19,7 +19,7 @@ final class DynaliteResultDifferences {
               .request("[' (]" + PATH + " (=|<>|<=?|>=?) " + PATH)
               .when(Difference::selectsDifferently),
           because("dynalite throws if an operand of IN or BETWEEN is missing or of another type")
-              .request(" (IN|BETWEEN) ")
+              .request("(?i) (IN|BETWEEN) ")
               .outcomes(
                   "",
                   "UncaughtException: (Cannot (convert|read .*) (undefined|null)|.big.js|The first argument)"),
