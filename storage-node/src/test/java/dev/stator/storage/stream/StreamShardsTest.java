@@ -32,10 +32,8 @@ import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.planted.PlantedBug;
 import dev.stator.storage.split.SplitFeature;
-import dev.stator.storage.store.StoreResources;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,39 +42,15 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a partition keeps of streams, entry by entry. */
-@NullMarked
-class StreamShardsTest {
+class StreamShardsTest extends StreamShardsFixture {
   private static final long JOB = 5;
   private static final long CHILD = 9;
   private static final List<String> VOTERS = List.of("n1", "n2", "n3");
-
-  @TempDir Path root;
-  private final StoreResources resources = StoreResources.open(32 << 20, 16 << 20);
-  private TestReplica replica;
-
-  @SuppressWarnings("NullAway.Init")
-  StreamShardsTest() {}
-
-  @BeforeEach
-  void open() throws Exception {
-    replica = TestReplica.make(root.resolve("a"), resources);
-    replica.configure("n1", "n2", "n3");
-  }
-
-  @AfterEach
-  void close() {
-    replica.close();
-    resources.close();
-  }
 
   @Test
   void eachViewShowsWhatItIsFor() {
@@ -197,87 +171,6 @@ class StreamShardsTest {
     assertEquals(1, page(replica, id, SequenceNumber.FIRST, 3, 1).changes().size());
     assertEquals(from, page(replica, id, SequenceNumber.LAST, 1, 1).next());
     assertNull(page(replica, new ShardId(id.number() + 1, id.partitionId()), from, 1, 1).shard());
-  }
-
-  @Test
-  void whatIsOldIsTrimmed() {
-    replica.apply(set(streamed(StreamView.KEYS_ONLY, 1)));
-    for (int i = 0; i < 6; i++) {
-      replica.apply(command(put("x", i)));
-    }
-    var id = open(replica).getFirst().id();
-    trim(0, new LogCommand.ShardTrim(id, SequenceNumber.of(4)));
-    trim(0, new LogCommand.ShardTrim(id, SequenceNumber.of(3)));
-    assertEquals(SequenceNumber.of(4), open(replica).getFirst().trimmed());
-    assertEquals(4, changes(replica, id).size());
-    replica.apply(set(Commands.table(Commands.TABLE.tableId(), 2)));
-    trim(TestReplica.START_MILLIS);
-    assertEquals(1, StreamRows.shards(replica.store()).size(), "it was closed no earlier");
-    trim(TestReplica.START_MILLIS + 1);
-    assertTrue(StreamRows.shards(replica.store()).isEmpty());
-    assertFalse(!replica.store().isEmpty(StreamRows.RECORD));
-  }
-
-  @Test
-  void aClosedShardKeepsItsTrimPosition() {
-    replica.apply(command(new LogCommand.RaiseSemanticsVersion(2)));
-    assertEquals(SequenceNumber.of(4), trimAndCloseShard().trimmed());
-  }
-
-  /** A log of the first release must replay to the digests that its entries carry. */
-  @Test
-  void version1ClosesAShardWithItsEarlierTrimPosition() {
-    assertEquals(1, trimAndCloseShard().trimmed().index());
-  }
-
-  private StoredShard trimAndCloseShard() {
-    replica.apply(set(streamed(StreamView.KEYS_ONLY, 1)));
-    for (int i = 0; i < 6; i++) {
-      replica.apply(command(put("x", i)));
-    }
-    var id = open(replica).getFirst().id();
-    trim(0, new LogCommand.ShardTrim(id, SequenceNumber.of(4)));
-    replica.apply(set(Commands.table(Commands.TABLE.tableId(), 2)));
-    return StreamRows.shards(replica.store()).get(id);
-  }
-
-  @Test
-  void ageIsFoundByTheTimeOfChanges() {
-    var random = new Random(Seeds.get());
-    replica.apply(set(streamed(StreamView.KEYS_ONLY, 1)));
-    for (int i = 0; i < 200; i++) {
-      replica.nowMillis += random.nextInt(4);
-      replica.apply(command(put("x", i)), command(put("y", i)));
-    }
-    var id = open(replica).getFirst().id();
-    var all = changesAt(replica, id);
-    var age = new StreamTrimPlanner(replica.store());
-    assertNull(age.trim(TestReplica.START_MILLIS, 0));
-    long before = TestReplica.START_MILLIS + 200;
-    assertNull(age.trim(before, 201), "not old enough to be worth it");
-    var trim = assertNonNull(age.trim(before, 5));
-    assertEquals(new Outcome.Done(), replica.applyOne(command(trim)));
-    var kept =
-        all.stream()
-            .filter(change -> ItemChange.decode(change.change()).millis() >= before)
-            .toList();
-    assertEquals(kept, changesAt(replica, id));
-    assertNull(age.trim(before, 0));
-    replica.apply(set(Commands.table(Commands.TABLE.tableId(), 2)));
-    assertEquals(
-        new Outcome.Done(),
-        replica.applyOne(command(assertNonNull(age.trim(replica.nowMillis + 1, 0)))));
-    assertTrue(StreamRows.shards(replica.store()).isEmpty());
-  }
-
-  private static <T> T assertNonNull(@org.jspecify.annotations.Nullable T value) {
-    return Objects.requireNonNull(value);
-  }
-
-  private void trim(long closedBeforeMillis, LogCommand.ShardTrim... shards) {
-    assertEquals(
-        new Outcome.Done(),
-        replica.applyOne(command(new LogCommand.TrimStreams(closedBeforeMillis, List.of(shards)))));
   }
 
   /**
@@ -464,30 +357,5 @@ class StreamShardsTest {
 
   private static StoredShard stored(TestReplica replica, ShardId id) {
     return Objects.requireNonNull(StreamRows.shards(replica.store()).get(id));
-  }
-
-  private static List<StoredShard> open(TestReplica replica) {
-    return StreamRows.shards(replica.store()).values().stream().filter(StoredShard::open).toList();
-  }
-
-  private static List<ItemChange> changes(TestReplica replica, ShardId id) {
-    return changesAt(replica, id).stream()
-        .map(change -> ItemChange.decode(change.change()))
-        .toList();
-  }
-
-  private static List<ChangePage.PlacedChange> changesAt(TestReplica replica, ShardId id) {
-    var page = page(replica, id, SequenceNumber.FIRST, Integer.MAX_VALUE, Long.MAX_VALUE);
-    assertFalse(page.more());
-    return page.changes();
-  }
-
-  private static ChangePage page(
-      TestReplica replica, ShardId id, SequenceNumber from, int most, long bytes) {
-    try (var cursor =
-        assertNonNull(
-            replica.current().reader().openUnlessFrozen(store -> new ShardCursor(store, id)))) {
-      return ShardReader.page(cursor, from, most, bytes);
-    }
   }
 }
