@@ -2,8 +2,10 @@ package dev.stator.chaos.sim;
 
 import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
+import dev.stator.model.version.ClusterVersion;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,13 +15,14 @@ import java.util.concurrent.atomic.LongAdder;
 public final class SimulatorRun {
   private static final String USAGE =
       """
-      usage: ./build sim [--minutes N | --seeds N] [--seed S] [--defect NAME] [--threads N]
+      usage: ./build sim [--minutes N | --seeds N] [--seed S] [--defect NAME] [--threads N] [--semantics V]
       Runs the partition state machine under a simulated Raft log with crashes, splits, merges and moves.
       Even seeds also have secondary indexes, TTL and stream trimming.
         --minutes N    run new seeds for N minutes (default 1)
         --seeds N      run N seeds
         --seed S       first seed; without --minutes or --seeds, run only this seed
         --threads N    seeds to run in parallel (default: number of cores)
+        --semantics V  semantics version of the partitions (default: 1 for odd seeds, the latest for even seeds)
         --defect NAME  enable a bug that the checks must find: RETRY_TWICE, ONE_REPLICA_DIFFERS,
                        ACKNOWLEDGED_DROPPED, STALE_LEADER, CHILD_STARTS_EMPTY,
                        MOVED_KEY_WRITTEN, CHILD_RESURRECTED, OUTCOMES_LOST_AT_SPLIT,
@@ -42,7 +45,8 @@ public final class SimulatorRun {
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private final long begunNanos = System.nanoTime();
 
-  private record Options(long firstSeed, long seeds, long minutes, Defect defect, int threads) {
+  private record Options(
+      long firstSeed, long seeds, long minutes, Defect defect, int threads, OptionalInt semantics) {
     static Options read(String[] arguments) {
       long first = new Random().nextInt(1_000_000_000);
       long seeds = 0;
@@ -50,6 +54,7 @@ public final class SimulatorRun {
       boolean seedGiven = false;
       var defect = Defect.NONE;
       int threads = Runtime.getRuntime().availableProcessors();
+      var semantics = OptionalInt.empty();
       for (int i = 0; i < arguments.length; i += 2) {
         if (i + 1 == arguments.length) {
           throw new IllegalArgumentException(arguments[i] + " needs a value");
@@ -63,6 +68,7 @@ public final class SimulatorRun {
           case "--seeds" -> seeds = Long.parseLong(value);
           case "--minutes" -> minutes = Long.parseLong(value);
           case "--threads" -> threads = Integer.parseInt(value);
+          case "--semantics" -> semantics = OptionalInt.of(parseVersion(value));
           case "--defect" -> defect = Defect.valueOf(value.toUpperCase(Locale.ROOT));
           default -> throw new IllegalArgumentException("unknown option " + arguments[i]);
         }
@@ -71,7 +77,16 @@ public final class SimulatorRun {
         seeds = seedGiven ? 1 : 0;
         minutes = seedGiven ? 0 : 1;
       }
-      return new Options(first, seeds, minutes, defect, threads);
+      return new Options(first, seeds, minutes, defect, threads, semantics);
+    }
+
+    private static int parseVersion(String value) {
+      int version = Integer.parseInt(value);
+      if (version < ClusterVersion.OLDEST || version > ClusterVersion.LATEST) {
+        throw new IllegalArgumentException(
+            "--semantics must be from " + ClusterVersion.OLDEST + " to " + ClusterVersion.LATEST);
+      }
+      return version;
     }
 
     boolean wants(long ran, long elapsedNanos) {
@@ -144,7 +159,8 @@ public final class SimulatorRun {
   }
 
   private void one(long seed) throws IOException {
-    var trial = new Trial(seed, disk, options.defect);
+    int version = options.semantics.orElse(Trial.defaultSemanticsVersion(seed));
+    var trial = new Trial(seed, disk, options.defect, version);
     var problem = trial.run();
     done.increment();
     entries.add(trial.entries());
@@ -156,7 +172,8 @@ public final class SimulatorRun {
     if (problem != null) {
       var defect = options.defect == Defect.NONE ? "" : " --defect " + options.defect;
       failures.add(
-          "seed " + seed + ": " + problem + "\n  again: ./build sim --seed " + seed + defect);
+          "seed %d: %s\n  again: ./build sim --seed %d --semantics %d%s"
+              .formatted(seed, problem, seed, version, defect));
     } else if (options.seeds == 1) {
       System.out.printf(
           "seed %d: %d entries, applied %d times more, %d reads (%d sent elsewhere), %d crashes,"

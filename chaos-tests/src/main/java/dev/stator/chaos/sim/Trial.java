@@ -8,6 +8,7 @@ import dev.stator.chaos.sim.model.PartitionModel;
 import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
 import dev.stator.chaos.sim.node.SimulatedNode;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.replication.simulation.LeaseVariant;
 import dev.stator.replication.simulation.Simulation;
 import dev.stator.replication.simulation.SimulationOptions;
@@ -65,12 +66,21 @@ public final class Trial {
   private long clockJumpMillis;
   private int crashes;
 
+  /** Runs at the seed's {@link #defaultSemanticsVersion}. */
   public Trial(long seed, SimulatedDisk disk, Defect defect) {
+    this(seed, disk, defect, defaultSemanticsVersion(seed));
+  }
+
+  /**
+   * The version is part of what determines a run: a merge copies one range per row family, and
+   * later versions have more families. A regression seed must therefore name its version.
+   */
+  public Trial(long seed, SimulatedDisk disk, Defect defect, int semanticsVersion) {
     withJobs = Math.floorMod(seed / 4, WITHOUT_JOBS_ONE_IN) > 0;
     withMerges = withJobs && Math.floorMod(seed / 16, 2) > 0;
     simulation = new Simulation(seed, options(seed % 4 == 3, withJobs));
     random = simulation.random();
-    boolean indexed = seed % 2 == 0;
+    boolean indexed = isIndexed(seed);
     generator = new OperationGenerator(random, indexed, indexed || !withMerges);
     world =
         new SimulatedNode.World(
@@ -83,10 +93,20 @@ public final class Trial {
             () -> clockJumpMillis,
             simulation::crashForAWhile,
             indexed,
+            semanticsVersion,
             new HashMap<>());
     clients = new SimulatedClients(world, generator);
     jobs = new JobDriver(world, generator, withMerges);
     simulation.onCrash(this::restart);
+  }
+
+  /** Version 1 can diverge when it closes a trimmed shard, so seeds that trim use the latest. */
+  static int defaultSemanticsVersion(long seed) {
+    return isIndexed(seed) ? ClusterVersion.LATEST : ClusterVersion.OLDEST;
+  }
+
+  private static boolean isIndexed(long seed) {
+    return seed % 2 == 0;
   }
 
   /** Seeds with jobs have fewer faults, because a job needs a leader that serves for a while. */

@@ -6,7 +6,6 @@ import dev.stator.chaos.sim.check.PartitionHistory;
 import dev.stator.chaos.sim.check.Violations;
 import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.model.capacity.Limits;
-import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.Outcome;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
@@ -46,6 +45,7 @@ public final class SimulatedNode {
    * @param clockJumpMillis how far all wall clocks are ahead of simulated time
    * @param crash kills a node, which restarts later
    * @param indexed whether the tables have indexes and TTL, and the nodes run background work
+   * @param semanticsVersion the version of all partitions
    * @param writesPausedUntil the simulated time until which each partition admits no writes
    */
   public record World(
@@ -58,13 +58,8 @@ public final class SimulatedNode {
       LongSupplier clockJumpMillis,
       Consumer<String> crash,
       boolean indexed,
+      int semanticsVersion,
       Map<Long, Long> writesPausedUntil) {
-
-    /** Version 1 can diverge when it closes a trimmed shard, so runs that trim use the latest. */
-    int semanticsVersion() {
-      return indexed ? ClusterVersion.LATEST : ClusterVersion.OLDEST;
-    }
-
     /** Replaces the write gate, which is closed while a partition drains its index queue. */
     public boolean writesPaused(long partitionId) {
       return simulation.nowNanos() < writesPausedUntil.getOrDefault(partitionId, 0L);
