@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.stator.client.TableArgument;
 import dev.stator.client.cluster.ClusterSpec;
 import dev.stator.client.cluster.ThrowawayCluster;
 import dev.stator.client.migrate.state.MigrationState;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
-import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.key.Keyspace;
 import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
@@ -95,20 +96,19 @@ class MigrateSoakTest {
         .readValue(directory.resolve("migrate-Music.json").toFile(), MigrationState.class);
   }
 
-  /** Splits the newest partition in the middle. */
+  /**
+   * Splits the table's first partition in the middle. The table's random ID decides which it is.
+   */
   private static void split(ThrowawayCluster cluster) {
     var admin = cluster.admin();
-    long newest = newestPartition(cluster);
-    long jobId = admin.submit(new JobSpec.Split(newest, null, 0)).jobId();
+    var image = admin.image();
+    var table = TableArgument.find(image, "Music").schema();
+    long partitionId = image.partitionOf(Keyspace.tableStart(table.tableId())).partitionId();
+    long jobId = admin.submit(new JobSpec.Split(partitionId, null, 0)).jobId();
     Await.until("the split ends", () -> admin.job(jobId) != null && !admin.job(jobId).runs());
     assertEquals(JobRecord.State.DONE, admin.job(jobId).state(), admin.job(jobId).why());
-    Await.until("the map has the child", () -> newestPartition(cluster) > newest);
-  }
-
-  private static long newestPartition(ThrowawayCluster cluster) {
-    return cluster.admin().image().partitions().values().stream()
-        .mapToLong(PartitionRecord::partitionId)
-        .max()
-        .orElseThrow();
+    Await.until(
+        "the map has the child",
+        () -> admin.image().partitions().size() > image.partitions().size());
   }
 }
