@@ -300,7 +300,10 @@ class ReshapeTest {
       var item = get(client, key);
       assertTrue(item.contains("\"v\":{\"N\":\"%d\"}".formatted(value)), key + ": " + item);
     });
-    var scanned = ok(client.call("Scan", "{\"TableName\":\"Music\",\"Select\":\"COUNT\"}"));
+    var scanned =
+        ok(
+            client.call(
+                "Scan", "{\"TableName\":\"Music\",\"Select\":\"COUNT\",\"ConsistentRead\":true}"));
     assertTrue(scanned.contains("\"Count\":" + KEYS), scanned);
   }
 }

@@ -115,7 +115,10 @@ class ImportFailuresTest {
     while (true) {
       var page =
           client
-              .call("Scan", "{\"TableName\":\"%s\",\"Select\":\"COUNT\"%s}".formatted(table, start))
+              .call(
+                  "Scan",
+                  "{\"TableName\":\"%s\",\"Select\":\"COUNT\",\"ConsistentRead\":true%s}"
+                      .formatted(table, start))
               .ok();
       count += ((Number) page.get("Count")).longValue();
       if (!(page.get("LastEvaluatedKey") instanceof Map<?, ?> last)) {
