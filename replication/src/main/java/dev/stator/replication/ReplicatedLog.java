@@ -50,6 +50,20 @@ public interface ReplicatedLog<R> {
     return null;
   }
 
+  /**
+   * Whether this replica leads or has heard from a leader within {@code silenceMillisMax}, and has
+   * applied all but {@code unappliedEntriesMax} of the committed entries. Does not block.
+   *
+   * <p>The default goes by {@link #status}, whose commit index leaves out the entries that a
+   * follower has not received. An implementation that knows the leader's commit index uses that.
+   */
+  default boolean isCurrent(long silenceMillisMax, long unappliedEntriesMax) {
+    var status = status();
+    return status.alive()
+        && status.leaderContactMillis() <= silenceMillisMax
+        && status.committedIndex() - status.appliedIndex() <= unappliedEntriesMax;
+  }
+
   /** Returns the index of the oldest entry in the local log, or -1 if it is empty or unknown. */
   default long firstIndex() {
     return -1;

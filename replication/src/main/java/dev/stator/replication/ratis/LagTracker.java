@@ -2,12 +2,13 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how far a replica is behind its leader, in time. Thread-safe.
+ * Measures how far a replica is behind its leader, in time and in entries. Thread-safe.
  *
  * <p>Under constant writes a follower has never applied the latest commit index. The tracker
  * therefore keeps one announced index until the replica has applied it, and then takes the next.
@@ -21,7 +22,7 @@ final class LagTracker {
   private final Supplier<LogPosition> applied;
   private final LongSupplier nanoClock;
   private @Nullable Announcement pending;
-  private @Nullable Announcement latest;
+  private volatile @Nullable Announcement latest;
   private @Nullable Announcement reached;
 
   LagTracker(Supplier<LogPosition> applied, LongSupplier nanoClock) {
@@ -41,6 +42,20 @@ final class LagTracker {
   synchronized @Nullable Duration lag() {
     advance();
     return reached == null ? null : Duration.ofNanos(nanoClock.getAsLong() - reached.nanos());
+  }
+
+  /** Whether the latest announcement is recent and nearly applied. Takes no lock. */
+  boolean isCurrent(long ageMillisMax, long unappliedEntriesMax) {
+    var announcement = latest;
+    return announcement != null
+        && nanoClock.getAsLong() - announcement.nanos()
+            <= TimeUnit.MILLISECONDS.toNanos(ageMillisMax)
+        && unapplied(announcement.commitIndex()) <= unappliedEntriesMax;
+  }
+
+  /** Returns how many entries up to {@code commitIndex} are not applied. */
+  long unapplied(long commitIndex) {
+    return Math.max(0, commitIndex - applied.get().index());
   }
 
   private void advance() {

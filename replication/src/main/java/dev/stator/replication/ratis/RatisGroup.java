@@ -149,6 +149,11 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
+  public boolean isCurrent(long silenceMillisMax, long unappliedEntriesMax) {
+    return alive() && log.isCurrent(silenceMillisMax, unappliedEntriesMax);
+  }
+
+  @Override
   public long firstIndex() {
     try {
       return log.division().getRaftLog().getStartIndex();

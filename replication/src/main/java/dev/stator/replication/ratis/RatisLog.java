@@ -136,6 +136,25 @@ final class RatisLog implements EntryLog {
     }
   }
 
+  /**
+   * See {@link dev.stator.replication.ReplicatedLog#isCurrent}. A follower goes by its leader's
+   * requests, because Ratis caps its commit index at the end of its log, and resets its contact
+   * time at a restart and after each failed election.
+   */
+  boolean isCurrent(long silenceMillisMax, long unappliedEntriesMax) {
+    try {
+      var known = division();
+      if (!(known.getStateMachine() instanceof RatisStateMachine<?> state)) {
+        return false;
+      }
+      return known.getInfo().isLeader()
+          ? state.lag().unapplied(known.getRaftLog().getLastCommittedIndex()) <= unappliedEntriesMax
+          : state.lag().isCurrent(silenceMillisMax, unappliedEntriesMax);
+    } catch (IOException notThere) {
+      return false;
+    }
+  }
+
   /** See {@link dev.stator.replication.ReplicatedLog#lag}. A leader is compared with itself. */
   @Nullable Duration lag() {
     try {

@@ -1,7 +1,9 @@
 package dev.stator.replication.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.LogPosition;
 import java.time.Duration;
@@ -40,6 +42,17 @@ class LagTrackerTest {
     assertNull(tracker.lag());
     applied = new LogPosition(2, 11);
     assertEquals(Duration.ZERO, tracker.lag());
+  }
+
+  @Test
+  void aReplicaIsCurrentWhileTheLatestAnnouncementIsRecentAndNearlyApplied() {
+    assertFalse(tracker.isCurrent(1_000, 5), "no leader has announced anything");
+    tracker.announced(1, 16);
+    assertFalse(tracker.isCurrent(1_000, 5));
+    applied = new LogPosition(1, 11);
+    seconds = 1;
+    assertTrue(tracker.isCurrent(1_000, 5));
+    assertFalse(tracker.isCurrent(999, 5));
   }
 
   @Test

@@ -36,10 +36,7 @@ public final class PartitionReads {
    */
   private static final long LEADER_CONTACT_MILLIS_MAX = 1_000;
 
-  /**
-   * It must also have at most this many committed entries to apply. A replica that just started can
-   * have more.
-   */
+  /** It must also have applied all but this many of the entries that its leader has committed. */
   private static final long UNAPPLIED_ENTRIES_MAX = 512;
 
   private static final StorageReply CACHE_MISS = new StorageReply.Unavailable("not in memory");
@@ -100,15 +97,11 @@ public final class PartitionReads {
   }
 
   private CompletableFuture<StorageReply> eventualRead(Supplier<StorageReply> local) {
-    var status = log.status();
-    boolean fresh =
-        status.alive()
-            && status.leaderContactMillis() <= LEADER_CONTACT_MILLIS_MAX
-            && status.committedIndex() - status.appliedIndex() <= UNAPPLIED_ENTRIES_MAX;
     return CompletableFuture.completedFuture(
-        fresh
+        log.isCurrent(LEADER_CONTACT_MILLIS_MAX, UNAPPLIED_ENTRIES_MAX)
             ? local.get()
-            : new StorageReply.Unavailable("this replica has not heard of its leader lately"));
+            : new StorageReply.Unavailable(
+                "the replica is too far behind its leader, or has lost contact with it"));
   }
 
   /** Reads a row without checking the lease. */
