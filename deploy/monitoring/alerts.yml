@@ -119,7 +119,7 @@ groups:
           severity: critical
         annotations:
           summary: Partitions have no leader
-          description: '{{ $value }} partitions reject writes and strongly consistent reads.'
+          description: '{{ $value }} partitions reject reads and writes.'
           runbook_url: docs/runbook.md#statorpartitionleaderless
 
       - alert: StatorPartitionUnderReplicated

@@ -63,8 +63,8 @@ export function OutageText({ outage }: { outage: Outage }): JSX.Element {
     <>
       {outage.partitions > 0 && (
         <p>
-          {plural(outage.partitions, 'partition')} cannot serve writes or strongly consistent reads until a
-          majority of the replicas runs again.
+          {plural(outage.partitions, 'partition')} cannot serve reads or writes until a majority of the
+          replicas runs again.
         </p>
       )}
       {outage.controlPlane && (

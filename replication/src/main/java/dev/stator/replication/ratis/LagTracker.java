@@ -50,12 +50,13 @@ final class LagTracker {
     return announcement != null
         && nanoClock.getAsLong() - announcement.nanos()
             <= TimeUnit.MILLISECONDS.toNanos(ageMillisMax)
-        && unapplied(announcement.commitIndex()) <= unappliedEntriesMax;
+        && isNearlyApplied(announcement.term(), announcement.commitIndex(), unappliedEntriesMax);
   }
 
-  /** Returns how many entries up to {@code commitIndex} are not applied. */
-  long unapplied(long commitIndex) {
-    return Math.max(0, commitIndex - applied.get().index());
+  /** Compares the applied position with the commit index of the leader of {@code term}. */
+  boolean isNearlyApplied(long term, long commitIndex, long unappliedEntriesMax) {
+    var position = applied.get();
+    return position.term() >= term && commitIndex - position.index() <= unappliedEntriesMax;
   }
 
   private void advance() {
@@ -71,9 +72,7 @@ final class LagTracker {
   }
 
   private boolean isApplied(@Nullable Announcement announcement) {
-    var position = applied.get();
     return announcement != null
-        && position.term() >= announcement.term()
-        && position.index() >= announcement.commitIndex();
+        && isNearlyApplied(announcement.term(), announcement.commitIndex(), 0);
   }
 }

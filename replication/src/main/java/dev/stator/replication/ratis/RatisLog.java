@@ -147,9 +147,12 @@ final class RatisLog implements EntryLog {
       if (!(known.getStateMachine() instanceof RatisStateMachine<?> state)) {
         return false;
       }
-      return known.getInfo().isLeader()
-          ? state.lag().unapplied(known.getRaftLog().getLastCommittedIndex()) <= unappliedEntriesMax
-          : state.lag().isCurrent(silenceMillisMax, unappliedEntriesMax);
+      var info = known.getInfo();
+      if (!info.isLeader()) {
+        return state.lag().isCurrent(silenceMillisMax, unappliedEntriesMax);
+      }
+      long commitIndex = known.getRaftLog().getLastCommittedIndex();
+      return state.lag().isNearlyApplied(info.getCurrentTerm(), commitIndex, unappliedEntriesMax);
     } catch (IOException notThere) {
       return false;
     }

@@ -40,7 +40,9 @@ class LagTrackerTest {
   void aNewLeadersCommitIndexCountsOnlyAfterItsFirstEntry() {
     tracker.announced(2, 5);
     assertNull(tracker.lag());
+    assertFalse(tracker.isCurrent(1_000, 5));
     applied = new LogPosition(2, 11);
+    assertTrue(tracker.isCurrent(1_000, 5));
     assertEquals(Duration.ZERO, tracker.lag());
   }
 

@@ -49,6 +49,7 @@ class PartitionCallsTest {
   private final Queue<Runnable> pool = new ArrayDeque<>();
   private final MemoryAccount memory = new MemoryAccount(16 << 20);
   private TestReplica replica;
+  private TestLog log;
   private Partition partition;
 
   @BeforeEach
@@ -65,13 +66,10 @@ class PartitionCallsTest {
     }
     replica.reopen(); // flushes, and caches only the blocks next to the store's metadata
     replica.apply(command(Commands.put("hot", 2)));
+    log = new TestLog(replica);
     partition =
         Features.STANDARD.partition(
-            TestReplica.ID,
-            new TestLog(replica),
-            replica.current(),
-            CallResources.on(pool::add, memory),
-            _ -> null);
+            TestReplica.ID, log, replica.current(), CallResources.on(pool::add, memory), _ -> null);
   }
 
   @AfterEach
@@ -188,5 +186,16 @@ class PartitionCallsTest {
 
   private static AttributePath path(String name) {
     return new AttributePath(List.of(new AttributePath.Name(name)));
+  }
+
+  @Test
+  void aReplicaThatIsFarBehindItsLeaderRefusesEventuallyConsistentReads() {
+    var get =
+        new StorageCall.Get(
+            TestReplica.ID, Commands.TABLE.tableId(), Commands.row(Commands.TABLE, "hot"), false);
+    log.fallBehind(512);
+    assertInstanceOf(StorageReply.Found.class, partition.call(get).getNow(null));
+    log.fallBehind(513);
+    assertInstanceOf(StorageReply.Unavailable.class, partition.call(get).getNow(null));
   }
 }
