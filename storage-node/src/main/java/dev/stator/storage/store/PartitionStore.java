@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -347,14 +346,7 @@ public final class PartitionStore implements AutoCloseable {
 
   /** Makes all committed batches durable. */
   public void flush() {
-    gate.enter();
-    try (var wait = new FlushOptions().setWaitForFlush(true)) {
-      database.flush(wait, List.of(rows, changes));
-    } catch (RocksDBException e) {
-      throw new StoreException("the store cannot be flushed", e);
-    } finally {
-      gate.leave();
-    }
+    memtables.flush();
   }
 
   /** Starts a flush, unless the memtables are empty or a flush is running. Does not wait. */
@@ -387,6 +379,7 @@ public final class PartitionStore implements AutoCloseable {
    * Writes a complete, durable copy of the committed state to {@code folder}, which must not exist.
    */
   public void checkpoint(Path folder) {
+    flush(); // the checkpoint's own flush can return early, see StoreMemtables#flush
     gate.enter();
     try (var checkpoint = Checkpoint.create(database)) {
       checkpoint.createCheckpoint(folder.toString());

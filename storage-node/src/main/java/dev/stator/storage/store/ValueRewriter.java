@@ -165,6 +165,7 @@ public final class ValueRewriter implements AutoCloseable {
    * Rewrites every file that overlaps the rows, which drops replaced and deleted values. Blocks.
    */
   public void compact(Rows rows) {
+    store.flush(); // the compaction's own flush can return early, see StoreMemtables#flush
     store.compaction().run(database.column(rows.family), rows.from.toArray(), rows.to.toArray());
   }
 
