@@ -4,11 +4,14 @@ import dev.stator.chaos.check.StreamChecker;
 import dev.stator.chaos.check.StreamChecker.Change;
 import dev.stator.chaos.check.Verdict;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -38,7 +41,9 @@ public final class StreamWorkload implements Workload<StreamedStore> {
   private final OutcomeCounts tally = new OutcomeCounts();
   private final AtomicLong last = new AtomicLong();
   private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
-  private final Queue<Lease> leases = new ConcurrentLinkedQueue<>();
+  private final NavigableSet<Lease> leases =
+      new ConcurrentSkipListSet<>(
+          Comparator.comparingLong(Lease::seconds).thenComparing(Lease::item));
 
   /** An item that is about to expire. */
   private record Lease(String item, long seconds) {}
@@ -82,11 +87,16 @@ public final class StreamWorkload implements Workload<StreamedStore> {
     }
   }
 
-  /** When it is due, or somewhat later: it may be about to be removed. */
+  /**
+   * Renews an item that has just expired, so that the renewal races with its deletion. Items that
+   * expired earlier are already deleted, and are skipped.
+   */
   private void renew(StreamedStore store, Random random) {
-    long latest = System.currentTimeMillis() - random.nextInt(RENEWED_MILLIS_MAX);
-    var lease = leases.peek();
-    if (lease == null || lease.seconds() * 1_000 > latest || !leases.remove(lease)) {
+    long nowMillis = System.currentTimeMillis();
+    leases.headSet(new Lease("", (nowMillis - RENEWED_MILLIS_MAX) / 1_000)).clear();
+    long latestSeconds = (nowMillis - random.nextInt(RENEWED_MILLIS_MAX)) / 1_000;
+    var lease = leases.lower(new Lease("", latestSeconds + 1));
+    if (lease == null || !leases.remove(lease)) {
       lease(store, random);
       return;
     }
