@@ -12,6 +12,7 @@ import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
+import dev.stator.rpc.node.NodeClient.Verification;
 import dev.stator.rpc.node.NodeUnreachableException;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -92,8 +93,8 @@ public final class GrpcOrderClient implements OrderClient {
   }
 
   @Override
-  public OrderResult verify(NodeRecord node, long partitionId, long verifyId) {
-    return client(node, DEADLINE).verify(partitionId, verifyId).order();
+  public Verification verify(NodeRecord node, long partitionId, long verifyId) {
+    return client(node, DEADLINE).verify(partitionId, verifyId);
   }
 
   @Override

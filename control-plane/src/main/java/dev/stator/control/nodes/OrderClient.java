@@ -6,10 +6,12 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.cluster.PeerAddress;
+import dev.stator.proto.cluster.ReplicaReport;
 import dev.stator.proto.cluster.VersionedResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
+import dev.stator.rpc.node.NodeClient.Verification;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,11 +70,22 @@ public interface OrderClient {
   Backfill indexProgress(NodeRecord node, PartitionRecord partition, int tableId, int indexId);
 
   /** At the partition's leader: asks every replica, through the log, for a digest of its rows. */
-  OrderResult verify(NodeRecord node, long partitionId, long verifyId);
+  Verification verify(NodeRecord node, long partitionId, long verifyId);
 
   /** The digest of the node's replica, or null when it does not answer. */
   @Nullable ReplicaDigest digest(NodeRecord node, long partitionId, long verifyId);
 
   /** What the node says of itself now, or null when it does not answer. */
   @Nullable NodeReport status(NodeRecord node);
+
+  /** Queries one replica. Returns null if the node does not answer or has no such replica. */
+  default @Nullable ReplicaReport replicaStatus(NodeRecord node, long partitionId) {
+    var report = status(node);
+    return report == null || !report.nodeId().equals(node.nodeId())
+        ? null
+        : report.replicas().stream()
+            .filter(replica -> replica.partitionId() == partitionId)
+            .findFirst()
+            .orElse(null);
+  }
 }

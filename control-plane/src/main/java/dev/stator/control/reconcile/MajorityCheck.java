@@ -4,32 +4,21 @@ import dev.stator.control.nodes.OrderClient;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.cluster.OrderResult;
-import dev.stator.rpc.node.NodeClient.ReplicaDigest;
 import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.runtime.retry.Backoff;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a majority of a partition's replicas, including its leader, hold the same readable
  * rows at the same log index. A replica can then safely be rebuilt from that leader.
  *
- * <p>A digest reads the whole store, so the check has no overall deadline. It gives up on a replica
- * only when that stops making progress.
+ * <p>A digest reads the whole store, so the check has no overall deadline. But it ends as soon as
+ * no majority can answer, because the partition's other repairs and jobs wait for it.
  */
 final class MajorityCheck {
   private static final SecureRandom RANDOM = new SecureRandom();
-
-  /** How long a replica may take to reach the entry, or to read anything more. */
-  static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
-
-  /** How long a node that has begun its pass may be unreachable. */
-  private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(30);
-
   private static final long POLL_MILLIS_MIN = 20;
   private static final long POLL_MILLIS_MAX = 1_000;
 
@@ -45,67 +34,42 @@ final class MajorityCheck {
       PartitionRecord partition)
       throws InterruptedException {
     long id = partition.partitionId();
+    int majority = partition.replicas().size() / 2 + 1;
+    if (leader == null || !others.contains(leader) || others.size() < majority) {
+      return false;
+    }
     long verifyId = RANDOM.nextLong() & Long.MAX_VALUE;
-    if (leader == null
-        || !others.contains(leader)
-        || others.size() * 2 <= partition.replicas().size()
-        || !(orders.verify(leader, id, verifyId) instanceof OrderResult.Done)) {
+    var entry = orders.verify(leader, id, verifyId);
+    if (!(entry.order() instanceof OrderResult.Done)) {
       return false;
     }
-    var digests =
-        Parallel.map(
-            others, node -> awaitDigest(() -> orders.digest(node, id, verifyId), System::nanoTime));
-    var leaders = digests.get(others.indexOf(leader));
-    if (leaders == null || !leaders.broken().isEmpty()) {
-      return false;
-    }
-    long equal = digests.stream().filter(leaders::equals).count();
-    return equal * 2 > partition.replicas().size();
+    var pollers =
+        others.stream()
+            .map(node ->
+                new DigestPoller(
+                    entry.index(),
+                    () -> orders.digest(node, id, verifyId),
+                    () -> orders.replicaStatus(node, id),
+                    System::nanoTime))
+            .toList();
+    return agree(pollers.get(others.indexOf(leader)), pollers, majority);
   }
 
   /**
-   * Polls one replica until its digest is ready. Returns null if it stalls or loses its pass.
-   *
-   * @param poll returns null while the node is unreachable
+   * @param replicas includes the leader
    */
-  static @Nullable ReplicaDigest awaitDigest(
-      Supplier<@Nullable ReplicaDigest> poll, LongSupplier nanoTime) {
-    long readBytes = -1;
-    long advancedNanos = nanoTime.getAsLong();
-    long answeredNanos = advancedNanos;
+  static boolean agree(DigestPoller leader, List<DigestPoller> replicas, int majority)
+      throws InterruptedException {
     var backoff = Backoff.ofMillis(POLL_MILLIS_MIN, POLL_MILLIS_MAX);
-    while (true) {
-      var digest = poll.get();
-      long now = nanoTime.getAsLong();
-      boolean begun = readBytes >= 0;
-      if (digest == null) {
-        if (!begun || now - answeredNanos >= UNREACHABLE_TIMEOUT.toNanos()) {
-          return null;
-        }
-      } else if (digest.ready()) {
-        return digest;
-      } else if (begun && !digest.begun()) {
-        return null;
-      } else {
-        answeredNanos = now;
-        if (digest.begun() && digest.readBytes() > readBytes) {
-          readBytes = digest.readBytes();
-          advancedNanos = now;
-        }
+    while (Parallel.map(replicas, DigestPoller::poll).contains(false)) {
+      if (leader.failed() || replicas.stream().filter(each -> !each.failed()).count() < majority) {
+        return false;
       }
-      if (now - advancedNanos >= STALL_TIMEOUT.toNanos() || !sleep(backoff.next().toMillis())) {
-        return null;
-      }
+      Thread.sleep(backoff.next());
     }
-  }
-
-  private static boolean sleep(long millis) {
-    try {
-      Thread.sleep(millis);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    var expected = leader.digest();
+    return expected != null
+        && expected.broken().isEmpty()
+        && replicas.stream().map(DigestPoller::digest).filter(expected::equals).count() >= majority;
   }
 }

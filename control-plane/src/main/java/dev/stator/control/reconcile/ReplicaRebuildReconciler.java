@@ -245,25 +245,14 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   /** Asks the node itself: its last report may be that of a process that was being closed. */
   private @Nullable ReplicaReport stoppedNow(
       ReconcileContext context, ClusterImage image, NodeRecord node, long partitionId) {
-    var replica = replicaNow(context, node, partitionId);
+    var replica = context.orders().replicaStatus(node, partitionId);
     return replica == null || replica.alive() || isIntact(image, replica) ? null : replica;
   }
 
   /** False for a replica that existed all along and was merely opened late. */
   private static boolean isEmpty(ReconcileContext context, NodeRecord node, long partitionId) {
-    var replica = replicaNow(context, node, partitionId);
+    var replica = context.orders().replicaStatus(node, partitionId);
     return replica != null && replica.appliedIndex() < 0;
-  }
-
-  private static @Nullable ReplicaReport replicaNow(
-      ReconcileContext context, NodeRecord node, long partitionId) {
-    var report = context.orders().status(node);
-    return report == null || !report.nodeId().equals(node.nodeId())
-        ? null
-        : report.replicas().stream()
-            .filter(replica -> replica.partitionId() == partitionId)
-            .findFirst()
-            .orElse(null);
   }
 
   private boolean remove(

@@ -22,6 +22,7 @@ import dev.stator.replication.LogPosition;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
+import dev.stator.rpc.node.NodeClient.Verification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -197,7 +198,7 @@ public final class FakeControlPlane implements ReconcileContext {
       }
 
       @Override
-      public OrderResult verify(NodeRecord node, long partitionId, long verifyId) {
+      public Verification verify(NodeRecord node, long partitionId, long verifyId) {
         return effect(() -> nodes.verify(node, partitionId, verifyId));
       }
 

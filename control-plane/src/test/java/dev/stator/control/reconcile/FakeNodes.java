@@ -13,6 +13,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
+import dev.stator.rpc.node.NodeClient.Verification;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -197,18 +198,19 @@ public final class FakeNodes implements OrderClient {
   }
 
   @Override
-  public synchronized OrderResult verify(NodeRecord node, long partitionId, long verifyId) {
-    return atLeader(node, partitionId, group -> new OrderResult.Done());
+  public synchronized Verification verify(NodeRecord node, long partitionId, long verifyId) {
+    return new Verification(atLeader(node, partitionId, group -> new OrderResult.Done()), 1);
   }
 
   @Override
   public synchronized @Nullable ReplicaDigest digest(
       NodeRecord node, long partitionId, long verifyId) {
-    boolean answers =
-        up(node.nodeId())
-            && replicas.getOrDefault(node.nodeId(), Set.of()).contains(partitionId)
-            && !isStopped(node.nodeId(), partitionId);
-    return answers ? new ReplicaDigest(true, true, 1, partitionId, 1, "") : null;
+    if (!up(node.nodeId())) {
+      return null;
+    }
+    return holds(node.nodeId(), partitionId) && !isStopped(node.nodeId(), partitionId)
+        ? new ReplicaDigest(true, true, 1, partitionId, 1, "")
+        : ReplicaDigest.pending(false, 0);
   }
 
   @Override

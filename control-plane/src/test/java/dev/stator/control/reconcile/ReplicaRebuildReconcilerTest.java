@@ -1,12 +1,14 @@
 package dev.stator.control.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.metadata.MetadataCommand;
 import dev.stator.control.metadata.MetadataResult;
+import dev.stator.control.reconcile.Reconciler.Work;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PropertyChange;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Between what was ordered and the report that tells of it. */
 class ReplicaRebuildReconcilerTest extends ControlPlaneFixture {
@@ -53,6 +56,30 @@ class ReplicaRebuildReconcilerTest extends ControlPlaneFixture {
 
     report();
     assertEquals(List.of(), reconciler.due(control.metadata()));
+  }
+
+  /** The partition runs one work item at a time, so a waiting check would block the repair. */
+  @Test
+  @Timeout(60)
+  void theCheckForAStoppedReplicaDoesNotWaitForAMissingOne() throws InterruptedException {
+    cluster(3);
+    var reconciler =
+        new ReplicaRebuildReconciler(
+            control.reports(), new PartitionLeaders(control.reports()), () -> nowNanos);
+    lose("n3");
+    nodes.damage("n2", 1);
+    report();
+    assertEquals(List.of(), reconciler.due(control.metadata()));
+    pass(Duration.ofSeconds(2));
+
+    var due = reconciler.due(control.metadata());
+    assertEquals(List.of("rebuild/1/n2", "rebuild/1/n3"), due.stream().map(Work::name).toList());
+    assertFalse(due.getFirst().step().run(control), "only the leader has the rows");
+    assertTrue(nodes.holders(1).contains("n2"));
+    assertTrue(due.getLast().step().run(control));
+    assertTrue(due.getFirst().step().run(control));
+    assertFalse(nodes.isStopped("n2", 1));
+    assertEquals(Set.of("n1", "n2", "n3"), group(1).voters);
   }
 
   @Test
