@@ -70,6 +70,22 @@ public final class DurableFile {
     }
   }
 
+  /**
+   * Creates a directory and its missing parents, and fsyncs the directory that contains each new
+   * one. Returns {@code directory}.
+   */
+  public static Path createDirectories(Path directory, boolean fsync) throws IOException {
+    var parent = directory.toAbsolutePath().getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDirectories(parent, fsync);
+      Files.createDirectories(directory);
+      if (fsync) {
+        fsync(parent);
+      }
+    }
+    return directory;
+  }
+
   /** Fsyncs a file's content or a directory's entries. */
   public static void fsync(Path path) throws IOException {
     try (var channel = FileChannel.open(path, StandardOpenOption.READ)) {
