@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -132,4 +133,12 @@ public interface ReplicatedLog<R> {
    * does. It gives up its role and serves nothing until it is removed and rebuilt.
    */
   void stop(Throwable cause);
+
+  /**
+   * Reads this replica's Raft files. Repairs those that have a copy, and stops the replica if its
+   * log is damaged. Blocks.
+   *
+   * @param throttleBytes called with the size of each segment before it is read; may block
+   */
+  default void scrub(LongConsumer throttleBytes) {}
 }

@@ -193,6 +193,9 @@ final class Appender extends LogAppenderBase {
     } catch (RaftLogIOException | ExecutionException own) {
       if (isRunning()) {
         LOGGER.warn("{}: no request can be made of the log: {}", this, own.toString());
+        if (getServer().getStateMachine() instanceof RatisStateMachine<?> state) {
+          state.scrub().checkSegmentOf(getFollower().getNextIndex());
+        }
       }
       return false;
     } catch (IOException failed) {

@@ -4,6 +4,7 @@ import dev.stator.replication.transport.PeerServer;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -58,6 +59,8 @@ import org.slf4j.LoggerFactory;
  * <p>For the same reason it keeps voting, but does not campaign, once it holds the entry that
  * removes it.
  *
+ * <p>It grants no vote that its {@link VoteGuard} forbids.
+ *
  * <p>It rejects entries while it lags far behind in applying committed ones.
  */
 final class PeerAnswers implements PeerServer.Service {
@@ -96,15 +99,21 @@ final class PeerAnswers implements PeerServer.Service {
       case PeerCalls.START_ELECTION -> {
         var election = StartLeaderElectionRequestProto.parseFrom(request);
         if (division(election.getServerRequest()).getStateMachine()
-                instanceof RatisStateMachine<?> own
-            && own.log().shutdownNotices().isStopping()) {
-          throw new IOException(server.getId() + " is shutting down");
+            instanceof RatisStateMachine<?> own) {
+          if (own.log().shutdownNotices().isStopping()) {
+            throw new IOException(server.getId() + " is shutting down");
+          }
+          own.storage().votes().requireElectable();
         }
         yield atOnce(server.startLeaderElection(election));
       }
       case PeerCalls.HEARTBEATS ->
           CompletableFuture.completedFuture(
               new HeartbeatReceiver(server).receive(HeartbeatBatch.decode(request)).toByteArray());
+      case PeerCalls.LOG_REPORT -> {
+        var guard = VoteGuard.of(division(RaftRpcRequestProto.parseFrom(request)));
+        yield CompletableFuture.completedFuture(Objects.requireNonNull(guard).report().encode());
+      }
       default -> throw new IOException("requests of kind " + kind + " are not known here");
     };
   }
@@ -150,6 +159,10 @@ final class PeerAnswers implements PeerServer.Service {
       awaitFounding(request.getServerRequest());
     }
     var division = division(request.getServerRequest());
+    var guard = VoteGuard.of(division);
+    if (guard != null) {
+      guard.requireAllowed(request);
+    }
     var vote = DivisionBridge.voteAsLearner(division, request);
     if (vote == null) {
       vote =
@@ -163,7 +176,13 @@ final class PeerAnswers implements PeerServer.Service {
           division.getMemberId(),
           vote.getServerReply().getSuccess());
     }
-    return vote;
+    // Ratis ignores a vote from an empty log, which the restriction has made safe.
+    return isRestricted(division) ? vote.toBuilder().clearLastEntry().build() : vote;
+  }
+
+  private static boolean isRestricted(RaftServer.Division division) {
+    var guard = VoteGuard.of(division);
+    return guard != null && guard.isRestricted();
   }
 
   /** The first candidate of a group may be a little ahead: a refusal would cost it an election. */
@@ -207,6 +226,7 @@ final class PeerAnswers implements PeerServer.Service {
 
   private static boolean isOnlyVoter(RaftServer.Division division) {
     return DivisionBridge.isElectable(division)
+        && !isRestricted(division)
         && division.getRaftConf().getCurrentPeers().size() == 1;
   }
 
@@ -240,7 +260,7 @@ final class PeerAnswers implements PeerServer.Service {
         return CompletableFuture.completedFuture(answer);
       }
       var flushed = new CompletableFuture<AppendEntriesReplyProto>();
-      look(division, answer, flushed);
+      look(division, request.getLeaderTerm(), answer, flushed);
       return flushed;
     });
   }
@@ -282,11 +302,16 @@ final class PeerAnswers implements PeerServer.Service {
   /** Answers when the entries are on disk; fails when they will not be. */
   private static void look(
       RaftServer.Division division,
+      long term,
       AppendEntriesReplyProto answer,
       CompletableFuture<AppendEntriesReplyProto> flushed) {
     try {
       var log = division.getRaftLog();
-      if (log.getFlushIndex() >= answer.getMatchIndex()) {
+      boolean fsynced = log.getFlushIndex() >= answer.getMatchIndex();
+      // Only the leader of a later term can have replaced the entries.
+      if (division.getInfo().getCurrentTerm() != term) {
+        flushed.completeExceptionally(new IOException("term " + term + " has ended"));
+      } else if (fsynced) {
         if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
           own.cache().evict(); // before the request's memory is released
         }
@@ -295,7 +320,7 @@ final class PeerAnswers implements PeerServer.Service {
         flushed.completeExceptionally(
             new IOException("entry " + answer.getMatchIndex() + " is not in the log any more"));
       } else {
-        SOON.execute(() -> look(division, answer, flushed));
+        SOON.execute(() -> look(division, term, answer, flushed));
       }
     } catch (RuntimeException e) {
       flushed.completeExceptionally(e);

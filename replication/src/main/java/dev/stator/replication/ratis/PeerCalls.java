@@ -27,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -38,8 +39,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends Raft's four calls, in Ratis' messages, and batches of heartbeats. {@link PeerAnswers} is
- * the other end. What Ratis offers to clients and administrators cannot be reached from outside.
+ * Sends Raft's four calls, in Ratis' messages, batches of heartbeats and requests for a {@link
+ * LogReport}. {@link PeerAnswers} is the other end. What Ratis offers to clients and administrators
+ * cannot be reached from outside.
  */
 final class PeerCalls implements RaftServerRpc {
   /** The setting that says where to listen: host:port. */
@@ -51,6 +53,7 @@ final class PeerCalls implements RaftServerRpc {
   static final int INSTALL_SNAPSHOT = 3;
   static final int START_ELECTION = 4;
   static final int HEARTBEATS = 5;
+  static final int LOG_REPORT = 6;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -136,6 +139,11 @@ final class PeerCalls implements RaftServerRpc {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    var group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+    var guard = VoteGuard.of(server.getDivision(group));
+    if (guard != null) {
+      guard.requireAllowed(request); // a candidate counts its own vote
+    }
     return RequestVoteReplyProto.parseFrom(
         call(REQUEST_VOTE, request.getServerRequest(), request, () -> {}));
   }
@@ -152,6 +160,17 @@ final class PeerCalls implements RaftServerRpc {
       throws IOException {
     return StartLeaderElectionReplyProto.parseFrom(
         call(START_ELECTION, request.getServerRequest(), request, () -> {}));
+  }
+
+  /** Asks a peer where its log ends. Releases before version 3 refuse the request. */
+  LogReport logReport(RaftGroupId group, RaftPeer peer) throws IOException {
+    var request =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(server.getId().toByteString())
+            .setReplyId(peer.getId().toByteString());
+    request.getRaftGroupIdBuilder().setId(group.toByteString());
+    return LogReport.decode(
+        client.call(peer.getAddress(), LOG_REPORT, request.build().toByteArray(), () -> {}));
   }
 
   private BitSet sendHeartbeats(String peerId, List<Heartbeat> groups, Runnable meanwhile)

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -172,17 +173,24 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     return CompletableFuture.supplyAsync(() -> log.purgeThrough(index), executor);
   }
 
+  @Override
+  public void scrub(LongConsumer throttleBytes) {
+    try {
+      if (alive() && log.division().getStateMachine() instanceof RatisStateMachine<?> own) {
+        own.scrub().checkAll(throttleBytes);
+      }
+    } catch (IOException gone) {
+      LOG.debug("group {} is closed", groupId, gone);
+    }
+  }
+
   private String fault() {
     var cause = failure;
     return cause == null ? "" : Faults.describe(cause);
   }
 
   boolean alive() {
-    try {
-      return failure == null && log.division().getInfo().isAlive();
-    } catch (IOException gone) {
-      return false;
-    }
+    return failure == null && log.isAlive();
   }
 
   @Nullable String leader() {

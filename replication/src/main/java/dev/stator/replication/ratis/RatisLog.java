@@ -1,7 +1,9 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.LogPosition;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.replica.EntryLog;
+import dev.stator.replication.replica.EntryLog.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -126,6 +128,24 @@ final class RatisLog implements EntryLog {
     }
   }
 
+  /** Returns the last entry of the log, or of the snapshot if that is later. */
+  LogPosition lastPosition() throws IOException {
+    var last = division().getRaftLog().getLastEntryTermIndex();
+    var snapshot = division().getStateMachine().getLatestSnapshot();
+    if (snapshot != null && (last == null || snapshot.getIndex() > last.getIndex())) {
+      last = snapshot.getTermIndex();
+    }
+    return last == null ? LogPosition.NONE : new LogPosition(last.getTerm(), last.getIndex());
+  }
+
+  boolean isAlive() {
+    try {
+      return division().getInfo().isAlive();
+    } catch (IOException notThere) {
+      return false;
+    }
+  }
+
   /** See {@link dev.stator.replication.ReplicatedLog#purgeThrough}. Blocks. */
   boolean purgeThrough(long index) {
     try {
@@ -169,7 +189,7 @@ final class RatisLog implements EntryLog {
       if (role() == Role.LEADING) {
         state.lag().announced(term, known.getRaftLog().getLastCommittedIndex());
       }
-      return state.lag().lag();
+      return state.storage().votes().isRestricted() ? null : state.lag().lag();
     } catch (IOException notThere) {
       return null;
     }

@@ -10,9 +10,11 @@ import dev.stator.replication.ReplicationConfig;
 import dev.stator.replication.lease.ElapsedClock;
 import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.memory.LogMemory;
+import dev.stator.replication.ratis.disk.GroupFolders;
 import dev.stator.replication.replica.Replica;
 import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.replication.transport.ClusterCheck;
+import dev.stator.runtime.file.DamagedFileException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -21,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftGroup;
@@ -64,6 +68,7 @@ public final class RatisProcess implements AutoCloseable {
 
   private final CpuPressure cpuPressure = CpuPressure.ofMachine();
   private final StallDetector stalls = new StallDetector(System::nanoTime);
+  private Future<?> markSync = CompletableFuture.completedFuture(null);
   private volatile boolean drained;
   private volatile boolean closing;
 
@@ -94,7 +99,7 @@ public final class RatisProcess implements AutoCloseable {
   }
 
   public static RatisProcess start(ReplicationConfig config) throws IOException {
-    var folders = new GroupFolders(config.dir());
+    var folders = new GroupFolders(config.dir(), config.fsync());
     try {
       var process = new RatisProcess(config, folders);
       process.server.start();
@@ -142,17 +147,19 @@ public final class RatisProcess implements AutoCloseable {
             this::after,
             failover.watch()::exited,
             config.electionTimeout().toMillis());
+    var hardState = folders.admit(groupId, peers);
     stateMachines.put(
         id,
         new RatisStateMachine<>(
             replica,
             log,
+            hardState,
             clock::monotonic,
             blocking,
             group,
             () -> snapshot(id),
             config.logLimits().replicaEntries()));
-    var founding = folders.admit(groupId, peers);
+    var founding = hardState.founders();
     try {
       var reply =
           server.groupManagement(calls.add(RaftGroup.valueOf(id, RatisCalls.peers(founding))));
@@ -160,7 +167,12 @@ public final class RatisProcess implements AutoCloseable {
         throw new IOException("group " + groupId + " does not open", reply.getException());
       }
     } catch (IOException | RuntimeException failed) {
-      stateMachines.remove(id);
+      forget(id);
+      for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+        if (cause instanceof DamagedFileException damaged) {
+          throw damaged;
+        }
+      }
       throw failed;
     }
     stateMachine(id).started();
@@ -184,7 +196,14 @@ public final class RatisProcess implements AutoCloseable {
         groups.put(groupId, group);
         throw failed;
       }
-      stateMachines.remove(id);
+      forget(id);
+    }
+  }
+
+  private void forget(RaftGroupId id) {
+    var closed = stateMachines.remove(id);
+    if (closed != null) {
+      closed.storage().close();
     }
   }
 
@@ -218,6 +237,7 @@ public final class RatisProcess implements AutoCloseable {
       return;
     }
     cpuPressure.sample();
+    checkStorage();
     var statuses = new HashMap<UUID, GroupStatus>();
     for (var group : groups.values()) {
       try {
@@ -233,6 +253,19 @@ public final class RatisProcess implements AutoCloseable {
     failover
         .watch()
         .forgetUnreachable(id -> groups.values().stream().anyMatch(group -> group.hasVoter(id)));
+  }
+
+  /** Fsyncs the logs' marks on one background thread, and tries to end vote restrictions. */
+  private void checkStorage() {
+    var running =
+        stateMachines.values().stream()
+            .filter(RatisStateMachine::runs)
+            .map(RatisStateMachine::storage)
+            .toList();
+    running.forEach(storage -> storage.votes().check());
+    if (markSync.isDone()) {
+      markSync = blocking.submit(() -> running.forEach(GroupStorage::syncMark));
+    }
   }
 
   private void watchPeers(RatisGroup<?> group) {
@@ -279,6 +312,7 @@ public final class RatisProcess implements AutoCloseable {
     purger.close();
     try {
       server.close();
+      stateMachines.values().forEach(each -> each.storage().close());
       folders.close();
     } catch (IOException failed) {
       LOG.warn("closing: {}", failed.toString());

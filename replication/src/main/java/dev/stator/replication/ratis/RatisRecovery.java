@@ -1,7 +1,6 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.GroupRecovery;
-import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.lease.LeaseStamp;
@@ -22,7 +21,6 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -59,22 +57,23 @@ final class RatisRecovery implements GroupRecovery {
   @Override
   public LogEnd logEnd(UUID groupId) throws IOException {
     var log = running(groupId);
-    return new LogEnd(last(log.division()), log.peers().leaderContactMillis());
+    return new LogEnd(log.lastPosition(), log.peers().leaderContactMillis());
   }
 
   @Override
   public synchronized void forceSoleVoter(
       UUID groupId, Peer self, long term, ReplicatedState<?> state, List<byte[]> commands)
       throws IOException {
-    var division = running(groupId).division();
-    if (last(division).term() >= term) {
+    var log = running(groupId);
+    var division = log.division();
+    if (log.lastPosition().term() >= term) {
       return;
     }
     // The first request ends any leadership or candidacy, so that the log no longer changes.
     long leaderTerm = Math.max(term, division.getInfo().getCurrentTerm() + 1);
-    var _ = append(division, leaderTerm, List.of());
+    var _ = append(log, leaderTerm, List.of());
 
-    var last = last(division);
+    var last = log.lastPosition();
     if (last.index() < 0) {
       throw new IOException("the replica's log is empty");
     }
@@ -102,7 +101,7 @@ final class RatisRecovery implements GroupRecovery {
             .setIndex(++index)
             .setConfigurationEntry(voters)
             .build());
-    var result = append(division, leaderTerm, entries);
+    var result = append(log, leaderTerm, entries);
     if (result != AppendResult.SUCCESS) {
       throw new IOException("the replica rejected the new configuration: " + result);
     }
@@ -121,18 +120,9 @@ final class RatisRecovery implements GroupRecovery {
     return stateMachine.log();
   }
 
-  private static LogPosition last(RaftServer.Division division) {
-    var last = division.getRaftLog().getLastEntryTermIndex();
-    var snapshot = division.getStateMachine().getLatestSnapshot();
-    if (snapshot != null && (last == null || snapshot.getIndex() > last.getIndex())) {
-      last = snapshot.getTermIndex();
-    }
-    return last == null ? LogPosition.NONE : new LogPosition(last.getTerm(), last.getIndex());
-  }
-
-  private static AppendResult append(
-      RaftServer.Division division, long leaderTerm, List<LogEntryProto> entries)
+  private static AppendResult append(RatisLog log, long leaderTerm, List<LogEntryProto> entries)
       throws IOException {
+    var division = log.division();
     var request =
         AppendEntriesRequestProto.newBuilder()
             .setLeaderTerm(leaderTerm)
@@ -147,7 +137,7 @@ final class RatisRecovery implements GroupRecovery {
     if (!entries.isEmpty()) {
       request
           .getPreviousLogBuilder()
-          .setTerm(last(division).term())
+          .setTerm(log.lastPosition().term())
           .setIndex(entries.getFirst().getIndex() - 1);
     }
     try {

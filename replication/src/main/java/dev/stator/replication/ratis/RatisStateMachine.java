@@ -2,6 +2,7 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
+import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.replica.EntryLog;
 import dev.stator.replication.replica.Replica;
 import dev.stator.replication.retention.LogHolds;
@@ -31,7 +32,6 @@ import org.apache.ratis.server.impl.PollingBridge;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentBridge;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.StorageBridge;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -61,6 +61,8 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final FaultHandler faults;
   private final Runnable snapshotWanted;
   private final long entriesKeptAtOpen;
+  private final GroupStorage storage;
+  private final LogScrub scrub;
   private final LogHolds holds;
   private final LagTracker lag;
   private final FollowerSnapshots snapshots;
@@ -68,7 +70,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final PollingBridge polling = new PollingBridge();
   private volatile @Nullable TermIndex flushed;
   private final Map<TermIndex, RaftConfigurationProto> configurations = new ConcurrentHashMap<>();
-  private volatile @Nullable HardState hardState;
+
   private volatile @Nullable Thread logThread;
   private volatile boolean starting = true;
   private long bytesSinceSnapshot;
@@ -81,6 +83,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   RatisStateMachine(
       Replica<R> replica,
       RatisLog log,
+      HardState hardState,
       LongSupplier monotonic,
       Executor executor,
       FaultHandler faults,
@@ -93,6 +96,8 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     this.faults = faults;
     this.snapshotWanted = snapshotWanted;
     this.entriesKeptAtOpen = entriesKeptAtOpen;
+    this.storage = new GroupStorage(hardState, log, faults, executor);
+    this.scrub = new LogScrub(this, faults, executor);
     this.holds = new LogHolds(monotonic);
     this.lag = new LagTracker(replica::applied, System::nanoTime);
     this.snapshots = new FollowerSnapshots(replica, log, executor, snapshotWanted);
@@ -103,11 +108,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
       throws IOException {
     super.initialize(server, group, storage);
     try {
-      var own = new HardState(storage, faults);
-      StorageBridge.useMetadataFile(storage, own);
-      hardState = own;
       getLifeCycle().startAndTransition(() -> markFlushed(replica.open()), IOException.class);
       SegmentBridge.purgeBeforeOpen(storage, flushedIndex(), entriesKeptAtOpen);
+      this.storage.open(storage, server.getId().toString(), flushedIndex());
     } catch (IOException | RuntimeException failed) {
       storage.close(); // Ratis would leave it locked: nobody could try again
       throw failed;
@@ -139,6 +142,18 @@ final class RatisStateMachine<R> extends BaseStateMachine {
       }
     }
     return Objects.requireNonNull(cache.get());
+  }
+
+  GroupStorage storage() {
+    return storage;
+  }
+
+  LogScrub scrub() {
+    return scrub;
+  }
+
+  boolean installsSnapshot() {
+    return snapshots.installing();
   }
 
   LogHolds holds() {
@@ -246,6 +261,13 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** Called under the log's write lock, before the files are truncated. */
+  @Override
+  public CompletableFuture<Void> truncate(long logIndex) {
+    storage.truncating(logIndex);
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** On the leader: the request becomes an entry as it is. */
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) {
@@ -304,7 +326,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
             .setTerm(term)
             .setIndex(index)
             .setConfigurationEntry(configuration);
-    unlessStopped(() -> Objects.requireNonNull(hardState).keepVoters(entry.build()));
+    unlessStopped(() -> storage.saveVoters(entry.build()));
     configurations.put(TermIndex.valueOf(term, index), configuration);
   }
 

@@ -87,6 +87,19 @@ class AppendAnswerTest {
   }
 
   @Test
+  void entriesThatALaterLeaderMayHaveReplacedAreNotAcknowledged() throws Exception {
+    try (var follower = follower()) {
+      var port = new PeerAnswers(follower);
+      flushing = new CompletableFuture<>();
+      var earlier = send(port, -1, 2);
+      var later = port.append(request(-1, 3).setLeaderTerm(TERM + 1).build());
+      flushing.complete(null);
+      assertEquals(AppendResult.SUCCESS, Futures.get(later).getResult());
+      assertNotNull(Futures.get(earlier.handle((_, failure) -> failure)));
+    }
+  }
+
+  @Test
   void nobodyWaitsForTheDiskOfALogThatWasClosed() throws Exception {
     CompletableFuture<AppendEntriesReplyProto> again;
     try (var follower = follower()) {

@@ -54,12 +54,13 @@ class HardStateTest {
   @EnabledOnOs(OS.LINUX)
   void aMemberThatCannotWriteItsTermStopsAndKeepsTheOneBefore() throws IOException {
     var before = Files.readAllBytes(file("raft-meta"));
-    Files.createSymbolicLink(file("raft-meta.tmp"), Path.of("/dev/full"));
+    Files.createSymbolicLink(file("raft-meta.new"), Path.of("/dev/full"));
     var leader = cluster.awaitServing();
     Futures.get(cluster.log(leader).transferLeadership(leader.equals("n1") ? "n2" : "n1"));
     Await.until("it stops", () -> !cluster.log("n1").status().alive());
     assertEquals("No space left on device", cluster.log("n1").status().fault());
     assertArrayEquals(before, Files.readAllBytes(file("raft-meta")));
+    Files.deleteIfExists(file("raft-meta.new"));
     restart();
     assertEquals("second!", cluster.put("second").result());
   }
@@ -86,10 +87,11 @@ class HardStateTest {
   }
 
   @Test
-  void anEmptyTermIsPassedOverOnlyWhereThereIsNoLog() throws IOException {
+  void anEmptyTermWithoutACopyIsAcceptedOnlyWhereThereIsNoLog() throws IOException {
     cluster.stop("n2");
     cluster.stop("n1");
     Files.write(file("raft-meta"), new byte[0]);
+    Files.delete(file("../replica-state"));
     assertThrows(IOException.class, this::restart);
 
     cluster.server("n1").remove(cluster.groupId());

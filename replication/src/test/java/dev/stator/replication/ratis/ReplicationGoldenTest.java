@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.LogPosition;
 import dev.stator.replication.lease.LeaseStamp;
 import dev.stator.replication.replica.EntryFrame;
 import dev.stator.testing.GoldenBytes;
@@ -52,6 +53,12 @@ class ReplicationGoldenTest {
         new HeartbeatBatch("n1", "n2", List.of(new HeartbeatBatch.Heartbeat(new UUID(1, 2), 3, 4))),
         HeartbeatBatch::encode,
         HeartbeatBatch::decode);
+    golden.check("kind of a log report", new byte[] {PeerCalls.LOG_REPORT});
+    golden.check(
+        "log report",
+        new LogReport(new LogPosition(1, 2), new LogPosition(3, 4), 5, List.of("n1", "n2")),
+        LogReport::encode,
+        LogReport::decode);
     golden.verify();
   }
 

@@ -18,8 +18,8 @@ import org.apache.ratis.util.AwaitToRun;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives Stator control over the heap and the files of one Ratis log. Ratis still writes, rolls,
- * truncates and recovers the log, in its own format.
+ * Gives Stator control over the heap and the files of one Ratis log. Ratis still writes, rolls and
+ * truncates the log, in its own format.
  *
  * <p>Ratis never evicts the open segment, and loads a whole segment on a cache miss. This class
  * <em>adapts</em> each segment by replacing two of its fields: the index with {@link
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentBridge {
   private static final Field LOADER = field(LogSegment.class, "cacheLoader");
   private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
-  private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
+  static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
   private static final Field RECORDS = field(LogSegment.class, "records");
   private static final Field RECORD_MAP = field(RECORDS.getType(), "map");
 
@@ -158,6 +158,14 @@ public final class SegmentBridge {
     return segments;
   }
 
+  /** Returns the last index of the segment that starts at {@code index}, or -1 if there is none. */
+  public long endOfSegmentAt(long index) {
+    try (var _ = log.readLock()) {
+      var segment = cache.getSegment(index);
+      return segment == null || segment.getStartIndex() != index ? -1 : segment.getEndIndex();
+    }
+  }
+
   /** Whether a file on disk starts at or before {@code index}. */
   public static boolean hasFileThrough(RaftStorage storage, long index) throws IOException {
     return LogSegmentPath.getLogSegmentPaths(storage).stream()
@@ -210,7 +218,7 @@ public final class SegmentBridge {
     }
   }
 
-  private static Field field(Class<?> owner, String name) {
+  static Field field(Class<?> owner, String name) {
     try {
       var field = owner.getDeclaredField(name);
       field.setAccessible(true);

@@ -1,21 +1,19 @@
-package dev.stator.replication.ratis;
+package dev.stator.replication.ratis.disk;
 
 import dev.stator.replication.Peer;
+import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * log/UUID       open groups, as Ratis keeps them
  * parked/UUID    groups not opened since the start
- * founding/UUID  one line per founding peer: id, Raft address, service address; none if this replica joined
- * trash          what Ratis asks for and does not use
+ * founding/UUID  a copy of the bootstrap peers, and proof that the group's directory has existed
+ * trash/UUID     groups that are being deleted
  * </pre>
  */
-final class GroupFolders implements AutoCloseable {
+public final class GroupFolders implements AutoCloseable {
   /**
    * By which Ratis keeps other processes off a group's folder; ours keeps them off all. Ratis
    * forgets to release it when a group does not open.
@@ -46,17 +44,22 @@ final class GroupFolders implements AutoCloseable {
   private final Path founding;
   private final Path trash;
   private final FileChannel lockFile;
+  private final boolean fsync;
 
-  GroupFolders(Path dir) throws IOException {
-    log = Files.createDirectories(dir.resolve("log"));
-    parked = Files.createDirectories(dir.resolve("parked"));
-    founding = Files.createDirectories(dir.resolve("founding"));
-    trash = Files.createDirectories(dir.resolve("trash"));
+  public GroupFolders(Path dir, boolean fsync) throws IOException {
+    this.fsync = fsync;
+    log = DurableFile.createDirectories(dir.resolve("log"), fsync);
+    parked = DurableFile.createDirectories(dir.resolve("parked"), fsync);
+    founding = DurableFile.createDirectories(dir.resolve("founding"), fsync);
+    trash = DurableFile.createDirectories(dir.resolve("trash"), fsync);
     lockFile =
         FileChannel.open(dir.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (tryLock() == null) {
       lockFile.close();
       throw new IOException("another process uses " + dir);
+    }
+    for (var group : list(trash)) {
+      DurableFile.delete(trash.resolve(group));
     }
     for (var group : list(log)) {
       Files.move(log.resolve(group), parked.resolve(group), StandardCopyOption.ATOMIC_MOVE);
@@ -71,15 +74,15 @@ final class GroupFolders implements AutoCloseable {
     }
   }
 
-  Path log() {
+  public Path log() {
     return log;
   }
 
-  Path trash() {
+  public Path trash() {
     return trash;
   }
 
-  Set<UUID> parked() throws IOException {
+  public Set<UUID> parked() throws IOException {
     var groups = new HashSet<UUID>();
     for (var name : list(parked)) {
       groups.add(UUID.fromString(name));
@@ -87,60 +90,46 @@ final class GroupFolders implements AutoCloseable {
     return groups;
   }
 
-  /** Lets Ratis have a group's folder, old or new; returns the peers to open it with. */
-  List<Peer> admit(UUID groupId, List<Peer> peers) throws IOException {
+  /**
+   * Prepares a group's directory for Ratis, and returns its state.
+   *
+   * @param peers the bootstrap peers, if the group is new
+   */
+  public HardState admit(UUID groupId, List<Peer> peers) throws IOException {
     var name = groupId.toString();
-    var record = founding.resolve(name);
     var folder = log.resolve(name);
     if (Files.exists(parked.resolve(name))) {
-      Files.move(parked.resolve(name), folder, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.rename(parked.resolve(name), folder, fsync);
+      sync(parked);
     }
     Files.deleteIfExists(folder.resolve(RATIS_LOCK));
-    HardState.recover(folder);
-    if (Files.exists(record)) {
-      return read(record);
-    }
-    if (Files.exists(folder)) {
-      return List.of();
-    }
-    write(record, peers);
-    return peers;
+    return HardState.open(folder, founding.resolve(name), peers, fsync);
   }
 
-  void delete(UUID groupId) throws IOException {
+  /** Deletes a group. After a crash, its directory is either complete or absent. */
+  public void delete(UUID groupId) throws IOException {
+    var name = groupId.toString();
+    if (Files.deleteIfExists(founding.resolve(name))) {
+      sync(founding);
+    }
     for (var root : List.of(log, parked)) {
-      deleteTree(root.resolve(groupId.toString()));
+      if (Files.exists(root.resolve(name))) {
+        Files.move(root.resolve(name), trash.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        sync(root);
+      }
+      DurableFile.delete(trash.resolve(name));
     }
-    Files.deleteIfExists(founding.resolve(groupId.toString()));
   }
 
-  private static List<Peer> read(Path record) throws IOException {
-    return Files.readAllLines(record).stream()
-        .map(line -> line.split("\t", -1))
-        .map(part -> new Peer(part[0], part[1], part[2]))
-        .toList();
+  /** Returns a group's directory under the Raft directory of a stopped process. */
+  public static Path find(Path dir, UUID groupId) {
+    var open = dir.resolve("log").resolve(groupId.toString());
+    return Files.exists(open) ? open : dir.resolve("parked").resolve(groupId.toString());
   }
 
-  private static void write(Path record, List<Peer> peers) throws IOException {
-    var lines =
-        peers.stream()
-            .map(peer ->
-                String.join("\t", peer.id(), peer.raftAddress(), peer.serviceAddress()) + "\n")
-            .collect(Collectors.joining());
-    replace(record, lines.getBytes(StandardCharsets.UTF_8));
-  }
-
-  /** After a crash or a failure the file has the old contents or the new ones. */
-  static void replace(Path file, byte[] contents) throws IOException {
-    var written = Files.write(file.resolveSibling(file.getFileName() + ".tmp"), contents);
-    sync(written, StandardOpenOption.WRITE);
-    Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
-    sync(file.resolveSibling(""), StandardOpenOption.READ);
-  }
-
-  private static void sync(Path path, StandardOpenOption how) throws IOException {
-    try (var channel = FileChannel.open(path, how)) {
-      channel.force(true);
+  private void sync(Path directory) throws IOException {
+    if (fsync) {
+      DurableFile.fsync(directory);
     }
   }
 
@@ -159,17 +148,6 @@ final class GroupFolders implements AutoCloseable {
       return UUID.fromString(name).toString().equals(name);
     } catch (IllegalArgumentException other) {
       return false;
-    }
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return;
-    }
-    try (var tree = Files.walk(root)) {
-      for (var path : tree.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
     }
   }
 

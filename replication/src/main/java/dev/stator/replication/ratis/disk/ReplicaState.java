@@ -1,0 +1,76 @@
+package dev.stator.replication.ratis.disk;
+
+import dev.stator.replication.LogPosition;
+import dev.stator.replication.Peer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+
+/**
+ * The content of the file {@code replica-state}: all that a replica stores besides its log.
+ *
+ * @param founders the peers that the group was first opened with; none if this replica joined
+ * @param voters the latest applied configuration entry, or the default instance
+ */
+record ReplicaState(
+    List<Peer> founders,
+    RaftStorageMetadata vote,
+    LogEntryProto voters,
+    VoteRestriction restriction) {
+  private static final int FORMAT = 1;
+
+  ReplicaState with(RaftStorageMetadata next) {
+    return new ReplicaState(founders, next, voters, restriction);
+  }
+
+  ReplicaState with(VoteRestriction next) {
+    return new ReplicaState(founders, vote, voters, next);
+  }
+
+  /** Ignores an earlier configuration, which is applied again when the log is replayed. */
+  ReplicaState withLater(LogEntryProto next) {
+    return TermIndex.valueOf(next).compareTo(TermIndex.valueOf(voters)) > 0
+        ? new ReplicaState(founders, vote, next, restriction)
+        : this;
+  }
+
+  byte[] encode() throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    var out = new DataOutputStream(bytes);
+    out.writeByte(FORMAT);
+    out.writeInt(founders.size());
+    for (var peer : founders) {
+      out.writeUTF(peer.id());
+      out.writeUTF(peer.raftAddress());
+      out.writeUTF(peer.serviceAddress());
+    }
+    out.writeLong(vote.getTerm());
+    out.writeUTF(vote.getVotedFor().toString());
+    restriction.required().writeTo(out);
+    restriction.fsynced().writeTo(out);
+    voters.writeTo(out);
+    return bytes.toByteArray();
+  }
+
+  static ReplicaState decode(byte[] bytes) throws IOException {
+    var in = new DataInputStream(new ByteArrayInputStream(bytes));
+    if (in.readByte() != FORMAT) {
+      throw new IOException("The state of a Raft group needs a newer release of Stator.");
+    }
+    var founders = new ArrayList<Peer>();
+    for (int left = in.readInt(); left > 0; left--) {
+      founders.add(new Peer(in.readUTF(), in.readUTF(), in.readUTF()));
+    }
+    var vote = RaftStorageMetadata.valueOf(in.readLong(), RaftPeerId.valueOf(in.readUTF()));
+    var restriction = new VoteRestriction(LogPosition.readFrom(in), LogPosition.readFrom(in));
+    return new ReplicaState(founders, vote, LogEntryProto.parseFrom(in), restriction);
+  }
+}

@@ -1,0 +1,88 @@
+package org.apache.ratis.server.raftlog.segmented;
+
+import java.lang.reflect.Field;
+import java.util.function.Consumer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces a log's flush index, by which Ratis counts entries as durable, with one that calls a
+ * {@link Listener} before every change.
+ */
+public final class FlushBridge extends RaftLogIndex {
+  private static final Field FLUSH_INDEX =
+      SegmentBridge.field(SegmentedRaftLogWorker.class, "flushIndex");
+  private static final Field OUTPUT = SegmentBridge.field(SegmentedRaftLogWorker.class, "out");
+
+  /** The calls must take no lock of the log, whose holder may be waiting for the log's thread. */
+  public interface Listener {
+    /**
+     * The content of the segments is fsynced through {@code index}.
+     *
+     * @param newFile whether a segment was created or renamed since the last call
+     */
+    void fsynced(long index, boolean newFile);
+
+    /** The oldest pending truncation has changed the files, which now end at {@code index}. */
+    void truncated(long index);
+
+    /** A snapshot has replaced the log through {@code index}, and all pending truncations. */
+    void replaced(long index);
+
+    /** Returns the limit on the flush index. Must not block. */
+    long indexMax();
+  }
+
+  private final Object worker;
+  private final Listener listener;
+  private @Nullable Object output;
+
+  private FlushBridge(RaftLog log, Object worker, Listener listener) {
+    super("flushIndex", log.getFlushIndex());
+    this.worker = worker;
+    this.listener = listener;
+  }
+
+  /** Call after the log is opened, and before anything is appended. */
+  public static void install(RaftLog log, Listener listener) {
+    try {
+      var worker = SegmentBridge.WORKER.get(log);
+      FLUSH_INDEX.set(worker, new FlushBridge(log, worker, listener));
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("cannot replace the flush index of this version of Ratis", e);
+    }
+  }
+
+  @Override
+  public long get() {
+    // A truncation lowers the index before it raises the limit, so the limit is read first.
+    return Math.min(listener.indexMax(), super.get());
+  }
+
+  @Override
+  public boolean updateIncreasingly(long index, Consumer<Object> log) {
+    var before = output;
+    try {
+      output = OUTPUT.get(worker);
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("cannot read the log's output of this version of Ratis", e);
+    }
+    listener.fsynced(index, output == null || !output.equals(before));
+    return super.updateIncreasingly(index, log);
+  }
+
+  /** Ratis calls this from the worker itself for a snapshot, and from a task for a truncation. */
+  @Override
+  public boolean setUnconditionally(long index, Consumer<Object> log) {
+    boolean changed = super.setUnconditionally(index, log);
+    var caller =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass();
+    if (caller == SegmentedRaftLogWorker.class) {
+      listener.replaced(index);
+    } else {
+      listener.truncated(index);
+    }
+    return changed;
+  }
+}
