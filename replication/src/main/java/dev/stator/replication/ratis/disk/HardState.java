@@ -128,7 +128,7 @@ public final class HardState {
 
   /** Call before the entry counts as applied, and so before the log may lose it. */
   public synchronized void saveVoters(LogEntryProto configuration) throws IOException {
-    save(state.withLater(configuration));
+    save(state.with(configuration));
   }
 
   public synchronized void saveRestriction(VoteRestriction restriction) throws IOException {

@@ -72,10 +72,8 @@ public final class LogRepair {
   private void restrictVote() throws IOException {
     boolean damaged = survey.lacksFsyncedEntries();
     var required = new LogPosition(state.vote().getTerm(), survey.indexBound());
-    var fsynced =
-        damaged
-            ? new LogPosition(state.voters().getTerm(), survey.fsyncedIndex())
-            : LogPosition.NONE;
+    long termMin = state.voters().getTerm() > 0 ? state.voters().getTerm() : required.term();
+    var fsynced = damaged ? new LogPosition(termMin, survey.fsyncedIndex()) : LogPosition.NONE;
     state.saveRestriction(state.restriction().and(new VoteRestriction(required, fsynced)));
     LOG.warn(
         "The Raft log in {} is intact only through entry {}: {}. This replica's vote is restricted until the other replicas have repaired it",

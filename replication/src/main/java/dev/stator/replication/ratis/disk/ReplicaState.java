@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /**
@@ -35,11 +34,13 @@ record ReplicaState(
     return new ReplicaState(founders, vote, voters, next);
   }
 
-  /** Ignores an earlier configuration, which is applied again when the log is replayed. */
-  ReplicaState withLater(LogEntryProto next) {
-    return TermIndex.valueOf(next).compareTo(TermIndex.valueOf(voters)) > 0
-        ? new ReplicaState(founders, vote, next, restriction)
-        : this;
+  /**
+   * Ignores an earlier configuration that is applied again when the log is replayed. One that came
+   * with a snapshot request has no term and may be uncommitted, so any other replaces it.
+   */
+  ReplicaState with(LogEntryProto next) {
+    boolean replayed = voters.getTerm() > 0 && next.getIndex() <= voters.getIndex();
+    return replayed ? this : new ReplicaState(founders, vote, next, restriction);
   }
 
   byte[] encode() throws IOException {

@@ -91,7 +91,7 @@ final class StateCopies {
 
   /**
    * Adds what an earlier release has written after a rollback. Damage can also raise the term or
-   * add a vote, which is safe. Voters count only if both of their copies have changed.
+   * add a vote, which is safe. Voters count only if both of their copies are later.
    */
   ReplicaState mergeInto(ReplicaState state) throws IOException {
     var merged = state;
@@ -103,9 +103,15 @@ final class StateCopies {
     }
     var later = readVoters(voters);
     var ofRatis = readVoters(ratisVoters);
-    return later != null && ofRatis != null && !state.withLater(ofRatis).equals(state)
-        ? merged.withLater(later)
+    return later != null
+            && ofRatis != null
+            && Math.min(index(later), index(ofRatis)) > index(state.voters())
+        ? merged.with(later)
         : merged;
+  }
+
+  private static long index(LogEntryProto voters) {
+    return voters.hasConfigurationEntry() ? voters.getIndex() : -1;
   }
 
   /** Writes the copies that differ from {@code state}, and returns their paths. */

@@ -198,6 +198,17 @@ class LogRepairTest {
   }
 
   @Test
+  void votersFromASnapshotAreKeptAndReplayedOnesAreNot() throws IOException {
+    create(THREE);
+    var withoutTerm = voters(20, THREE).toBuilder().clearTerm().build();
+    reopen(-1).saveVoters(withoutTerm);
+    assertEquals(withoutTerm, reopen(-1).voters());
+    reopen(-1).saveVoters(voters(19, THREE));
+    reopen(-1).saveVoters(voters(0, THREE));
+    assertEquals(voters(19, THREE), reopen(-1).voters());
+  }
+
+  @Test
   void theFilesKeepTheirBytes() throws IOException {
     create(THREE);
     tearLastRecord();
