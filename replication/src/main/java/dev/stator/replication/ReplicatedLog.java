@@ -141,4 +141,11 @@ public interface ReplicatedLog<R> {
    * @param throttleBytes called with the size of each segment before it is read; may block
    */
   default void scrub(LongConsumer throttleBytes) {}
+
+  /**
+   * Whether this replica has discarded entries that it may have acknowledged, and awaits repair.
+   */
+  default boolean isVoteRestricted() {
+    return false;
+  }
 }

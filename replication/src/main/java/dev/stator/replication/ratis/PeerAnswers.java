@@ -177,12 +177,7 @@ final class PeerAnswers implements PeerServer.Service {
           vote.getServerReply().getSuccess());
     }
     // Ratis ignores a vote from an empty log, which the restriction has made safe.
-    return isRestricted(division) ? vote.toBuilder().clearLastEntry().build() : vote;
-  }
-
-  private static boolean isRestricted(RaftServer.Division division) {
-    var guard = VoteGuard.of(division);
-    return guard != null && guard.isRestricted();
+    return VoteGuard.isRestricted(division) ? vote.toBuilder().clearLastEntry().build() : vote;
   }
 
   /** The first candidate of a group may be a little ahead: a refusal would cost it an election. */
@@ -226,7 +221,7 @@ final class PeerAnswers implements PeerServer.Service {
 
   private static boolean isOnlyVoter(RaftServer.Division division) {
     return DivisionBridge.isElectable(division)
-        && !isRestricted(division)
+        && !VoteGuard.isRestricted(division)
         && division.getRaftConf().getCurrentPeers().size() == 1;
   }
 

@@ -184,6 +184,15 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     }
   }
 
+  @Override
+  public boolean isVoteRestricted() {
+    try {
+      return VoteGuard.isRestricted(log.division());
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+
   private String fault() {
     var cause = failure;
     return cause == null ? "" : Faults.describe(cause);

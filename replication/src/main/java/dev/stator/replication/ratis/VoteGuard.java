@@ -64,6 +64,11 @@ final class VoteGuard {
         : null;
   }
 
+  static boolean isRestricted(RaftServer.Division division) {
+    var guard = of(division);
+    return guard != null && guard.isRestricted();
+  }
+
   boolean isRestricted() {
     return !state.restriction().equals(VoteRestriction.NONE);
   }

@@ -69,7 +69,7 @@ class DamagedLogTest {
         .during(Duration.ofSeconds(2))
         .atMost(Await.TIMEOUT)
         .failFast(() -> cluster.log("n2").status().leader() != null)
-        .until(() -> cluster.log("n2").status().alive());
+        .until(() -> cluster.log("n2").isVoteRestricted());
 
     start("n1");
     awaitRepaired();

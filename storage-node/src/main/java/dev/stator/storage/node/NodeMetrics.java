@@ -106,6 +106,10 @@ final class NodeMetrics extends Collector {
         "0 if a failure has stopped this replica, otherwise 1",
         r -> r.partition().log().status().alive() ? 1 : 0);
     to.gauge(
+        "stator_raft_vote_restricted",
+        "1 while this replica waits for the repair of its Raft log, otherwise 0",
+        r -> r.partition().log().isVoteRestricted() ? 1 : 0);
+    to.gauge(
         "stator_raft_leader_contact_seconds",
         "Time since the last contact with the leader",
         r -> r.partition().log().status().leaderContactMillis() / 1e3);
