@@ -3,8 +3,10 @@ package dev.stator.control.reconcile;
 import dev.stator.control.metadata.Metadata;
 import dev.stator.control.metadata.MetadataCommand.ActivatePartition;
 import dev.stator.control.metadata.MetadataCommand.CutKeyspace;
+import dev.stator.control.metadata.MetadataCommand.ReplaceVoter;
 import dev.stator.control.metadata.MetadataResult;
 import dev.stator.control.nodes.NodeReports;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.cluster.NodeReport;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,8 +62,7 @@ public final class InitialPartitionsReconciler implements Reconciler {
     }
     if (metadata.image().partitions().isEmpty()) {
       var nodes = usable(metadata);
-      long zones = nodes.stream().map(Placement::zone).distinct().count();
-      return nodes.size() >= initialNodes && zones >= initialZones
+      return suffice(nodes)
           ? List.of(new Work("cut-keyspace", context -> divideKeyspace(context, nodes)))
           : List.of();
     }
@@ -82,8 +85,32 @@ public final class InitialPartitionsReconciler implements Reconciler {
         .toList();
   }
 
-  private boolean divideKeyspace(ReconcileContext context, List<NodeRecord> nodes)
+  private boolean suffice(List<NodeRecord> nodes) {
+    long zones = nodes.stream().map(Placement::zone).distinct().count();
+    return nodes.size() >= initialNodes && zones >= initialZones;
+  }
+
+  /** Returns null unless the node runs under this ID. It may never have received the ID. */
+  private static @Nullable NodeReport status(ReconcileContext context, NodeRecord node) {
+    var report = context.orders().status(node);
+    return report != null && report.nodeId().equals(node.nodeId()) ? report : null;
+  }
+
+  private boolean divideKeyspace(ReconcileContext context, List<NodeRecord> registered)
       throws InterruptedException {
+    var running = Parallel.map(registered, node -> status(context, node) != null);
+    var nodes =
+        IntStream.range(0, registered.size())
+            .filter(running::get)
+            .mapToObj(registered::get)
+            .toList();
+    if (!suffice(nodes)) {
+      LOG.info(
+          "Waiting to create the first partitions: {} of {} registered nodes answer",
+          nodes.size(),
+          registered.size());
+      return false;
+    }
     var partitions = Placement.initial(nodes, initialPartitions, replicationFactor);
     if (partitions.size() < initialPartitions) {
       LOG.warn(
@@ -114,8 +141,10 @@ public final class InitialPartitionsReconciler implements Reconciler {
     }
     // A node that lost its disk before the group started gets no replica; repair replaces it later.
     var present = voters.stream().filter(node -> node.replacedBy() == null).toList();
-    if (present.size() * 2 <= voters.size()
-        || !createReplicas(context, partition, voters, present)) {
+    if (present.size() * 2 <= voters.size()) {
+      return replaceLostVoter(context, metadata.image(), partition, voters);
+    }
+    if (!createReplicas(context, partition, voters, present)) {
       return false;
     }
     if (!awaitLeader(context, partition, present)) {
@@ -125,6 +154,42 @@ public final class InitialPartitionsReconciler implements Reconciler {
         instanceof MetadataResult.Done;
   }
 
+  /**
+   * Gives a replaced voter's place to its successor, because the group has no majority to start
+   * with. That is safe only if no remaining voter has taken part in an election. Each step replaces
+   * one voter, so that the voters stop changing as soon as replicas can be created.
+   */
+  private static boolean replaceLostVoter(
+      ReconcileContext context,
+      ClusterImage image,
+      PartitionRecord partition,
+      List<NodeRecord> voters)
+      throws InterruptedException {
+    long id = partition.partitionId();
+    for (var node : voters) {
+      if (node.replacedBy() == null && !hasNeverVoted(status(context, node), id)) {
+        LOG.warn(
+            "Partition {} cannot start: most of its nodes {} were replaced, and {} is down or has an earlier log. Start that node. If it is running and the cluster has no data yet, restart it with an empty --data",
+            id,
+            partition.replicas(),
+            node.nodeId());
+        return false;
+      }
+    }
+    var lost = voters.stream().filter(node -> node.replacedBy() != null).findFirst().orElseThrow();
+    String successor = ReplicaRepairReconciler.successor(image, lost).nodeId();
+    LOG.info("Partition {} has never started: {} replaces {}", id, successor, lost.nodeId());
+    return context.propose(new ReplaceVoter(id, lost.nodeId(), successor))
+        instanceof MetadataResult.Done;
+  }
+
+  private static boolean hasNeverVoted(@Nullable NodeReport report, long partitionId) {
+    return report != null
+        && report.replicas().stream()
+            .filter(replica -> replica.partitionId() == partitionId)
+            .allMatch(replica -> replica.alive() && replica.term() == 0);
+  }
+
   private static boolean createReplicas(
       ReconcileContext context,
       PartitionRecord partition,
@@ -132,7 +197,7 @@ public final class InitialPartitionsReconciler implements Reconciler {
       List<NodeRecord> present)
       throws InterruptedException {
     // If the first leader's node were still starting, a follower would time out and win instead.
-    if (present.stream().anyMatch(node -> context.orders().status(node) == null)) {
+    if (present.stream().anyMatch(node -> status(context, node) == null)) {
       LOG.info("Partition {} is waiting for its nodes to start", partition.partitionId());
       return false;
     }

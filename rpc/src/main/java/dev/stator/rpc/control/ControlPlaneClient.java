@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,9 +82,19 @@ public final class ControlPlaneClient implements AutoCloseable {
    *     replaced
    */
   public NodeIdentity register(Registration node) {
+    return registration(node).get();
+  }
+
+  /**
+   * Returns a {@link #register} call that may be repeated after a timeout. All attempts share one
+   * request ID, so a new node gets one node ID.
+   */
+  public Supplier<NodeIdentity> registration(Registration node) {
     var request = RegistrationCodec.encode(node).toBuilder().setRequestId(requestId()).build();
-    var reply = leader(TIMEOUT, stub -> stub.registerNode(request));
-    return new NodeIdentity(reply.getClusterId(), reply.getNodeId());
+    return () -> {
+      var reply = leader(TIMEOUT, stub -> stub.registerNode(request));
+      return new NodeIdentity(reply.getClusterId(), reply.getNodeId());
+    };
   }
 
   /**

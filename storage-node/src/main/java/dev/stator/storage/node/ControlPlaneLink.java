@@ -61,10 +61,11 @@ final class ControlPlaneLink implements AutoCloseable {
   }
 
   private void registerUntilAnswered(Registration registration) {
+    var call = client.registration(registration);
     var pause = PAUSE_FIRST;
     while (!Thread.currentThread().isInterrupted()) {
       try {
-        registered.complete(client.register(registration));
+        registered.complete(call.get());
         return;
       } catch (ControlPlaneUnavailableException e) {
         LOG.info("the control plane does not answer yet: {}", e.getMessage());
