@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *     lapsed in idleness, a read then renews it
  * @param voters node ids of the current configuration; while it changes, of those in the old and in
  *     the new one: a vote that is listed counts, whatever becomes of the change
- * @param leaderContactMillis time since the leader was last heard of; 0 on the leader
+ * @param leaderContactMillis time since a leader's last request; 0 on the leader, and {@link
+ *     Long#MAX_VALUE} before the first request
  * @param alive false once the replica was stopped by a failure
  * @param fault what stopped it, or empty
  */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param <R> result of one command
  */
 public interface ReplicatedLog<R> {
+  long CONTACT_LIMIT_MILLIS_MIN = 1_000;
+
   UUID groupId();
 
   /**
@@ -49,6 +51,14 @@ public interface ReplicatedLog<R> {
    */
   default @Nullable Duration lag() {
     return null;
+  }
+
+  /**
+   * Returns the silence after which a follower has lost contact with its leader: the election
+   * timeout, but at least a second. An idle leader sends two heartbeats in that time.
+   */
+  default long contactLimitMillis() {
+    return CONTACT_LIMIT_MILLIS_MIN;
   }
 
   /**

@@ -55,9 +55,13 @@ class CurrentReplicaTest {
           .forEach(cluster::stop);
       cluster.stop(leader);
       Await.until("the follower is not current", () -> !isCurrent(log));
+      // Ratis restarts its own contact time at least every two election timeouts.
       Await.until(
-          "Ratis resets the contact time",
-          () -> log.status().leaderContactMillis() < SILENCE_MILLIS_MAX / 2);
+          "the silence outlasts an election",
+          () -> {
+            long millis = log.status().leaderContactMillis();
+            return millis > 3 * log.contactLimitMillis() && millis < Long.MAX_VALUE;
+          });
 
       assertFalse(isCurrent(log));
     }

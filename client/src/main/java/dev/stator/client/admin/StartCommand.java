@@ -6,6 +6,7 @@ import dev.stator.client.cluster.ClusterSpec;
 import dev.stator.client.cluster.RegionOptions;
 import dev.stator.client.cluster.RouterPort;
 import dev.stator.client.cluster.ServerProcess;
+import dev.stator.client.cluster.ServerRestarts;
 import dev.stator.client.cluster.StartupSettingOptions;
 import dev.stator.client.cluster.ThrowawayCluster;
 import dev.stator.client.lab.Lab;
@@ -17,11 +18,11 @@ import dev.stator.model.settings.Quantity;
 import dev.stator.runtime.pki.SecurityChoice;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -180,9 +181,23 @@ final class StartCommand implements Callable<Integer> {
       addressFile.toFile().deleteOnExit();
       System.out.print(banner(cluster, controlPlane, lab, firstDaxPort()));
       // Ctrl-C ends the JVM, whose shutdown closes the cluster.
-      new CountDownLatch(1).await();
+      supervise(cluster);
     }
     return 0;
+  }
+
+  /** Runs until a server has failed for good. The folder is then kept for its log. */
+  private static void supervise(ThrowawayCluster cluster) throws InterruptedException {
+    var restarts = new ServerRestarts(StartCommand::say);
+    try {
+      while (true) {
+        Thread.sleep(Duration.ofSeconds(1));
+        restarts.check(cluster.supervised());
+      }
+    } catch (CommandFailure e) {
+      cluster.keepFolder();
+      throw e;
+    }
   }
 
   private List<String> routerFlags() {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -138,6 +139,11 @@ public final class ServerProcess {
   /** Started, and ended without having been told to. */
   public synchronized boolean endedByItself() {
     return process != null && !process.isAlive();
+  }
+
+  /** Returns the exit code if it has {@link #endedByItself}. */
+  synchronized OptionalInt exitCode() {
+    return endedByItself() ? OptionalInt.of(running().exitCode()) : OptionalInt.empty();
   }
 
   public synchronized boolean isPaused() {

@@ -195,6 +195,11 @@ public final class ThrowawayCluster implements AutoCloseable {
     return List.copyOf(processes);
   }
 
+  /** Returns the processes whose exit is unexpected: all of them, until the cluster is closed. */
+  public synchronized List<ServerProcess> supervised() {
+    return closed ? List.of() : processes();
+  }
+
   public List<ServerProcess> processes(ServerRole role) {
     return processes.stream().filter(process -> process.role() == role).toList();
   }

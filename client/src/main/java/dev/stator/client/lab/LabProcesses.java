@@ -95,6 +95,10 @@ final class LabProcesses {
           process.name() + " exited by itself. Its log is " + process.logFile() + ".");
       return State.EXITED;
     }
+    if (state == State.EXITED && process.isAlive()) { // `cluster start` has restarted it
+      states.put(process.id(), State.RUNNING);
+      return State.RUNNING;
+    }
     return state;
   }
 

@@ -2,14 +2,17 @@ package dev.stator.client.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.client.CommandFailure;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +91,33 @@ class ServerProcessTest {
     process.start();
     Await.until("the process exits", process::endedByItself);
     assertEquals("port in use", process.logTail(15));
+  }
+
+  @Test
+  void aServerThatFailsLivenessIsRestartedAFewTimes() {
+    var process = shell("echo run; exit 4");
+    var restarts = new ServerRestarts(_ -> {});
+    process.start();
+    for (int i = 0; i < ServerRestarts.RESTARTS_MAX; i++) {
+      Await.until("the process exits", process::endedByItself);
+      restarts.check(List.of(process));
+    }
+    Await.until("the process exits", process::endedByItself);
+    assertThrows(CommandFailure.class, () -> restarts.check(List.of(process)));
+    assertEquals(ServerRestarts.RESTARTS_MAX + 1, process.logTail(15).lines().count());
+  }
+
+  @Test
+  void aKilledServerIsReportedOnceAndStaysDown() {
+    var process = shell("kill -9 $$");
+    var reports = new ArrayList<String>();
+    var restarts = new ServerRestarts(reports::add);
+    process.start();
+    Await.until("the process exits", process::endedByItself);
+    restarts.check(List.of(process));
+    restarts.check(List.of(process));
+    assertEquals(
+        List.of("r1 exited with code 137. Its log is " + process.logFile() + "."), reports);
   }
 
   @Test

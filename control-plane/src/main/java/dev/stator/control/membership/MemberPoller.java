@@ -1,6 +1,7 @@
 package dev.stator.control.membership;
 
 import dev.stator.rpc.membership.MemberProbe;
+import dev.stator.runtime.lifecycle.EssentialTask;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +19,8 @@ public final class MemberPoller implements AutoCloseable {
   private final MemberProbe probe;
   private final List<String> joinAddresses;
   private final Supplier<String> clusterId;
-  private final Thread thread = Thread.ofVirtual().name("member-poller").unstarted(this::run);
+  private final Thread thread =
+      Thread.ofVirtual().name("member-poller").unstarted(new EssentialTask(this::run));
 
   /**
    * @param clusterId the cluster of this member's data directory, or empty

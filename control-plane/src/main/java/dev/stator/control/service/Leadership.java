@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlaneGroup {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** A member that has not heard of its leader for longer may hold an old map. */
-  private static final long LEADER_CONTACT_MILLIS_MAX = 5_000;
+  /** A member whose leader has been silent for more contact limits may hold an old map. */
+  private static final int CONTACT_LIMITS_MAX = 5;
 
   private static final GroupStatus NOT_JOINED =
       new GroupStatus("STARTING", null, false, 0, -1, -1, List.of(), Long.MAX_VALUE, true, "");
@@ -121,11 +121,14 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   /** Whether this member's metadata follows a leader, or is the leader's. */
   @Override
   public boolean inTouch() {
+    var joined = log;
     var status = status();
-    return status.alive()
+    return joined != null
+        && status.alive()
         && (status.serving()
             || (status.leader() != null
-                && status.leaderContactMillis() <= LEADER_CONTACT_MILLIS_MAX));
+                && status.leaderContactMillis()
+                    <= CONTACT_LIMITS_MAX * joined.contactLimitMillis()));
   }
 
   /**

@@ -3,13 +3,17 @@ package dev.stator.deploy.role;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.Values;
+import dev.stator.runtime.lifecycle.LivenessLimit;
 import dev.stator.runtime.observe.Health;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,14 +91,15 @@ final class Lifecycle extends Collector {
     drain = step;
   }
 
-  /** Exits with code 1, without the shutdown delay. */
-  void fail() {
+  /** Exits without the shutdown delay. */
+  void fail(int exitCode) {
     failed.complete(null);
-    Thread.ofPlatform().name("exit").start(() -> System.exit(1));
+    Thread.ofPlatform().name("exit").start(() -> System.exit(exitCode));
   }
 
   /**
-   * Blocks until SIGTERM or SIGINT, and then drains. The JVM waits for {@link #close}.
+   * Blocks until SIGTERM or SIGINT and then drains, or until the process has failed. The JVM waits
+   * for {@link #close}.
    *
    * @param announce runs as soon as a signal would lead to an orderly shutdown
    */
@@ -114,6 +119,7 @@ final class Lifecycle extends Collector {
     }
     phase = Phase.RUNNING;
     announce.run();
+    watchLiveness(signalled);
     signalled.join();
     phase = Phase.STOPPING;
     onSignal.run();
@@ -124,6 +130,20 @@ final class Lifecycle extends Collector {
     if (!failed.isDone()) {
       LOG.info("Shutting down: draining for at most {} ms", timeout.toMillis());
       drain.accept(timeout);
+    }
+  }
+
+  private void watchLiveness(CompletableFuture<Void> signalled) {
+    var limit = new LivenessLimit();
+    while (!completesWithin(signalled, LivenessLimit.CHECK_INTERVAL)) {
+      var reasons = health.notAliveBecause();
+      if (limit.isReached(reasons.isEmpty())) {
+        LOG.error(
+            "Exiting, because this process can no longer serve: {}",
+            String.join("; ", reasons.values()));
+        fail(LivenessLimit.EXIT_CODE);
+        return;
+      }
     }
   }
 
@@ -144,10 +164,14 @@ final class Lifecycle extends Collector {
   }
 
   private static boolean completesWithin(CompletableFuture<?> future, Duration timeout) {
-    return future
-        .thenApply(_ -> true)
-        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+    try {
+      future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException | InterruptedException e) {
+      throw new CompletionException(e);
+    }
   }
 
   @Override

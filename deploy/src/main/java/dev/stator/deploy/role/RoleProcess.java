@@ -154,7 +154,7 @@ final class RoleProcess implements AutoCloseable {
       var cause = failure instanceof CompletionException ? failure.getCause() : failure;
       if (cause != null && !(cause instanceof CancellationException)) {
         System.err.println("stator " + role + ": " + cause.getMessage());
-        lifecycle.fail();
+        lifecycle.fail(1);
       }
     });
   }

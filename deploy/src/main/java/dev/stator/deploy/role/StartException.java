@@ -1,6 +1,7 @@
 package dev.stator.deploy.role;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 
 /** A failure to start a role, with the problem and its remedy. */
 final class StartException extends RuntimeException {
@@ -31,9 +32,27 @@ final class StartException extends RuntimeException {
     if (problem.contains("cannot listen") || problem.contains("in use")) {
       return new StartException(problem + ".", portRemedy(portFlag));
     }
+    problem = withCauses(failure);
     if (problem.contains("No space left")) {
       return new StartException(problem + ".", "Free some disk space and start again.");
     }
-    return new StartException(problem, "See the log above for the cause.");
+    return new StartException(
+        problem, "Correct the cause and start again. The log above may have details.");
+  }
+
+  /** Libraries often name the file and the error only in a nested exception. */
+  private static String withCauses(Throwable failure) {
+    var text = new StringBuilder();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      String message = cause.getMessage();
+      if (message == null
+          || (cause instanceof FileSystemException file && file.getReason() == null)) {
+        message = cause.toString(); // only its type says what went wrong
+      }
+      if (text.indexOf(message) < 0) {
+        text.append(text.isEmpty() ? "" : ": ").append(message);
+      }
+    }
+    return text.toString();
   }
 }

@@ -3,6 +3,7 @@ package dev.stator.deploy.role;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import org.junit.jupiter.api.Test;
 
 class StartExceptionTest {
@@ -11,5 +12,12 @@ class StartExceptionTest {
     var full = StartException.of(new IOException("No space left on device"), "--port");
     assertEquals("No space left on device.", full.getMessage());
     assertEquals("Free some disk space and start again.", full.remedy());
+  }
+
+  @Test
+  void namesTheFileAndTheRootCause() {
+    var root = new AccessDeniedException("/data/raft/log_0-9");
+    var failure = new IOException("no group", new IllegalStateException("no log", root));
+    assertEquals("no group: no log: " + root, StartException.of(failure, "--port").getMessage());
   }
 }

@@ -44,6 +44,14 @@ final class LagTracker {
     return reached == null ? null : Duration.ofNanos(nanoClock.getAsLong() - reached.nanos());
   }
 
+  /** Returns the age of the latest announcement, or {@link Long#MAX_VALUE}. Takes no lock. */
+  long silenceMillis() {
+    var announcement = latest;
+    return announcement == null
+        ? Long.MAX_VALUE
+        : TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - announcement.nanos());
+  }
+
   /** Whether the latest announcement is recent and nearly applied. Takes no lock. */
   boolean isCurrent(long ageMillisMax, long unappliedEntriesMax) {
     var announcement = latest;

@@ -6,6 +6,7 @@ import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.retention.RetentionLimits;
 import dev.stator.replication.retention.RetentionPlan;
 import dev.stator.replication.retention.Segment;
+import dev.stator.runtime.lifecycle.PeriodicTask;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,19 +64,11 @@ final class LogPurger implements AutoCloseable {
 
   void start() {
     thread.scheduleWithFixedDelay(
-        this::tryRun, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        new PeriodicTask(this::run), INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   LogUsage usage() {
     return usage;
-  }
-
-  private void tryRun() {
-    try {
-      run();
-    } catch (RuntimeException failed) {
-      LOG.warn("cannot purge the Raft logs", failed);
-    }
   }
 
   private void run() {

@@ -65,7 +65,8 @@ final class RaftSettings {
     Rpc.setRequestTimeout(properties, millis(5_000));
     // A paused machine steps down, but its server must not close.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(5_000));
-    RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
+    RaftServerConfigKeys.setCloseThreshold(
+        properties, TimeDuration.valueOf(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
     RaftServerConfigKeys.setStagingTimeout(
         properties, millis(10 * timeout)); // a newcomer's silence
     // Requests are remembered by the state itself; here it is only memory.

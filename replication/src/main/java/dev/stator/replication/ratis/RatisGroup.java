@@ -49,7 +49,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   private final Executor executor;
   private final Timers timers;
   private final Predicate<String> peerExited;
-  private final long transferMillis;
+  private final long electionTimeoutMillis;
   private volatile @Nullable Throwable failure;
 
   RatisGroup(
@@ -61,7 +61,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
       Executor executor,
       Timers timers,
       Predicate<String> peerExited,
-      long transferMillis) {
+      long electionTimeoutMillis) {
     this.groupId = groupId;
     this.server = server;
     this.calls = calls;
@@ -70,7 +70,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     this.executor = executor;
     this.timers = timers;
     this.peerExited = peerExited;
-    this.transferMillis = transferMillis;
+    this.electionTimeoutMillis = electionTimeoutMillis;
   }
 
   @Override
@@ -126,7 +126,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           division.getRaftLog().getLastCommittedIndex(),
           replica.applied().index(),
           voters(division.getRaftConf()),
-          info.isLeader() ? 0 : DivisionBridge.leaderContactMillis(division),
+          info.isLeader() ? 0 : leaderContactMillis(division),
           alive(),
           fault());
     } catch (IOException gone) {
@@ -142,6 +142,18 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           false,
           fault());
     }
+  }
+
+  /** Ratis's own contact time also restarts after each vote and failed election. */
+  private static long leaderContactMillis(RaftServer.Division division) {
+    return division.getStateMachine() instanceof RatisStateMachine<?> own
+        ? own.lag().silenceMillis()
+        : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long contactLimitMillis() {
+    return Math.max(CONTACT_LIMIT_MILLIS_MIN, electionTimeoutMillis);
   }
 
   @Override
@@ -284,7 +296,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         .thenComposeAsync(
             released ->
                 released
-                    ? transfer(peer, transferMillis)
+                    ? transfer(peer, electionTimeoutMillis)
                     : CompletableFuture.completedFuture(false),
             executor)
         .whenCompleteAsync((moved, failed) -> replica.resume(), executor);
@@ -318,7 +330,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   Successors successors(Predicate<String> gone) {
-    return Successors.of(log, gone, 2 * transferMillis);
+    return Successors.of(log, gone, 2 * electionTimeoutMillis);
   }
 
   RatisLog log() {
@@ -401,7 +413,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   void check() {
     replica.roleChanged();
     if (!alive()) {
-      stop(new IllegalStateException("Ratis closed the division"));
+      stop(new IllegalStateException(Faults.CLOSED_BY_RATIS));
     }
   }
 

@@ -15,6 +15,7 @@ import dev.stator.replication.replica.Replica;
 import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.runtime.file.DamagedFileException;
+import dev.stator.runtime.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class RatisProcess implements AutoCloseable {
       process.server.start();
       process.purger.start();
       process.timers.scheduleWithFixedDelay(
-          process::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+          new PeriodicTask(process::check), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
       return process;
     } catch (IOException | RuntimeException failed) {
       folders.close();

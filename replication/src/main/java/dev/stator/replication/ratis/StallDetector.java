@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a stuck apply thread or timer thread. Neither waits for a peer, and the limit is far
- * above any delay that load causes. One thread calls {@link #observe}; any thread may read.
+ * above any delay that load causes. Thread-safe.
  */
 final class StallDetector {
   /** Counted in observations, one a second, so that a suspended machine is not a stall. */
@@ -18,19 +18,23 @@ final class StallDetector {
 
   private static final Duration TIMER_SILENCE_MAX = Duration.ofMinutes(5);
 
+  /** Liveness is checked every second, so a longer gap means that the whole process was paused. */
+  private static final Duration CHECK_GAP_MAX = Duration.ofSeconds(2);
+
   private record Stall(long appliedIndex, int observations) {}
 
   private final LongSupplier nanoClock;
   private Map<UUID, Stall> stalls = Map.of();
-  private volatile long observedNanos;
-  private volatile @Nullable UUID stuckGroup;
+  private long checkedNanos;
+  private long silentNanos;
+  private @Nullable UUID stuckGroup;
 
   StallDetector(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
-    this.observedNanos = nanoClock.getAsLong();
+    this.checkedNanos = nanoClock.getAsLong();
   }
 
-  void observe(Map<UUID, GroupStatus> groups) {
+  synchronized void observe(Map<UUID, GroupStatus> groups) {
     var current = new HashMap<UUID, Stall>();
     groups.forEach((id, status) -> {
       if (status.alive() && status.committedIndex() > status.appliedIndex()) {
@@ -49,11 +53,14 @@ final class StallDetector {
             .map(Map.Entry::getKey)
             .findFirst()
             .orElse(null);
-    observedNanos = nanoClock.getAsLong();
+    silentNanos = 0;
   }
 
-  @Nullable String notAliveBecause() {
-    if (nanoClock.getAsLong() - observedNanos > TIMER_SILENCE_MAX.toNanos()) {
+  synchronized @Nullable String notAliveBecause() {
+    long now = nanoClock.getAsLong();
+    silentNanos += Math.min(now - checkedNanos, CHECK_GAP_MAX.toNanos());
+    checkedNanos = now;
+    if (silentNanos > TIMER_SILENCE_MAX.toNanos()) {
       return "the replication timer has not run for 5 minutes";
     }
     var stuck = stuckGroup;

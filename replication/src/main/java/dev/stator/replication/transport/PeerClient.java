@@ -1,5 +1,6 @@
 package dev.stator.replication.transport;
 
+import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.Security;
@@ -80,7 +81,8 @@ public final class PeerClient implements AutoCloseable {
     this.resolver = resolver;
     this.security = security;
     timeoutNanos = timeout.toNanos();
-    sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    sweeper.scheduleWithFixedDelay(
+        new PeriodicTask(this::sweep), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**

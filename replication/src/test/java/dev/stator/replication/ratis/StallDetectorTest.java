@@ -34,8 +34,17 @@ class StallDetectorTest {
   }
 
   @Test
+  void aPauseDoesNotFailLiveness() {
+    nanos += Duration.ofDays(7).toNanos();
+    assertNull(detector.notAliveBecause());
+  }
+
+  @Test
   void aSilentTimerFailsLivenessUntilItRunsAgain() {
-    nanos += Duration.ofHours(1).toNanos();
+    for (int second = 0; second <= StallDetector.OBSERVATIONS_MAX; second++) {
+      assertNull(detector.notAliveBecause());
+      nanos += Duration.ofSeconds(1).toNanos();
+    }
     assertNotNull(detector.notAliveBecause());
     detector.observe(Map.of());
     assertNull(detector.notAliveBecause());

@@ -9,6 +9,7 @@ import dev.stator.model.throughput.ShareBucket;
 import dev.stator.model.throughput.ThrottledKey;
 import dev.stator.model.throughput.ThroughputLimit;
 import dev.stator.model.throughput.UsageReport;
+import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +82,8 @@ public final class RouterShares implements AutoCloseable {
    * @param enabled whether the cluster's version supports reports
    */
   public void start(BooleanSupplier enabled) {
-    thread = Thread.ofVirtual().name("capacity-reports").start(() -> run(enabled));
+    thread =
+        Thread.ofVirtual().name("capacity-reports").start(new EssentialTask(() -> run(enabled)));
   }
 
   ShareBucket bucket(ThroughputLimit limit) {

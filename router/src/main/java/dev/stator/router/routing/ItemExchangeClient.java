@@ -11,6 +11,7 @@ import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.ReplyBatch;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.memory.SmallFirstQueue;
 import io.grpc.ManagedChannel;
@@ -79,7 +80,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
     this.address = address;
     this.channel = channel;
     this.limits = limits;
-    this.sender = Thread.ofVirtual().name("send-" + address).start(this::send);
+    this.sender = Thread.ofVirtual().name("send-" + address).start(new EssentialTask(this::send));
   }
 
   @Override

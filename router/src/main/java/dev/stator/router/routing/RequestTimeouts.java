@@ -1,5 +1,6 @@
 package dev.stator.router.routing;
 
+import dev.stator.runtime.lifecycle.EssentialTask;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,7 +25,7 @@ final class RequestTimeouts implements AutoCloseable {
 
   RequestTimeouts(long timeoutMillis) {
     tickNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 2;
-    timer = Thread.ofVirtual().name("request-timeouts").start(this::tick);
+    timer = Thread.ofVirtual().name("request-timeouts").start(new EssentialTask(this::tick));
   }
 
   /** One thread that waits for one answer. */

@@ -12,6 +12,7 @@ import dev.stator.router.pipeline.Pipeline;
 import dev.stator.router.table.Tables;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryAccount;
 import io.prometheus.client.CollectorRegistry;
 import java.net.URI;
@@ -82,7 +83,7 @@ public final class Triggers implements AutoCloseable {
     this.metrics = new TriggerMetrics(registry);
     this.memory = new FairMemory(memory);
     this.pace = pace;
-    this.thread = Thread.ofVirtual().name("triggers").start(this::run);
+    this.thread = Thread.ofVirtual().name("triggers").start(new EssentialTask(this::run));
   }
 
   /** Starts running the triggers that the control plane assigns to this router. */

@@ -1,6 +1,7 @@
 package dev.stator.runtime.audit;
 
 import dev.stator.runtime.audit.AuditEvent.Category;
+import dev.stator.runtime.lifecycle.EssentialTask;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import java.io.ByteArrayOutputStream;
@@ -49,7 +50,11 @@ public final class AuditWriter extends Collector implements AuditLog, AutoClosea
 
   /** Starts writing. The writer closes the output. */
   public void start(AuditOutput output) {
-    var writer = Thread.ofPlatform().name("audit-log").daemon().unstarted(() -> run(output));
+    var writer =
+        Thread.ofPlatform()
+            .name("audit-log")
+            .daemon()
+            .unstarted(new EssentialTask(() -> run(output)));
     thread = writer;
     writer.start();
   }

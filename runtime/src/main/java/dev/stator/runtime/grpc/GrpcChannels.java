@@ -1,5 +1,6 @@
 package dev.stator.runtime.grpc;
 
+import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.Security;
@@ -58,7 +59,7 @@ public final class GrpcChannels implements AutoCloseable {
     this.resolver = resolver;
     this.security = security;
     this.tlsFailures = tlsFailures;
-    var _ = events.scheduleWithFixedDelay(this::tryAgain, 1, 1, TimeUnit.SECONDS);
+    var _ = events.scheduleWithFixedDelay(new PeriodicTask(this::tryAgain), 1, 1, TimeUnit.SECONDS);
   }
 
   private static BiConsumer<String, String> logFailures() {

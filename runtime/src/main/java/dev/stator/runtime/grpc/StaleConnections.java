@@ -1,5 +1,6 @@
 package dev.stator.runtime.grpc;
 
+import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -88,7 +89,10 @@ final class StaleConnections implements ClientInterceptor {
           context
               .executor()
               .scheduleWithFixedDelay(
-                  () -> check(context), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                  new PeriodicTask(() -> check(context)),
+                  CHECK_MILLIS,
+                  CHECK_MILLIS,
+                  TimeUnit.MILLISECONDS);
       context.channel().closeFuture().addListener(_ -> checks.cancel(false));
       context.fireChannelActive();
     }

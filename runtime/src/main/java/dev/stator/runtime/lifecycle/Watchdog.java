@@ -41,7 +41,7 @@ public final class Watchdog implements Thread.UncaughtExceptionHandler, AutoClos
       // The reason is public, so it omits the message, which could contain user data.
       failure.compareAndSet(
           null, "the thread " + thread.getName() + " died of " + cause.getClass().getName());
-      LOG.error("The essential thread {} died. Restart this process.", thread.getName(), cause);
+      LOG.error("The essential thread {} died", thread.getName(), cause);
     } else {
       LOG.error("Uncaught exception in the thread {}", thread.getName(), thrown);
     }
@@ -72,8 +72,7 @@ public final class Watchdog implements Thread.UncaughtExceptionHandler, AutoClos
     for (var thread : deadlocked) {
       var trace = new IllegalStateException("waiting for " + thread.getLockName());
       trace.setStackTrace(thread.getStackTrace());
-      LOG.error(
-          "The thread {} is deadlocked. Restart this process.", thread.getThreadName(), trace);
+      LOG.error("The thread {} is deadlocked", thread.getThreadName(), trace);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.stator.runtime.log;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
@@ -32,7 +33,9 @@ public final class LogSetup {
     root.addHandler(console);
     root.setLevel(Level.WARNING);
     STATOR.setLevel(level);
-    RATIS_NOISE.setLevel(level.intValue() > Level.FINE.intValue() ? Level.SEVERE : Level.INFO);
+    boolean verbose = level.intValue() <= Level.FINE.intValue();
+    RATIS_NOISE.setLevel(verbose ? Level.INFO : Level.SEVERE);
+    RATIS_STORAGE.forEach(logger -> logger.setLevel(verbose ? Level.INFO : Level.WARNING));
     START_NOISE.setLevel(Level.OFF);
     JMX_NOISE.setLevel(Level.OFF);
     RESOLVER_NOISE.setLevel(Level.SEVERE);
@@ -44,6 +47,14 @@ public final class LogSetup {
   // The logging framework holds its loggers weakly: levels would be lost with them.
   private static final Logger STATOR = Logger.getLogger("dev.stator");
   private static final Logger RATIS_NOISE = Logger.getLogger("org.apache.ratis");
+
+  /** Their warnings are about files. The other warnings of Ratis accompany every failover. */
+  private static final List<Logger> RATIS_STORAGE =
+      List.of(
+          Logger.getLogger("org.apache.ratis.server.raftlog"),
+          Logger.getLogger("org.apache.ratis.server.storage"),
+          Logger.getLogger("org.apache.ratis.util.AtomicFileOutputStream"),
+          Logger.getLogger("org.apache.ratis.util.FileUtils"));
 
   /** Regions in one process have members with equal names. Nothing reads their JMX beans. */
   private static final Logger JMX_NOISE = Logger.getLogger("org.apache.ratis.util.JmxRegister");

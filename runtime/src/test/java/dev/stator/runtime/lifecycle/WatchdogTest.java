@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.stator.testing.Await;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +27,26 @@ class WatchdogTest {
     threads.start(new EssentialTask(failing)).join();
     assertEquals(
         "the thread worker died of java.lang.NoClassDefFoundError", watchdog.notAliveBecause());
+  }
+
+  @Test
+  void aPeriodicTaskSurvivesAnExceptionAndReportsAnError() {
+    var threads = Thread.ofPlatform().name("timer").uncaughtExceptionHandler(watchdog).factory();
+    var runs = new AtomicInteger();
+    Runnable task =
+        () -> {
+          switch (runs.incrementAndGet()) {
+            case 1 -> throw new IllegalStateException();
+            case 2 -> throw new StackOverflowError();
+            default -> {}
+          }
+        };
+    try (var timer = Executors.newSingleThreadScheduledExecutor(threads)) {
+      var _ = timer.scheduleWithFixedDelay(new PeriodicTask(task), 0, 1, TimeUnit.MILLISECONDS);
+      Await.until("the third run", () -> runs.get() > 2);
+    }
+    assertEquals(
+        "the thread timer died of java.lang.StackOverflowError", watchdog.notAliveBecause());
   }
 
   @Test

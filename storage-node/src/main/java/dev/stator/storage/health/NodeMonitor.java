@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Checks the node twice a second. It measures free disk space, reopens replicas that ran out of it,
- * and transfers leaderships away while the clock is not trusted.
+ * Checks the node twice a second. It measures free disk space, reopens replicas that ran out of it
+ * or had an I/O error, and transfers leaderships away while the clock is not trusted.
  */
 public final class NodeMonitor implements AutoCloseable {
 
@@ -18,6 +18,7 @@ public final class NodeMonitor implements AutoCloseable {
   private final DiskGuard disk;
   private final ClockGuard clock;
   private final Replicas replicas;
+  private final ReopenSchedule reopens = new ReopenSchedule(System::nanoTime);
   private final AtomicInteger turn = new AtomicInteger();
   private final BackgroundLoop loop = new BackgroundLoop("node-monitor", this::check);
 
@@ -41,6 +42,7 @@ public final class NodeMonitor implements AutoCloseable {
     } else {
       replicas.revive();
     }
+    reopens.due(replicas.faults()).forEach(id -> replicas.reopen(id, ReopenSchedule::mayReopen));
     return PERIOD;
   }
 

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -132,7 +133,8 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     reopen(partitionId, Faults::isLackOfSpace);
   }
 
-  private synchronized void reopen(long partitionId, Predicate<String> resolved) {
+  /** Opens a replica of the catalog, after closing it if its fault is {@code resolved}. */
+  public synchronized void reopen(long partitionId, Predicate<String> resolved) {
     var entry = catalog.get(partitionId);
     if (closed || entry == null || entry.isTombstone()) {
       return;
@@ -175,6 +177,14 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   /** Refuses to open these replicas, each for the given reason. Replaces the previous set. */
   public void block(Map<Long, String> reasons) {
     blocked = Map.copyOf(reasons);
+  }
+
+  /** Returns the faults of the replicas that have stopped or failed to open, by partition. */
+  public Map<Long, String> faults() {
+    var faults = new HashMap<>(unopenable);
+    open.keySet().forEach(partitionId -> faults.put(partitionId, currentFault(partitionId)));
+    faults.values().removeIf(String::isEmpty);
+    return faults;
   }
 
   private String currentFault(long partitionId) {

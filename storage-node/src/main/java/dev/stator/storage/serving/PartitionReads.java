@@ -31,12 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionReads {
   /**
-   * A replica serves eventually consistent reads only if it has heard from its leader within this
-   * time.
+   * A replica serves eventually consistent reads only if it is in contact with its leader, and has
+   * applied all but this many of the committed entries.
    */
-  private static final long LEADER_CONTACT_MILLIS_MAX = 1_000;
-
-  /** It must also have applied all but this many of the entries that its leader has committed. */
   private static final long UNAPPLIED_ENTRIES_MAX = 512;
 
   private static final StorageReply CACHE_MISS = new StorageReply.Unavailable("not in memory");
@@ -98,7 +95,7 @@ public final class PartitionReads {
 
   private CompletableFuture<StorageReply> eventualRead(Supplier<StorageReply> local) {
     return CompletableFuture.completedFuture(
-        log.isCurrent(LEADER_CONTACT_MILLIS_MAX, UNAPPLIED_ENTRIES_MAX)
+        log.isCurrent(log.contactLimitMillis(), UNAPPLIED_ENTRIES_MAX)
             ? local.get()
             : new StorageReply.Unavailable(
                 "the replica is too far behind its leader, or has lost contact with it"));

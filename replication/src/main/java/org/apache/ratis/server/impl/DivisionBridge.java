@@ -173,18 +173,6 @@ public final class DivisionBridge {
   }
 
   /**
-   * Milliseconds since this follower last heard of its leader; {@link Long#MAX_VALUE} when it
-   * follows none.
-   */
-  public static long leaderContactMillis(RaftServer.Division division) {
-    return ((RaftServerImpl) division)
-        .getRole()
-        .getFollowerState()
-        .map(follower -> follower.getLastRpcTime().elapsedTimeMs())
-        .orElse(Long.MAX_VALUE);
-  }
-
-  /**
    * Sends the log no longer to those who are neither members nor about to be. A leader that begins
    * while a voter is leaving lets it go without this, and can then never add it again.
    */

@@ -1,5 +1,6 @@
 package dev.stator.runtime.security.tls;
 
+import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.security.ProcessRole;
 import io.prometheus.client.Collector;
 import java.io.IOException;
@@ -73,11 +74,12 @@ public final class ProcessTls {
     Thread.ofPlatform()
         .name("tls-refresh")
         .daemon()
-        .start(() -> {
-          do {
-            LockSupport.parkNanos(REFRESH_INTERVAL.toNanos());
-          } while (refreshIfInUse(reference.get()));
-        });
+        .start(
+            new EssentialTask(() -> {
+              do {
+                LockSupport.parkNanos(REFRESH_INTERVAL.toNanos());
+              } while (refreshIfInUse(reference.get()));
+            }));
   }
 
   private static boolean refreshIfInUse(@Nullable ProcessTls tls) {

@@ -1,0 +1,26 @@
+package dev.stator.runtime.lifecycle;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A task for a scheduled executor, which would silently stop repeating a task that throws. As in
+ * {@link BackgroundLoop}, an exception is logged, and an {@link Error} fails the liveness check.
+ */
+public record PeriodicTask(Runnable task) implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
+
+  @Override
+  public void run() {
+    var thread = Thread.currentThread();
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      LOG.warn("A periodic task of the thread {} failed and will run again", thread.getName(), e);
+    } catch (Error e) {
+      thread
+          .getUncaughtExceptionHandler()
+          .uncaughtException(thread, new EssentialTask.FailedException(e));
+    }
+  }
+}

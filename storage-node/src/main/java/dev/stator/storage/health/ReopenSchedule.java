@@ -1,0 +1,73 @@
+package dev.stator.storage.health;
+
+import dev.stator.replication.Faults;
+import dev.stator.runtime.retry.Backoff;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when to reopen the replicas that an I/O error or a damaged Raft log has stopped. Unlike a
+ * rebuild, reopening needs no majority, so it also works if several nodes had the error at once.
+ *
+ * <p>The delay grows while a replica keeps failing, which gives the control plane time to rebuild
+ * it. A replica that has diverged or has a damaged store is never reopened, because it would serve
+ * again. Not thread-safe.
+ */
+final class ReopenSchedule {
+  static final Duration DELAY_MIN = Duration.ofMillis(500);
+  static final Duration DELAY_MAX = Duration.ofSeconds(15);
+
+  /** A replica that has run this long starts again with the shortest delay. */
+  static final Duration STABLE_AFTER = Duration.ofMinutes(1);
+
+  private static final class Attempts {
+    final Backoff backoff = new Backoff(DELAY_MIN, DELAY_MAX);
+    boolean scheduled;
+    long dueNanos;
+  }
+
+  private final LongSupplier nanoClock;
+  private final Map<Long, Attempts> attempts = new HashMap<>();
+
+  ReopenSchedule(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  static boolean mayReopen(String fault) {
+    return Faults.isIoError(fault)
+        || Faults.isLogDamage(fault)
+        || fault.equals(Faults.CLOSED_BY_RATIS);
+  }
+
+  /** Reopening would hide an unreadable block of a store until it is read again. */
+  private static boolean prefersRebuild(String fault) {
+    return fault.contains(".sst") || fault.equals(Faults.CLOSED_BY_RATIS);
+  }
+
+  /** Returns the partitions to reopen now, given the faults of the stopped replicas. */
+  List<Long> due(Map<Long, String> faults) {
+    long now = nanoClock.getAsLong();
+    attempts.values().removeIf(each -> now - each.dueNanos > STABLE_AFTER.toNanos());
+    var due = new ArrayList<Long>();
+    faults.forEach((partitionId, fault) -> {
+      if (mayReopen(fault)
+          && isDue(attempts.computeIfAbsent(partitionId, _ -> new Attempts()), fault, now)) {
+        due.add(partitionId);
+      }
+    });
+    return due;
+  }
+
+  private static boolean isDue(Attempts replica, String fault, long now) {
+    if (!replica.scheduled) {
+      replica.dueNanos =
+          now + (prefersRebuild(fault) ? DELAY_MAX : replica.backoff.next()).toNanos();
+    }
+    replica.scheduled = now - replica.dueNanos < 0;
+    return !replica.scheduled;
+  }
+}
