@@ -40,6 +40,7 @@ public final class ControlPlane implements AutoCloseable {
   private final LeaderServices leader;
   private final MemberLog log;
   private final GenerationCheck generationCheck;
+  private final FoundingCheck foundingCheck;
 
   /**
    * Starts a member with a Raft server of its own; returns when its services listen.
@@ -85,6 +86,7 @@ public final class ControlPlane implements AutoCloseable {
         new RestoreTarget(member.folder(), member.directory(), config.security(), awaitsRestore);
     this.leader = new LeaderServices(member, closing);
     this.log = new MemberLog(member, replication, closing, leader::wakeReconcilers);
+    this.foundingCheck = new FoundingCheck(member.self(), member::emptyCluster, System::nanoTime);
     this.generationCheck =
         new GenerationCheck(
             member.folder(),
@@ -149,11 +151,12 @@ public final class ControlPlane implements AutoCloseable {
         member.config().security(),
         new CallTarget(directory::mayBeOwnAddress, () -> "")
             .checkAll(
-                GenerationHeader.rejectNewer(
-                    folder::generation,
-                    ClusterHeader.check(
-                        () -> member.image().clusterId(),
-                        services.toArray(BindableService[]::new)))));
+                foundingCheck.checkAll(
+                    GenerationHeader.rejectNewer(
+                        folder::generation,
+                        ClusterHeader.check(
+                            () -> member.image().clusterId(),
+                            services.toArray(BindableService[]::new))))));
   }
 
   private FactsCollector facts() {
@@ -197,14 +200,41 @@ public final class ControlPlane implements AutoCloseable {
     if (log.joined().isCompletedExceptionally()) {
       return String.valueOf(log.joined().exceptionNow().getMessage());
     }
+    if (log.damage() != null) {
+      return "this member rejoins when the others have a leader. " + log.damage();
+    }
+    if (member.folder().rejoining()) {
+      return "this member is rejoining, which needs a majority of the others";
+    }
+    String onHold = foundingCheck.notReadyBecause();
+    if (onHold != null) {
+      return onHold;
+    }
     return restore.waiting()
         ? "this member waits for 'stator metadata restore'"
         : health.notReadyBecause(member.image());
   }
 
-  /** Returns why this member needs a restart, or null. */
-  public @Nullable String notAliveBecause() {
-    return health.notAliveBecause(log.ownReplication());
+  /** Returns why this member's process needs a restart, or null. */
+  @Nullable String notAliveBecause() {
+    var replication = log.ownReplication();
+    return replication == null ? null : replication.notAliveBecause();
+  }
+
+  /** Returns why this member must be closed and started again, or null. */
+  @Nullable String fault() {
+    return log.fault();
+  }
+
+  /** Stops this member's replica, as a failed write does. */
+  void stopReplica(Throwable cause) {
+    member.leadership().stop(cause);
+  }
+
+  /** Returns the control plane that this member must rejoin, or null. */
+  @Nullable Rejoin rejoin() {
+    var afterDamage = log.rejoin();
+    return afterDamage == null ? foundingCheck.rejoin() : afterDamage;
   }
 
   /** Prepares for {@link #close}: transfers leadership, for at most {@code timeout}. */
@@ -251,7 +281,7 @@ public final class ControlPlane implements AutoCloseable {
 
   @Override
   public void close() {
-    health.closing();
+
     leader.stopReconcilers();
     closing.close();
   }

@@ -95,7 +95,7 @@ final class MemberAdmission {
       }
       if (round % 50 == 0) {
         LOG.info(
-            "{} waits for the other members before its first start: {} of {} answer",
+            "{} waits for the other members to admit it: {} of {} answer",
             memberId,
             greetings.size(),
             others.size());
@@ -125,8 +125,8 @@ final class MemberAdmission {
    */
   void register() throws IOException, InterruptedException {
     for (var greeting : greetings(false)) {
-      refuseLost(greeting);
       if (greeting.leads()) {
+        refuseLost(greeting);
         return;
       }
     }
@@ -149,7 +149,8 @@ final class MemberAdmission {
     var greetings = new ArrayList<Greeting>();
     for (var other : directory.others()) {
       try {
-        greetings.add(client.greet(other, folder.folderId(), rejoins, wantsVote));
+        greetings.add(
+            client.greet(other, folder.folderId(), rejoins, folder.rejoining(), wantsVote));
       } catch (IOException e) {
         LOG.debug("No greeting from {}: {}", other.id(), e.getMessage());
       }
@@ -158,7 +159,7 @@ final class MemberAdmission {
   }
 
   private void refuseLost(Greeting greeting) throws IOException {
-    if (greeting.knownFolderId().isEmpty() || knows(greeting)) {
+    if (greeting.knownFolderId().isEmpty() || knows(greeting) || folder.rejoining()) {
       return;
     }
     if (directory.current().recorded()) {

@@ -85,6 +85,16 @@ record MemberContext(
     return history.latest();
   }
 
+  /**
+   * Returns the ID of a cluster that has no partitions and no other member, and otherwise an empty
+   * string. Only a leader is known to have applied its whole log.
+   */
+  String emptyCluster() {
+    boolean leadsAlone = directory.others().isEmpty() && leadership.serving();
+    var image = image();
+    return leadsAlone && image.partitions().isEmpty() ? image.clusterId() : "";
+  }
+
   String serviceAddress() {
     return address(config, folder.servicePort());
   }
@@ -106,8 +116,16 @@ record MemberContext(
     return new MemberProbe(channels::to, PROBE_TIMEOUT);
   }
 
-  /** Returns a probe that members from before a restore do not answer. */
+  /**
+   * Returns a probe that members from before a restore do not answer. It also informs their {@link
+   * FoundingCheck}.
+   */
   MemberProbe fencedProbe() {
-    return new MemberProbe(this::fencedChannel, PROBE_TIMEOUT);
+    return new MemberProbe(
+        address ->
+            leadership.serving()
+                ? FoundingCheck.announce(fencedChannel(address), directory.current())
+                : fencedChannel(address),
+        PROBE_TIMEOUT);
   }
 }

@@ -30,6 +30,7 @@ final class MemberFolder implements AutoCloseable {
   private final boolean durable;
   private final FileChannel lock;
   private final Map<String, String> lines;
+  private final String rejoinFolderId = UUID.randomUUID().toString();
 
   private MemberFolder(Path folder, boolean durable, FileChannel lock, Map<String, String> lines) {
     this.folder = folder;
@@ -134,8 +135,8 @@ final class MemberFolder implements AutoCloseable {
   /**
    * Drawn when the folder was made: a member that comes back with another one has lost its disk.
    */
-  String folderId() {
-    return lines.getOrDefault("folder", "");
+  synchronized String folderId() {
+    return rejoining() ? rejoinFolderId : lines.getOrDefault("folder", "");
   }
 
   synchronized String clusterId() {
@@ -158,10 +159,61 @@ final class MemberFolder implements AutoCloseable {
     return Boolean.parseBoolean(lines.get("started"));
   }
 
+  /** Call this before the log is opened. A member that rejoins deletes its old state here. */
   synchronized void noteStarted() throws IOException {
-    if (!started()) {
+    if (rejoining()) {
+      delete("{raft,has-log," + STATE_FILE + "*}");
+    } else if (!started()) {
       lines.put("started", "true");
       write();
+    }
+  }
+
+  /** Whether a {@link Rejoin} has begun, and this member has not got its vote back yet. */
+  synchronized boolean rejoining() {
+    return lines.containsKey("rejoining") && !started();
+  }
+
+  /** Begins a rejoin. The member must not be running. */
+  synchronized void noteRejoining(Rejoin rejoin) throws IOException {
+    if (!rejoin.clusterId().equals(clusterId())) {
+      delete("{stator-version,*.copy}"); // the other cluster may be at an older version
+    }
+    lines.put("rejoining", "true");
+    lines.put("joins", "true");
+    lines.put("started", "false");
+    lines.put("folder", UUID.randomUUID().toString()); // an earlier release sees a lost directory
+    lines.put("cluster", rejoin.clusterId());
+    lines.put("members", rejoin.members().format());
+    write();
+  }
+
+  /** Ends a rejoin, if there is one. Call this once the member votes. */
+  synchronized void noteRejoined() throws IOException {
+    if (rejoining()) {
+      lines.remove("rejoining");
+      lines.put("started", "true");
+      lines.put("folder", rejoinFolderId);
+      write();
+    }
+  }
+
+  private void delete(String glob) throws IOException {
+    requireLocked();
+    try (var entries = Files.newDirectoryStream(folder, glob)) {
+      for (Path entry : entries) {
+        DurableFile.delete(entry);
+      }
+    }
+    if (durable) {
+      DurableFile.fsync(folder);
+    }
+  }
+
+  /** A thread of a closed member must not change the files of its successor. */
+  private void requireLocked() throws IOException {
+    if (!lock.isOpen()) {
+      throw new IOException("The member in " + folder + " is closed.");
     }
   }
 
@@ -252,11 +304,12 @@ final class MemberFolder implements AutoCloseable {
   }
 
   private void write() throws IOException {
+    requireLocked();
     MemberFile.write(folder, lines, durable);
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     lock.close();
   }
 }

@@ -3,16 +3,14 @@ package dev.stator.control;
 import dev.stator.control.service.Leadership;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.replication.LagLimits;
-import dev.stator.replication.RatisReplication;
 import org.jspecify.annotations.Nullable;
 
-/** The readiness and liveness of a control plane member. Thread-safe. */
+/** The readiness of a control plane member. Thread-safe. */
 final class MemberHealth {
   private final String memberId;
   private final LagLimits limits;
   private final Leadership leadership;
   private volatile boolean ready;
-  private volatile boolean closing;
 
   MemberHealth(ControlPlaneConfig config, Leadership leadership) {
     this.memberId = config.memberId();
@@ -36,20 +34,5 @@ final class MemberHealth {
     }
     ready = reason == null;
     return reason;
-  }
-
-  /** Unlike a partition's replica, a stopped metadata replica is reopened only by a restart. */
-  @Nullable String notAliveBecause(@Nullable RatisReplication replication) {
-    if (closing) {
-      return null;
-    }
-    if (!leadership.status().alive()) {
-      return "the metadata replica has stopped; see the log";
-    }
-    return replication == null ? null : replication.notAliveBecause();
-  }
-
-  void closing() {
-    closing = true;
   }
 }

@@ -1,13 +1,16 @@
 package dev.stator.control;
 
+import dev.stator.replication.Faults;
 import dev.stator.replication.LogLimits;
 import dev.stator.replication.Peer;
 import dev.stator.replication.RatisReplication;
 import dev.stator.replication.Replication;
 import dev.stator.replication.ReplicationConfig;
+import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /** A member's replica of the metadata log. It is opened once the member may vote. */
 final class MemberLog {
   private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
+  private static final Duration JOIN_THREAD_TIMEOUT = Duration.ofSeconds(5);
 
   private final MemberContext member;
   private final MemberFolder folder;
@@ -26,6 +30,9 @@ final class MemberLog {
   private final Runnable wakeReconcilers;
   private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private volatile @Nullable RatisReplication ownReplication;
+  private volatile @Nullable String damage;
+  private volatile @Nullable Rejoin rejoin;
+  private volatile @Nullable String startFault;
 
   /**
    * @param shared a Raft server that this process already has, or null to start one
@@ -45,17 +52,39 @@ final class MemberLog {
   /** Opens the log now if it may, and runs the steps that wait for others in the background. */
   void start(MemberStartup startup) throws IOException {
     if (startup.mayOpenLog()) {
-      open();
+      openUnlessDamaged();
     }
     var joining =
         Thread.ofVirtual().name("join").unstarted(new EssentialTask(() -> finishStart(startup)));
-    closing.add(joining::interrupt);
     joining.start();
+    closing.add(() -> {
+      joining.interrupt();
+      var _ = joining.join(JOIN_THREAD_TIMEOUT); // it may be starting the Raft server
+    });
+  }
+
+  private void openUnlessDamaged() throws IOException {
+    try {
+      open();
+    } catch (DamagedFileException e) {
+      if (member.directory().others().isEmpty()) {
+        throw e;
+      }
+      damage = e.getMessage();
+      LOG.error(
+          "This member cannot repair its data, and will rejoin by itself when the other members have a leader: {}",
+          damage);
+    }
   }
 
   private void finishStart(MemberStartup startup) {
     String memberId = member.config().memberId();
     try {
+      if (damage != null) {
+        var leader = startup.awaitOtherLeader();
+        rejoin = new Rejoin(leader.clusterId(), leader.members());
+        return;
+      }
       if (!joined.isDone()) {
         startup.awaitAdmission(member.self());
         open();
@@ -65,7 +94,9 @@ final class MemberLog {
       LOG.debug("{} was closed before its start finished", memberId);
     } catch (IOException | RuntimeException e) {
       LOG.error("Member {} cannot take part: {}", memberId, e.getMessage());
-      joined.completeExceptionally(e);
+      if (!joined.completeExceptionally(e)) {
+        startFault = Faults.describe(e);
+      }
     }
   }
 
@@ -119,6 +150,22 @@ final class MemberLog {
   /** Completes once the log is open, or exceptionally if this member must not open it. */
   CompletableFuture<Void> joined() {
     return joined;
+  }
+
+  /** Returns the damage that keeps the log from opening, or null. */
+  @Nullable String damage() {
+    return damage;
+  }
+
+  /** Returns the control plane that can replace the damaged log, or null. */
+  @Nullable Rejoin rejoin() {
+    return rejoin;
+  }
+
+  /** Returns why the replica has stopped or could not finish its start, or null. */
+  @Nullable String fault() {
+    var status = member.leadership().status();
+    return status.fault().isEmpty() ? startFault : status.fault();
   }
 
   /** Returns null if the Raft server is shared or has not started. */

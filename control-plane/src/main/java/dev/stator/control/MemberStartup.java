@@ -76,10 +76,25 @@ final class MemberStartup {
    * @throws IOException or {@link RefusedException} if it never may
    */
   void awaitAdmission(Peer self) throws IOException, InterruptedException {
-    if (!config.join().isEmpty()) {
+    if (!config.join().isEmpty() && !folder.rejoining()) {
       join(self);
     }
     admission.await();
+  }
+
+  /** Waits until the other members have a leader, and so have every committed entry. */
+  MemberDescription awaitOtherLeader() throws InterruptedException {
+    String own = folder.clusterId();
+    while (true) {
+      var leader =
+          probe.describeAny(
+              directory.others().stream().map(Peer::serviceAddress).toList(),
+              each -> each.leads() && (own.isEmpty() || own.equals(each.clusterId())));
+      if (leader != null) {
+        return leader;
+      }
+      Thread.sleep(JOIN_RETRY_INTERVAL);
+    }
   }
 
   /** Retries until the leader has recorded this member. */
@@ -120,6 +135,7 @@ final class MemberStartup {
   void finish(Runnable wakeReconcilers) throws IOException, InterruptedException {
     if (folder.joins()) {
       admission.awaitVote(leadership::serving);
+      folder.noteRejoined();
     }
     while (metadata.get().image().clusterId().isEmpty()) {
       if (leadership.serving()) {

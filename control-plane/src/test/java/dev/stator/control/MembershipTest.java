@@ -181,7 +181,8 @@ class MembershipTest {
               .joined());
       control.stop("c1");
 
-      // With its old flags it starts another cluster, while the leader still sends it the log.
+      // Without a MemberSupervisor it stays in another cluster, while the leader still sends it the
+      // log.
       var other = control.start(c1, folder.resolve("other"), List.of(), List.of(), false);
       Await.until("another cluster", () -> !other.image().clusterId().isEmpty());
       var seen = ConcurrentHashMap.<String>newKeySet();

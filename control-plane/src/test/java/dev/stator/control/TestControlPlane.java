@@ -64,33 +64,35 @@ final class TestControlPlane implements AutoCloseable {
 
   ControlPlane start(Peer self, Path data, List<Peer> founders, List<String> join, boolean rejoins)
       throws IOException {
-    String memberId = self.id();
-    var member =
-        ControlPlane.start(
-            new ControlPlaneConfig(
-                data,
-                memberId,
-                "127.0.0.1",
-                "127.0.0.1",
-                port(self.raftAddress()),
-                port(self.serviceAddress()),
-                founders,
-                join,
-                rejoins,
-                3,
-                3,
-                3,
-                3,
-                1,
-                ControlPlaneConfig.STREAM_RETENTION,
-                Map.of("balancer.enabled", "false"),
-                Duration.ofSeconds(1),
-                true,
-                new CollectorRegistry(),
-                Security.NONE,
-                ObjectStoreConfig.NONE));
-    running.put(memberId, member);
+    var member = ControlPlane.start(config(self, data, founders, join, rejoins));
+    running.put(self.id(), member);
     return member;
+  }
+
+  static ControlPlaneConfig config(
+      Peer self, Path data, List<Peer> founders, List<String> join, boolean rejoins) {
+    return new ControlPlaneConfig(
+        data,
+        self.id(),
+        "127.0.0.1",
+        "127.0.0.1",
+        port(self.raftAddress()),
+        port(self.serviceAddress()),
+        founders,
+        join,
+        rejoins,
+        3,
+        3,
+        3,
+        3,
+        1,
+        ControlPlaneConfig.STREAM_RETENTION,
+        Map.of("balancer.enabled", "false"),
+        Duration.ofSeconds(1),
+        true,
+        new CollectorRegistry(),
+        Security.NONE,
+        ObjectStoreConfig.NONE);
   }
 
   void stop(String memberId) {

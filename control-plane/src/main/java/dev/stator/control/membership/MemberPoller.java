@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Asks the other members for the recorded membership while this member has no leader. A removed
- * member gets no more log entries, so this is how it learns of its removal.
+ * member gets no more log entries, so this is how it learns of its removal. The leader asks too, so
+ * that a first member that has lost its disk learns of its cluster.
  */
 public final class MemberPoller implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -45,7 +46,7 @@ public final class MemberPoller implements AutoCloseable {
   private void run() {
     try {
       while (true) {
-        if (!group.inTouch()) {
+        if (!group.inTouch() || (group.status().serving() && directory.current().recorded())) {
           poll();
         }
         Thread.sleep(INTERVAL);

@@ -23,8 +23,9 @@ final class MemberRules {
   }
 
   /**
-   * Once the members have changed, an ID cannot rejoin with an empty log. It may have been the only
-   * voter earlier, and would elect itself if it restarted with just that part of the log.
+   * Once the members have changed, an ID cannot use --rejoin or --join with an empty log. It may
+   * have been the only voter earlier, and would elect itself if it restarted with just that part of
+   * the log.
    */
   static String lostDataMessage(String memberId) {
     return "Member %s has used another data directory. Start it with that one. If it is lost, run 'stator cluster members remove %s', and start a member with a new --id, an empty --data and --join."

@@ -46,6 +46,14 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     return joined == null ? NOT_JOINED : joined.status();
   }
 
+  /** See {@link ReplicatedLog#stop}. */
+  public void stop(Throwable cause) {
+    var joined = log;
+    if (joined != null) {
+      joined.stop(cause);
+    }
+  }
+
   /** See {@link ReplicatedLog#lag}. */
   public @Nullable Duration lag() {
     var joined = log;

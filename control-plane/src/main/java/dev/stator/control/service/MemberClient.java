@@ -46,9 +46,11 @@ public final class MemberClient implements StateSource {
 
   /**
    * @param rejoins the folder that this member lived in is lost
+   * @param automatic this member discards its log again if it restarts before it has a vote
    * @param wantsVote this member takes part in the group
    */
-  public Greeting greet(Peer member, String folderId, boolean rejoins, boolean wantsVote)
+  public Greeting greet(
+      Peer member, String folderId, boolean rejoins, boolean automatic, boolean wantsVote)
       throws IOException {
     try {
       var reply =
@@ -58,6 +60,7 @@ public final class MemberClient implements StateSource {
                       .setMemberId(memberId)
                       .setFolderId(folderId)
                       .setRejoins(rejoins)
+                      .setAutomatic(automatic)
                       .setWantsVote(wantsVote)
                       .build());
       return new Greeting(

@@ -77,8 +77,10 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
       throw new DeposedException(id + " is not a member");
     }
     var known = state.metadata().members().getOrDefault(id, "");
-    boolean lost = request.getRejoins() && !known.isEmpty() && !known.equals(request.getFolderId());
-    if (lost && members.get().recorded()) {
+    boolean lost =
+        !known.equals(request.getFolderId())
+            && (request.getAutomatic() || (request.getRejoins() && !known.isEmpty()));
+    if (lost && !request.getAutomatic() && members.get().recorded()) {
       throw new DeposedException(id + " must be removed, and join with a new ID");
     }
     if (lost && !leadership.setVoter(id, /* votes= */ false, members.get())) {

@@ -3,6 +3,7 @@ package dev.stator.deploy.local;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.upgrade.Finalization;
 import dev.stator.control.ControlPlane;
+import dev.stator.control.MemberSupervisor;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.router.Router;
 import dev.stator.router.region.wiring.RegionWiring;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -46,7 +48,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private final Closing parts = new Closing();
   private final LocalConfig config;
-  private final ControlPlane controlPlane;
+  private final MemberSupervisor controlPlane;
   private final String controlPlaneAddress;
   private final Router router;
   private final List<StorageNode> nodes = new ArrayList<>();
@@ -103,8 +105,13 @@ public final class LocalCluster implements AutoCloseable {
           SecuredData.start(
               memberConfig.data(),
               memberConfig.security(),
-              () -> parts.add(transport.start(() -> ControlPlane.start(memberConfig))));
-      controlPlaneAddress = controlPlane.serviceAddress();
+              () ->
+                  parts.add(
+                      MemberSupervisor.start(
+                          memberConfig,
+                          () -> transport.start(() -> ControlPlane.start(memberConfig)))));
+      controlPlaneAddress = controlPlane.member().serviceAddress();
+      recordRefusal(controlPlane.rejected());
       var toControlPlane = transport.onlyTo(controlPlaneAddress::equals);
       var nodeConfigs = new ArrayList<StorageNodeConfig>();
       for (String zone : ZONES) {
@@ -120,6 +127,7 @@ public final class LocalCluster implements AutoCloseable {
           parts.add(
               toControlPlane.start(
                   () -> Router.start(routerConfig, registry, health, /* az= */ null)));
+      recordRefusal(router.rejected());
       join(nodesStarted);
     } catch (IOException | RuntimeException e) {
       parts.close();
@@ -139,10 +147,20 @@ public final class LocalCluster implements AutoCloseable {
                 return started;
               });
       node.registered().thenAccept(nodeId -> exchanges.put(nodeId, node.exchange()));
-      node.registered().whenComplete((nodeId, refused) -> refusal.compareAndSet(null, refused));
+      recordRefusal(node.rejected());
     } catch (IOException e) {
       throw new CompletionException(e);
     }
+  }
+
+  private void recordRefusal(CompletionStage<Void> rejected) {
+    rejected.whenComplete((_, failure) -> {
+      var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      if (cause != null && refusal.compareAndSet(null, cause)) {
+        LoggerFactory.getLogger(LocalCluster.class)
+            .error("A part of the cluster has stopped: {}", cause.getMessage());
+      }
+    });
   }
 
   /** Waits for a step, and throws its own exception, from which the caller chooses a message. */
@@ -161,7 +179,7 @@ public final class LocalCluster implements AutoCloseable {
   public void awaitReady(Path data) throws IOException {
     // A secure router needs the newest version, so it cannot be ready before the upgrade.
     await(data, config.securityDirectory() == null ? this::ready : this::nodesReady);
-    if (controlPlane.clusterVersion() < ClusterVersion.supported().newest()) {
+    if (controlPlane.member().clusterVersion() < ClusterVersion.supported().newest()) {
       finalizeUpgrade();
     }
     await(data, this::ready);
@@ -220,8 +238,19 @@ public final class LocalCluster implements AutoCloseable {
     return router.notReadyBecause() == null && nodesReady();
   }
 
+  /** Returns the reason for the readiness check, or null. */
+  public @Nullable String notReadyBecause() {
+    if (controlPlane.stoppedBecause() != null) {
+      return "the control plane has stopped; see the log";
+    }
+    return ready() ? null : "starting";
+  }
+
   /** Returns why the process must be restarted, or null. */
   public @Nullable String notAliveBecause() {
+    if (refusal.get() != null) {
+      return "a part of the cluster has stopped; see the log";
+    }
     return Stream.concat(
             Stream.ofNullable(controlPlane.notAliveBecause()),
             nodes.stream().flatMap(node -> Stream.ofNullable(node.notAliveBecause())))

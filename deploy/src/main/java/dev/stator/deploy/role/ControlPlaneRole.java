@@ -9,6 +9,7 @@ import static dev.stator.deploy.role.SharedSettings.STREAM_RETENTION;
 
 import dev.stator.control.ControlPlane;
 import dev.stator.control.ControlPlaneConfig;
+import dev.stator.control.MemberSupervisor;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
@@ -153,21 +154,19 @@ final class ControlPlaneRole implements Role {
 
   private static String start(ControlPlaneConfig config, boolean awaitsRestore, RoleProcess process)
       throws IOException {
-    var controlPlane =
-        process.start(
-            config.data(),
-            () ->
-                awaitsRestore
-                    ? ControlPlane.startAwaitingRestore(config)
-                    : ControlPlane.start(config));
+    MemberSupervisor.Start member =
+        () ->
+            awaitsRestore ? ControlPlane.startAwaitingRestore(config) : ControlPlane.start(config);
+    var controlPlane = process.start(config.data(), () -> MemberSupervisor.start(config, member));
     process.health.requireToBeReady("member", controlPlane::notReadyBecause);
     process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
     process.lifecycle.onDrain(controlPlane::drain);
-    process.exitIfRejected("control-plane", controlPlane.joined());
     process.exitIfRejected("control-plane", controlPlane.rejected());
     return "control plane member %s: services %s, metrics %s/metrics"
         .formatted(
-            config.memberId(), controlPlane.serviceAddress(), process.url(process.serveMetrics()));
+            config.memberId(),
+            controlPlane.member().serviceAddress(),
+            process.url(process.serveMetrics()));
   }
 
   private static Peer member(String text) {

@@ -163,7 +163,7 @@ record LocalRegionsMode(List<String> names, Duration roundTrip) {
     regions
         .clusters()
         .forEach((name, cluster) -> {
-          process.health.requireToBeReady(name, () -> cluster.ready() ? null : "starting");
+          process.health.requireToBeReady(name, cluster::notReadyBecause);
           process.health.requireToBeAlive(name, cluster::notAliveBecause);
         });
     var clusters = regions.clusters().values();

@@ -252,7 +252,7 @@ final class LocalRole implements Role {
     if (keys != null) {
       process.audit.start(directory, process.registry);
     }
-    process.health.requireToBeReady("cluster", () -> cluster.ready() ? null : "starting");
+    process.health.requireToBeReady("cluster", cluster::notReadyBecause);
     process.health.requireToBeAlive("replication", cluster::notAliveBecause);
     process.lifecycle.onSignal(cluster::disableKeepAlive);
     process.lifecycle.onDrain(cluster::drain);

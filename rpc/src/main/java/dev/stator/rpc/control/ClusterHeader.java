@@ -12,14 +12,15 @@ import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gRPC header in which a client names the cluster that it calls. A member of another cluster
  * answers UNAVAILABLE, so that the client tries its next address.
  *
  * <p>The first member of a grown control plane starts a new cluster if it loses its disk and
- * restarts with its old flags. Without this check, it would accept table changes, and would reject
- * the heartbeats and registrations of the real cluster's nodes.
+ * restarts with its old flags, until the others contact it. Without this check, it would accept
+ * table changes, and would reject the heartbeats and registrations of the real cluster's nodes.
  */
 public final class ClusterHeader implements ServerInterceptor {
   private static final Metadata.Key<String> KEY =
@@ -40,6 +41,11 @@ public final class ClusterHeader implements ServerInterceptor {
     headers.put(KEY, clusterId);
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /** Returns the only cluster that may answer a call, or null. */
+  public static @Nullable String required(Metadata headers) {
+    return headers.get(KEY);
   }
 
   /** Returns services that reject calls for another cluster than {@code clusterId}. */

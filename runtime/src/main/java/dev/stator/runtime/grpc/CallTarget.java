@@ -18,6 +18,7 @@ import io.grpc.Status;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The headers in which a caller names the address that it has dialled and its own cluster. A stale
@@ -42,6 +43,11 @@ public final class CallTarget implements ServerInterceptor {
   public CallTarget(Predicate<String> isOwnAddress, Supplier<String> clusterId) {
     this.isOwnAddress = isOwnAddress;
     this.clusterId = clusterId;
+  }
+
+  /** Returns the cluster that a caller belongs to, or null if it names none. */
+  public static @Nullable String callerCluster(Metadata headers) {
+    return headers.get(CLUSTER);
   }
 
   /** Returns a service that rejects calls that are meant for another process. */

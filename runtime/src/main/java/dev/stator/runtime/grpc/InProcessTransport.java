@@ -65,7 +65,9 @@ public final class InProcessTransport {
   /** Starts the in-process server for the services that listen on a TCP port. */
   Server serve(String host, int port, List<ServerServiceDefinition> services, Executor executor)
       throws IOException {
-    var address = new AnonymousInProcessSocketAddress();
+    // A role that restarts keeps its address, so that existing channels reconnect.
+    var address =
+        servers.getOrDefault(Hosts.authority(host, port), new AnonymousInProcessSocketAddress());
     var server =
         InProcessServerBuilder.forAddress(address)
             .executor(executor)

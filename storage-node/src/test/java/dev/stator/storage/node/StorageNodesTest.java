@@ -22,6 +22,8 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node does with one partition: orders, failures, replicas that come and go. */
 @NullMarked
@@ -123,13 +125,14 @@ class StorageNodesTest extends StorageNodesFixture {
     assertEquals("removed", fault("na"));
   }
 
-  @Test
-  void replicasThatAllRanOutOfSpaceComeBackByThemselves() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"No space left on device", "Input/output error"})
+  void replicasThatAllHadADiskErrorComeBackByThemselves(String fault) throws Exception {
     createPartition();
     assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(Commands.TABLE)));
     put("before", 1);
     for (var id : nodes.keySet()) {
-      assertEquals(new OrderResult.Done(), client(id).stopReplica(1, "No space left on device"));
+      assertEquals(new OrderResult.Done(), client(id).stopReplica(1, fault));
     }
     put("after", 2);
     assertEquals(Commands.item("before", 1), get("before"));

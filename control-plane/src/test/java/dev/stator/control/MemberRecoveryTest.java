@@ -1,0 +1,201 @@
+package dev.stator.control;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.model.membership.ControlPlaneMembers;
+import dev.stator.proto.cluster.Registration;
+import dev.stator.proto.wire.JoinMemberRequest;
+import dev.stator.proto.wire.MembershipServiceGrpc;
+import dev.stator.replication.Peer;
+import dev.stator.rpc.control.ControlPlaneUnavailableException;
+import dev.stator.rpc.membership.MemberProbe;
+import dev.stator.runtime.file.DamagedFileException;
+import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.grpc.GrpcChannels;
+import dev.stator.runtime.grpc.GrpcServer;
+import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
+import dev.stator.testing.TestPorts;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Members that recover without an operator, with real Raft and real gRPC. */
+@Slow
+@Execution(ExecutionMode.CONCURRENT)
+class MemberRecoveryTest {
+  @TempDir Path folder;
+
+  @Test
+  void theFirstMemberRejoinsAfterLosingItsDiskAndAfterLosingItsLog() throws Exception {
+    var c1 = TestControlPlane.newPeer("c1");
+    var c2 = TestControlPlane.newPeer("c2");
+    var c3 = TestControlPlane.newPeer("c3");
+    var config = alone(c1);
+    try (var control = new TestControlPlane(folder, 0)) {
+      var members = List.of(control.startAlone(c1), control.join(c2, c1), control.join(c3, c1));
+      Await.until(
+          "three voters", () -> members.stream().allMatch(MemberRecoveryTest::isOneOfThree));
+      String clusterId = control.member("c1").image().clusterId();
+      control.stop("c1");
+
+      DurableFile.delete(config.data());
+      try (var first = MemberSupervisor.start(config, () -> ControlPlane.start(config))) {
+        Await.until("the rejoin", () -> isOneOfThree(first.member()));
+        assertEquals(clusterId, first.member().image().clusterId());
+        control.stop("c3");
+        Await.until("a commit that needs c1", () -> registers(control, c2));
+      }
+
+      DurableFile.delete(config.data().resolve("raft/log"));
+      try (var first = MemberSupervisor.start(config, () -> ControlPlane.start(config))) {
+        assertTrue(first.notReadyBecause().contains("is damaged"), first.notReadyBecause());
+        assertNull(first.member().rejoin(), "c2 alone is no majority");
+        control.join(c3, c1);
+        Await.until("the second rejoin", () -> isOneOfThree(first.member()));
+        assertFalse(first.member().image().nodes().isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void anInterruptedRejoinStartsAgainWithAnotherDirectoryIdAndNoLog() throws Exception {
+    var config = alone(TestControlPlane.newPeer("c1"));
+    var log = config.data().resolve("raft");
+    String attempt;
+    try (var data = MemberFolder.open(config)) {
+      data.noteRejoining(new Rejoin("cluster", ControlPlaneMembers.NONE));
+      data.noteStarted();
+      Files.createDirectory(log);
+      attempt = data.folderId();
+    }
+    try (var data = MemberFolder.open(config)) {
+      assertFalse(data.started());
+      assertNotEquals(attempt, data.folderId());
+      assertTrue(Files.exists(log), "the log is kept until the leader admits the member");
+      data.noteStarted();
+      assertFalse(Files.exists(log));
+      attempt = data.folderId();
+      data.noteRejoined();
+    }
+    try (var data = MemberFolder.open(config)) {
+      assertTrue(data.started());
+      assertEquals(attempt, data.folderId());
+    }
+  }
+
+  @Test
+  void aFullDiskIsRetriedWithoutALimitAndAnotherFaultFailsLiveness() throws Exception {
+    var config = alone(TestControlPlane.newPeer("c1"));
+    var fault = new AtomicReference<IOException>();
+    MemberSupervisor.Start start =
+        () -> {
+          if (fault.get() != null) {
+            throw fault.get();
+          }
+          return ControlPlane.start(config);
+        };
+    try (var supervisor = new MemberSupervisor(config, start)) {
+      Await.until("the cluster", () -> supervisor.notReadyBecause() == null);
+      String clusterId = supervisor.member().image().clusterId();
+      fault.set(new IOException("No space left on device"));
+      failRepeatedly(supervisor, fault.get());
+      assertNull(supervisor.notAliveBecause());
+      assertTrue(supervisor.notReadyBecause().contains("No space left"));
+
+      fault.set(null);
+      supervisor.check();
+      Await.until("the restart", () -> supervisor.notReadyBecause() == null);
+      assertEquals(clusterId, supervisor.member().image().clusterId());
+
+      fault.set(new IOException("Input/output error"));
+      failRepeatedly(supervisor, fault.get());
+      assertNotNull(supervisor.notAliveBecause());
+    }
+    DurableFile.delete(config.data().resolve("raft/log"));
+    assertThrows(DamagedFileException.class, () -> ControlPlane.start(config));
+  }
+
+  @Test
+  void onlyAnEmptyClusterIsHeldAndOnlyWhileTheOtherOneCalls() throws Exception {
+    var nanos = new AtomicLong();
+    var empty = new AtomicReference<>("");
+    var check = new FoundingCheck(new Peer("c1", "h:1", "h:2"), empty::get, nanos::get);
+    var service = new MembershipServiceGrpc.MembershipServiceImplBase() {};
+    try (var server = GrpcServer.start("127.0.0.1", 0, check.checkAll(service));
+        var earlier = new GrpcChannels();
+        var fresh = new GrpcChannels()) {
+      String address = "127.0.0.1:" + server.port();
+      earlier.setClusterId(() -> "earlier");
+      announce(earlier, address, "1 c1,h:1,h:2,VOTER");
+      assertNull(check.notReadyBecause());
+      assertNull(check.rejoin());
+
+      empty.set("new");
+      announce(earlier, address, "1 c1,other:1,other:2,VOTER");
+      announce(earlier, address, "1 c1,h:1,h:2,REMOVED");
+      assertNull(check.rejoin());
+      assertEquals(Status.Code.UNAVAILABLE, join(fresh, address));
+      nanos.addAndGet(FoundingCheck.SILENCE_MAX.toNanos() + 1);
+      assertEquals(Status.Code.UNIMPLEMENTED, join(fresh, address));
+
+      announce(earlier, address, "1 c1,h:1,h:2,VOTER");
+      assertEquals("earlier", check.rejoin().clusterId());
+    }
+  }
+
+  private static void announce(GrpcChannels channels, String address, String members) {
+    var channel = FoundingCheck.announce(channels.to(address), ControlPlaneMembers.parse(members));
+    new MemberProbe(_ -> channel, Await.TIMEOUT).describe(address);
+  }
+
+  private static Status.Code join(GrpcChannels channels, String address) {
+    var stub = MembershipServiceGrpc.newBlockingStub(channels.to(address));
+    var request = JoinMemberRequest.getDefaultInstance();
+    return assertThrows(StatusRuntimeException.class, () -> stub.joinMember(request))
+        .getStatus()
+        .getCode();
+  }
+
+  private static void failRepeatedly(MemberSupervisor supervisor, IOException fault) {
+    supervisor.member().stopReplica(fault);
+    for (int i = 0; i < MemberSupervisor.FAILURES_MAX; i++) {
+      supervisor.check();
+    }
+  }
+
+  private ControlPlaneConfig alone(Peer self) {
+    return TestControlPlane.config(self, folder.resolve(self.id()), List.of(), List.of(), false);
+  }
+
+  private static boolean isOneOfThree(ControlPlane member) {
+    return member.voters().size() == 3 && member.notReadyBecause() == null;
+  }
+
+  private static boolean registers(TestControlPlane control, Peer via) throws IOException {
+    String address = "127.0.0.1:" + TestPorts.reserve();
+    try {
+      control
+          .client(List.of(via))
+          .register(new Registration("", "", "r", "A", "127.0.0.1", address, address, "", ""));
+      return true;
+    } catch (ControlPlaneUnavailableException e) {
+      return false;
+    }
+  }
+}
