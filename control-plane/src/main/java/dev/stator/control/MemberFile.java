@@ -1,9 +1,7 @@
 package dev.stator.control;
 
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,19 +10,23 @@ import java.util.Map;
 final class MemberFile {
   private MemberFile() {}
 
-  static Path path(Path folder) {
-    return folder.resolve("member");
+  static MirroredFile of(Path folder) {
+    return MirroredFile.of(folder.resolve("member"));
   }
 
   static Map<String, String> read(Path folder) throws IOException {
-    var file = path(folder);
+    var file = of(folder);
     var lines = new LinkedHashMap<String, String>();
-    for (var line : Files.readAllLines(file)) {
+    for (var line : file.readString().lines().toList()) {
       int equals = line.indexOf('=');
       if (equals < 1) {
         throw new IOException("The file " + file + " is damaged.");
       }
       lines.put(line.substring(0, equals), line.substring(equals + 1));
+    }
+    if (lines.isEmpty()) {
+      throw new IOException(
+          "The file " + file + " is damaged: it is empty. See docs/recovery/damage.md.");
     }
     return lines;
   }
@@ -33,6 +35,6 @@ final class MemberFile {
   static void write(Path folder, Map<String, String> lines, boolean durable) throws IOException {
     var text = new StringBuilder();
     lines.forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));
-    DurableFile.replace(path(folder), text.toString().getBytes(StandardCharsets.UTF_8), durable);
+    of(folder).write(text.toString(), durable);
   }
 }

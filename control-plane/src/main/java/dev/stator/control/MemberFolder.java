@@ -2,7 +2,9 @@ package dev.stator.control;
 
 import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.model.version.Format;
+import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.lifecycle.ListenPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,11 +47,12 @@ final class MemberFolder implements AutoCloseable {
    */
   static MemberFolder open(ControlPlaneConfig config) throws IOException {
     var folder = config.data();
-    Files.createDirectories(folder);
+    DurableFile.createDirectories(folder, config.durable());
     var lock = MemberFolderLock.acquire(folder);
     try {
+      VersionFile.open(folder, config.durable()).tryRepairFiles();
       var lines = new LinkedHashMap<String, String>();
-      if (Files.exists(MemberFile.path(folder))) {
+      if (MemberFile.of(folder).exists()) {
         lines.putAll(MemberFile.read(folder));
       } else {
         MemberFolderLock.requireEmpty(folder);
@@ -162,6 +165,8 @@ final class MemberFolder implements AutoCloseable {
   /** Call this before the log is opened. A member that rejoins deletes its old state here. */
   synchronized void noteStarted() throws IOException {
     if (rejoining()) {
+      requireLocked();
+      MirroredFile.of(folder.resolve(STATE_FILE)).delete(); // excludes a concurrent repair
       delete("{raft,has-log," + STATE_FILE + "*}");
     } else if (!started()) {
       lines.put("started", "true");
@@ -243,7 +248,7 @@ final class MemberFolder implements AutoCloseable {
 
   /** Whether this member received the restored metadata, and so is the first voter of its group. */
   synchronized boolean restored() {
-    return generation() > 0 && !joins() && Files.exists(folder.resolve(STATE_FILE));
+    return generation() > 0 && !joins() && MirroredFile.of(folder.resolve(STATE_FILE)).exists();
   }
 
   /** Makes an fsynced file the initial state. The rename commits the restore. */
@@ -282,8 +287,8 @@ final class MemberFolder implements AutoCloseable {
       return ControlPlaneMembers.parse(lines.getOrDefault("members", ""));
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          "The file %s is damaged. Delete its line 'members' and start again."
-              .formatted(MemberFile.path(folder)),
+          "The file %s is damaged. Delete its line 'members' and the file member.copy, and start again."
+              .formatted(MemberFile.of(folder)),
           e);
     }
   }

@@ -6,6 +6,7 @@ import dev.stator.replication.Peer;
 import dev.stator.replication.RatisReplication;
 import dev.stator.replication.Replication;
 import dev.stator.replication.ReplicationConfig;
+import dev.stator.replication.ratis.LogMarker;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.EssentialTask;
@@ -109,7 +110,13 @@ final class MemberLog {
       ownReplication = own;
       replication = own;
     }
+    var marker = new LogMarker(folder.path(), folder.path().resolve("raft"), folder.group());
+    marker.requireLog(
+        "Replace this member as if it had lost its disk: see docs/recovery/damage.md.");
     var log = replication.open(folder.group(), initialVoters(), member.state());
+    if (shared == null) {
+      marker.create();
+    }
     member.leadership().join(log);
     var seen = folder.clusterId();
     var held = member.metadata().image().clusterId();

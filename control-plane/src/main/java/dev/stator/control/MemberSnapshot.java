@@ -6,7 +6,6 @@ import dev.stator.replication.ratis.StoredLog;
 import dev.stator.rpc.map.VersionFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Reads the metadata in a member's data directory. It needs no majority, and changes nothing. */
@@ -18,7 +17,7 @@ public final class MemberSnapshot {
    * or not.
    */
   public static byte[] read(Path directory) throws IOException {
-    if (!Files.isRegularFile(MemberFile.path(directory))) {
+    if (!MemberFile.of(directory).exists()) {
       throw new IOException(
           directory
               + " is not the data directory of a control plane member, or this user cannot read it.");

@@ -21,6 +21,7 @@ import dev.stator.rpc.keys.KeyReporter;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -30,7 +31,6 @@ import dev.stator.runtime.observe.Health;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -104,7 +104,8 @@ public final class Router implements AutoCloseable {
       throws IOException {
     requireLoopbackUnlessInsecure(config);
     var versionFile = VersionFile.open(config.data(), /* fsync= */ true);
-    Files.createDirectories(config.data());
+    DurableFile.createDirectories(config.data(), /* fsync= */ true);
+    versionFile.tryRepairFiles();
     var parts = new Closing();
     try {
       var channels = parts.add(new GrpcChannels(config.security()));

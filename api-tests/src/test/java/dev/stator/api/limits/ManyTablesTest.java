@@ -12,11 +12,11 @@ import dev.stator.client.cluster.ServerProcess;
 import dev.stator.client.cluster.ServerRole;
 import dev.stator.client.cluster.ThrowawayCluster;
 import dev.stator.model.Bytes;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ class ManyTablesTest {
 
       controlPlane.start();
       router.kill();
-      Files.delete(router.dataFolder().resolve("map"));
+      MirroredFile.of(router.dataFolder().resolve("map")).delete();
       router.start();
       Await.until("the router to fetch the whole map", () -> hasItem(TABLES - 1));
       Await.until("all tables to be listed", () -> countTables() == total);

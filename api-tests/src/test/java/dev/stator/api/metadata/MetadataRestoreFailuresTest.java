@@ -8,6 +8,7 @@ import dev.stator.admin.membership.MemberReport;
 import dev.stator.client.cluster.ServerProcess;
 import dev.stator.client.cluster.ServerRole;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.pki.SecurityChoice;
 import dev.stator.runtime.pki.ShellEnvironment;
 import dev.stator.testing.Await;
@@ -173,7 +174,7 @@ class MetadataRestoreFailuresTest {
     var nodes = cluster.processes.processes(ServerRole.STORAGE_NODE).subList(0, 3);
     nodes.forEach(ServerProcess::kill);
     for (var node : nodes) {
-      Files.delete(node.dataFolder().resolve("map"));
+      MirroredFile.of(node.dataFolder().resolve("map")).delete();
       node.start();
     }
     Await.until(

@@ -106,10 +106,10 @@ final class DirectoryTree {
   private void createRoot() throws IOException {
     if (!Files.isDirectory(root)) {
       var parent = parentOf(root);
-      Files.createDirectories(parent);
+      DurableFile.createDirectories(parent, /* fsync= */ true);
       Files.createDirectories(
           root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
-      DurableFile.fsync(parent);
+      DurableFile.fsyncNewEntry(root);
     }
   }
 

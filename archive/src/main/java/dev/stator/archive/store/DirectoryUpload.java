@@ -116,6 +116,10 @@ final class DirectoryUpload extends ObjectUpload {
       Files.createLink(target, temporary);
       return true;
     } catch (FileAlreadyExistsException e) {
+      if (Files.mismatch(temporary, target) < 0) {
+        // This may repeat an upload whose directory fsync failed, so the entry is written again.
+        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+      }
       return false;
     }
   }

@@ -1,10 +1,8 @@
 package dev.stator.client.cluster;
 
 import dev.stator.client.CommandFailure;
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,17 +34,20 @@ final class AddedNodes {
     }
   }
 
-  private final Path file;
+  private final MirroredFile file;
   private final List<Node> nodes = new ArrayList<>();
 
-  private AddedNodes(Path file) {
+  private AddedNodes(MirroredFile file) {
     this.file = file;
   }
 
   static AddedNodes read(Path folder) throws IOException {
-    var added = new AddedNodes(folder.resolve(FILE));
-    if (Files.exists(added.file)) {
-      Files.readAllLines(added.file).stream()
+    var added = new AddedNodes(MirroredFile.repaired(folder.resolve(FILE)));
+    if (added.file.exists()) {
+      added
+          .file
+          .readString()
+          .lines()
           .filter(line -> !line.isBlank())
           .forEach(line -> added.nodes.add(added.parse(line.strip())));
     }
@@ -58,7 +59,9 @@ final class AddedNodes {
     if (!fields.matches()) {
       throw new CommandFailure(
           file + " has the invalid line '" + line + "'.",
-          "Write the node's directory, zone, Raft port, service port and metrics port.");
+          "Write the node's directory, zone, Raft port, service port and metrics port, and delete "
+              + file
+              + ".copy.");
     }
     var ports =
         new Ports(
@@ -81,7 +84,7 @@ final class AddedNodes {
         Stream.concat(nodes.stream(), Stream.of(node))
             .map(Node::line)
             .collect(Collectors.joining());
-    DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
+    file.write(text, /* fsync= */ true);
     nodes.add(node);
   }
 }

@@ -44,7 +44,7 @@ record ClusterFolder(Path path, @Nullable SecurityDirectory security) {
       Path folder =
           wanted == null
               ? Files.createTempDirectory("stator-cluster-")
-              : Files.createDirectories(wanted.toAbsolutePath());
+              : DurableFile.createDirectories(wanted.toAbsolutePath(), /* fsync= */ true);
       Files.createDirectories(folder.resolve("logs"));
       return folder;
     } catch (IOException e) {

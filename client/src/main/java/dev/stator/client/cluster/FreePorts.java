@@ -1,10 +1,11 @@
 package dev.stator.client.cluster;
 
+import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Allocates free ports and records them in a file. The same requests in the same order get the same
@@ -36,8 +38,9 @@ public final class FreePorts {
   /** Ports for the servers whose data is beside {@code file}. */
   FreePorts(Path file) throws IOException {
     this.file = file;
-    if (Files.exists(file)) {
-      Files.readAllLines(file).forEach(line -> kept.add(Integer.valueOf(line.strip())));
+    var stored = MirroredFile.repaired(file);
+    if (stored.exists()) {
+      stored.readString().lines().forEach(line -> kept.add(Integer.valueOf(line.strip())));
     }
   }
 
@@ -79,8 +82,11 @@ public final class FreePorts {
 
   /** Writes down every port that was given. */
   void keep() throws IOException {
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    Files.write(file, given.stream().map(String::valueOf).toList());
+    DurableFile.createDirectories(file.toAbsolutePath().resolveSibling(""), /* fsync= */ true);
+    MirroredFile.repaired(file)
+        .write(
+            given.stream().map(port -> port + "\n").collect(Collectors.joining()),
+            /* fsync= */ true);
   }
 
   static boolean isFree(int port) {

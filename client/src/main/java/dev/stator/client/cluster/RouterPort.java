@@ -1,6 +1,7 @@
 package dev.stator.client.cluster;
 
 import dev.stator.client.CommandFailure;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +34,11 @@ public sealed interface RouterPort {
               "Port " + port + " is not available.",
               "Choose another with --port, or use --port 0 for any free port.");
       case Preferred(int port) -> {
-        var marker = directory.resolve("prefer-default-port");
+        var marker = MirroredFile.repaired(directory.resolve("prefer-default-port"));
         if (!Files.exists(directory.resolve(Layout.PORTS_FILE))) {
-          Files.writeString(marker, "");
+          marker.write("", /* fsync= */ true);
         }
-        yield Files.exists(marker) && isFree.test(port) ? port : assigned;
+        yield marker.exists() && isFree.test(port) ? port : assigned;
       }
     };
   }

@@ -1,9 +1,7 @@
 package dev.stator.client.cluster;
 
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +21,8 @@ final class SavedRegion {
    * they omit.
    */
   static List<String> complete(Path directory, List<String> flags) throws IOException {
-    var file = directory.resolve(FILE);
-    var saved = Files.exists(file) ? Files.readAllLines(file) : List.<String>of();
+    var file = MirroredFile.repaired(directory.resolve(FILE));
+    var saved = file.exists() ? file.readString().lines().toList() : List.<String>of();
     var all = new ArrayList<>(flags);
     for (var prefix : PREFIXES) {
       if (flags.stream().noneMatch(flag -> flag.startsWith(prefix))) {
@@ -34,7 +32,7 @@ final class SavedRegion {
     var current =
         all.stream().filter(flag -> PREFIXES.stream().anyMatch(flag::startsWith)).toList();
     if (!current.equals(saved)) {
-      DurableFile.replace(file, String.join("\n", current).getBytes(StandardCharsets.UTF_8));
+      file.write(String.join("\n", current), /* fsync= */ true);
     }
     return all;
   }

@@ -1,8 +1,9 @@
 package dev.stator.client.cluster;
 
+import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class ServerProcess {
       return Optional.empty();
     }
     var identity = new Properties();
-    try (var file = Files.newInputStream(data.resolve("identity"))) {
+    try (var file = MirroredFile.of(data.resolve("identity")).open()) {
       identity.load(file);
     } catch (IOException | IllegalArgumentException unreadable) {
       return Optional.empty(); // The node itself reports a damaged file when it starts.
@@ -169,7 +170,7 @@ public final class ServerProcess {
       // Ctrl-C closes the guard from another thread, and no server may start after that.
       synchronized (guard) {
         guard.requireOpen();
-        Files.createDirectories(data);
+        DurableFile.createDirectories(data, /* fsync= */ true);
         process = ChildProcess.start(command, variables, log);
         long pid = process.pid();
         guard.watch(pid);

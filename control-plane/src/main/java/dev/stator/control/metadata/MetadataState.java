@@ -4,8 +4,11 @@ import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedState;
+import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -17,6 +20,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * The metadata on one member: an immutable value in memory, replaced with every entry, and a file
@@ -24,7 +30,7 @@ import java.util.function.LongSupplier;
  * holds its place in the log, so the two cannot disagree.
  */
 public final class MetadataState implements ReplicatedState<MetadataResult> {
-  private final Path file;
+  private final MirroredFile file;
   private final Path fetched;
   private final boolean durable;
   private final LongSupplier physicalMillis;
@@ -32,6 +38,7 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   private final MapHistory history;
   private final CompletableFuture<Void> rejected = new CompletableFuture<>();
   private volatile PlacedMetadata current = PlacedMetadata.NONE;
+  private volatile long fetchedChecksum;
 
   /**
    * @param folder where the state's file lies
@@ -44,7 +51,7 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
       LongSupplier physicalMillis,
       StateSource source,
       MapHistory history) {
-    this.file = folder.resolve("metadata");
+    this.file = MirroredFile.of(folder.resolve("metadata"));
     this.fetched = folder.resolve("metadata.fetched");
     this.durable = durable;
     this.physicalMillis = physicalMillis;
@@ -67,8 +74,8 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
     return rejected.minimalCompletionStage();
   }
 
-  private PlacedMetadata read(Path path) throws IOException {
-    try (var in = Files.newInputStream(path)) {
+  private PlacedMetadata read(InputStream in) throws IOException {
+    try (in) {
       return MetadataStateCodec.read(in);
     } catch (UnsupportedVersionException e) {
       rejected.completeExceptionally(e);
@@ -79,7 +86,7 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   @Override
   public LogPosition open() throws IOException {
     try {
-      current = read(file);
+      current = read(file.open());
     } catch (NoSuchFileException e) {
       current = PlacedMetadata.NONE;
     }
@@ -127,20 +134,34 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   @Override
   public LogPosition flush() throws IOException {
     var placed = current;
-    DurableFile.replace(file, out -> MetadataStateCodec.write(placed, out), durable);
+    file.write(out -> MetadataStateCodec.write(placed, out), durable);
     return placed.position();
   }
 
   @Override
   public LogPosition fetch(Peer peer) throws IOException {
-    DurableFile.replace(fetched, out -> source.fetch(peer, out), durable);
-    return read(fetched).position();
+    var crc = new CRC32C();
+    DurableFile.replace(
+        fetched, out -> source.fetch(peer, new CheckedOutputStream(out, crc)), durable);
+    fetchedChecksum = crc.getValue();
+    return readFetched().position();
+  }
+
+  private PlacedMetadata readFetched() throws IOException {
+    try (var in = new CheckedInputStream(Files.newInputStream(fetched), new CRC32C())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      if (in.getChecksum().getValue() != fetchedChecksum) {
+        throw new DamagedFileException(fetched, "it differs from what the leader sent.");
+      }
+    }
+    return read(Files.newInputStream(fetched));
   }
 
   @Override
   public LogPosition swap() throws IOException {
-    var placed = read(fetched);
-    DurableFile.rename(fetched, file, durable);
+    var placed = readFetched();
+    file.write(out -> Files.copy(fetched, out), durable);
+    Files.delete(fetched);
     current = placed;
     history.publish(placed.metadata().image(), null);
     return placed.position();

@@ -2,13 +2,13 @@ package dev.stator.deploy.local;
 
 import dev.stator.router.region.store.RegionRecord;
 import dev.stator.router.region.transport.RegionPort;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.net.SimulatedLink;
 import dev.stator.runtime.observe.Health;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class LocalRegions implements AutoCloseable {
         metrics.part().register(new RegionLabelledMetrics(name, own));
         var cluster =
             new LocalCluster(
-                Files.createDirectories(data.resolve(name)),
+                DurableFile.createDirectories(data.resolve(name), /* fsync= */ true),
                 config.forRegion(name, clusters.size(), names.size()),
                 own,
                 health,

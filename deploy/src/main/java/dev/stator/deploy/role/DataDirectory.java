@@ -5,6 +5,7 @@ import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.rpc.map.MapFile;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.pki.SecurityChoice;
 import dev.stator.runtime.pki.SecurityDirectory;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class DataDirectory {
         .keepingLiteral((literal, _) -> {
           try {
             return Optional.of(environment.workingDirectory().resolve(literal))
-                .filter(directory -> Files.isRegularFile(directory.resolve(marker)));
+                .filter(directory -> MirroredFile.of(directory.resolve(marker)).exists());
           } catch (InvalidPathException e) {
             return Optional.empty();
           }
@@ -137,7 +138,7 @@ final class DataDirectory {
   static Optional<String> recorded(Path directory, String name) {
     for (String file : List.of("identity", "member")) {
       try {
-        for (String line : Files.readAllLines(directory.resolve(file))) {
+        for (String line : MirroredFile.of(directory.resolve(file)).readString().lines().toList()) {
           String[] entry = line.split("=", 2);
           if (entry.length == 2 && entry[0].strip().equals(name)) {
             return Optional.of(entry[1].strip());
@@ -153,7 +154,11 @@ final class DataDirectory {
   /** Returns whether a storage node's identity file has the given entry. */
   static boolean identityHas(Path nodeDirectory, String name, String value) {
     try {
-      return Files.readAllLines(nodeDirectory.resolve("identity")).contains(name + "=" + value);
+      return MirroredFile.of(nodeDirectory.resolve("identity"))
+          .readString()
+          .lines()
+          .toList()
+          .contains(name + "=" + value);
     } catch (IOException e) {
       return false; // The directory is new, or the node reports the failure when it starts.
     }

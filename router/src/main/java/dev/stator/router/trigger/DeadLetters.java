@@ -4,7 +4,6 @@ import dev.stator.router.json.JsonOutput;
 import dev.stator.runtime.file.DurableFile;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 
@@ -18,7 +17,7 @@ final class DeadLetters {
 
   /** Returns when it is on disk. */
   void write(EventBatch batch, String reason, int attempts) throws IOException {
-    Files.createDirectories(folder);
+    DurableFile.createDirectories(folder, /* fsync= */ true);
     var events = batch.events();
     var spec = batch.trigger().spec();
     var out = new JsonOutput().beginObject();

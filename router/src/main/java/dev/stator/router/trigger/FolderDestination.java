@@ -1,10 +1,10 @@
 package dev.stator.router.trigger;
 
+import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.BooleanSupplier;
@@ -32,11 +32,14 @@ final class FolderDestination implements Destination {
   }
 
   private void append(Path file, JoinedBytes lines) throws IOException {
-    Files.createDirectories(folder);
-    boolean fresh = Files.notExists(file);
+    DurableFile.createDirectories(folder, /* fsync= */ true);
+
     try (var channel =
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      if (channel.size() == 0) {
+        DurableFile.fsyncNewEntry(file);
+      }
       long end = endOfLastLine(channel);
       channel.truncate(end).position(end);
       try {
@@ -44,11 +47,6 @@ final class FolderDestination implements Destination {
       } catch (IOException e) {
         channel.truncate(end); // they come again
         throw e;
-      }
-    }
-    if (fresh) {
-      try (var names = FileChannel.open(folder, StandardOpenOption.READ)) {
-        names.force(true);
       }
     }
   }

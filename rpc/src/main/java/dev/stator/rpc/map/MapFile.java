@@ -9,11 +9,11 @@ import dev.stator.proto.cluster.ImageAssembler;
 import dev.stator.proto.cluster.ImageChunks;
 import dev.stator.proto.wire.ClusterDeltaMessage;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +23,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The last cluster map that a process saw, so that it can start while the control plane is down. It
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * does not follow the map, which also discards a log that belongs to an earlier snapshot.
  */
 public final class MapFile {
+  private static final Logger LOG = LoggerFactory.getLogger(MapFile.class);
   private static final Format FORMAT = Format.only(1);
   private static final long LOG_BYTES_MIN = 256 << 10;
 
@@ -68,7 +71,7 @@ public final class MapFile {
    * @throws IOException if the map is damaged, and may be replaced
    */
   public ClusterImage load() throws IOException {
-    try (var in = Files.newInputStream(snapshot)) {
+    try (var in = MirroredFile.of(snapshot).open()) {
       int format = in.read();
       var image = new ImageAssembler().read(CodedInputStream.newInstance(in)).image();
       // Garbage also has an unknown first byte, but it does not parse as a map.
@@ -93,19 +96,30 @@ public final class MapFile {
   private ClusterImage replay(ClusterImage start) throws IOException {
     var image = start;
     try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(log)))) {
-      var delta = readDelta(in, image.clusterId());
-      while (delta != null && delta.from() == image.version()) {
+      int size = in.available();
+      for (int left = size; left > 0; left = in.available()) {
+        var delta = readDelta(in, image.clusterId());
+        if (delta == null || delta.from() != image.version()) {
+          LOG.info(
+              "Ignoring bytes {} to {} of {}, which are incomplete, outdated or damaged",
+              size - left,
+              size,
+              log);
+          break;
+        }
         image = image.apply(delta);
-        delta = readDelta(in, image.clusterId());
       }
       return image;
-    } catch (NoSuchFileException | EOFException endOfLog) {
+    } catch (NoSuchFileException noLog) {
       return image;
     }
   }
 
   private static ClusterImage.@Nullable Delta readDelta(DataInputStream in, String clusterId)
       throws IOException {
+    if (in.available() < 2 * Integer.BYTES) {
+      return null;
+    }
     int length = in.readInt();
     int checksum = in.readInt();
     byte[] bytes = in.readNBytes(Math.max(0, length));
@@ -125,15 +139,15 @@ public final class MapFile {
   /** Replaces the stored map with a snapshot of {@code image}. */
   public void store(ClusterImage image) throws IOException {
     version = -1;
-    DurableFile.replace(
-        snapshot,
-        out -> {
-          out.write(FORMAT.number());
-          for (var chunks = new ImageChunks(image); chunks.hasNext(); ) {
-            chunks.next().writeTo(out);
-          }
-        },
-        true);
+    MirroredFile.of(snapshot)
+        .write(
+            out -> {
+              out.write(FORMAT.number());
+              for (var chunks = new ImageChunks(image); chunks.hasNext(); ) {
+                chunks.next().writeTo(out);
+              }
+            },
+            true);
     DurableFile.replace(log, new byte[0], true);
     logBytesLeft = Math.max(LOG_BYTES_MIN, Files.size(snapshot));
     clusterId = image.clusterId();

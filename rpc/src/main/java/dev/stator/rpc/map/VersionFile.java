@@ -2,9 +2,9 @@ package dev.stator.rpc.map;
 
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.version.UnsupportedVersionException;
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.DataFiles;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -17,13 +17,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class VersionFile {
   private static final Logger LOG = LoggerFactory.getLogger(VersionFile.class);
-  private static final String NAME = "stator-version";
 
-  private final Path file;
+  /** The first version whose releases all maintain the copies of {@link MirroredFile}. */
+  private static final int COPIES_SINCE = 3;
+
+  private final Path directory;
+  private final MirroredFile file;
   private final boolean fsync;
   private volatile int version;
 
-  private VersionFile(Path file, boolean fsync, int version) {
+  private VersionFile(Path directory, MirroredFile file, boolean fsync, int version) {
+    this.directory = directory;
     this.file = file;
     this.fsync = fsync;
     this.version = version;
@@ -35,14 +39,14 @@ public final class VersionFile {
    * @throws UnsupportedVersionException if the directory is from a newer release
    */
   public static VersionFile open(Path directory, boolean fsync) throws IOException {
-    var file = directory.resolve(NAME);
-    int version = Files.isRegularFile(file) ? parse(file) : ClusterVersion.OLDEST;
+    var file = MirroredFile.of(directory.resolve(DataFiles.VERSION));
+    int version = file.exists() ? parse(file) : ClusterVersion.OLDEST;
     ClusterVersion.supported().require("The data directory " + directory, version);
-    return new VersionFile(file, fsync, version);
+    return new VersionFile(directory, file, fsync, version);
   }
 
-  private static int parse(Path file) throws IOException {
-    String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+  private static int parse(MirroredFile file) throws IOException {
+    String text = file.readString().strip();
     if (!text.matches("[1-9][0-9]{0,8}")) {
       throw new IOException(
           "The file %s is damaged. Write the cluster version into it, as 'stator upgrade status' shows it."
@@ -85,14 +89,37 @@ public final class VersionFile {
   }
 
   /**
+   * Checks and repairs all small files of the directory, if its version allows copies. The
+   * directory's owner may call it at any time.
+   *
+   * @return the number of files that were repaired
+   * @throws IOException if a file cannot be repaired
+   */
+  public int repairFiles() throws IOException {
+    return version < COPIES_SINCE ? 0 : DataFiles.repair(directory, fsync);
+  }
+
+  /**
+   * Like {@link #repairFiles}, but only logs a failure: readers find the intact copy themselves.
+   */
+  public void tryRepairFiles() {
+    try {
+      repairFiles();
+    } catch (IOException e) {
+      LOG.warn("Cannot repair the files in {}: {}", directory, e.toString());
+    }
+  }
+
+  /**
    * Records a version if it is higher. A failed write is logged, and repeated by the next call: a
    * full or read-only disk must not stop a process, and maps and stores hold their own versions.
    */
   public synchronized void raise(int seen) {
     if (seen > version) {
       try {
-        DurableFile.replace(file, (seen + "\n").getBytes(StandardCharsets.US_ASCII), fsync);
+        file.write(seen + "\n", fsync);
         version = seen;
+        tryRepairFiles();
       } catch (IOException e) {
         LOG.warn("Cannot record version {} in {}: {}", seen, file, e.toString());
       }

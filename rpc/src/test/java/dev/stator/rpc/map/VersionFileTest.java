@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.version.UnsupportedVersionException;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,22 @@ class VersionFileTest {
     file.raise(1);
     assertEquals("2\n", Files.readString(directory.resolve("stator-version")));
     assertEquals(2, VersionFile.open(directory, true).version());
+  }
+
+  @Test
+  void filesGetCopiesOnlyWhenRollbackIsImpossible() throws IOException {
+    var version = VersionFile.open(directory, true);
+    version.raise(2);
+    var catalog = directory.resolve("catalog");
+    MirroredFile.of(catalog).write("before the rollback", true);
+    assertEquals(0, version.repairFiles());
+    Files.writeString(catalog, "from the earlier release");
+    VersionFile.open(directory, true).raise(3);
+
+    Files.delete(catalog);
+    Files.writeString(directory.resolve("stator-version"), "1\n");
+    assertEquals(2, VersionFile.open(directory, true).repairFiles());
+    assertEquals("from the earlier release", Files.readString(catalog));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.stator.runtime.audit;
 
+import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,13 +69,26 @@ public final class AuditFiles implements AuditOutput {
       out.write(lines);
     }
     if (durable) {
+      fsync(out, lines);
+    }
+  }
+
+  /**
+   * The kernel may drop the pages of a failed fsync, so the next attempt writes the lines again.
+   */
+  private static void fsync(FileChannel out, ByteBuffer lines) throws IOException {
+    try {
       out.force(false);
+    } catch (IOException e) {
+      lines.rewind();
+      out.truncate(Math.max(0, out.size() - lines.remaining()));
+      throw e;
     }
   }
 
   private FileChannel current() throws IOException {
     if (channel == null) {
-      Files.createDirectories(Objects.requireNonNull(file.getParent()));
+      DurableFile.createDirectories(Objects.requireNonNull(file.getParent()), /* fsync= */ true);
       channel = append(file);
     }
     return channel;
@@ -86,10 +99,12 @@ public final class AuditFiles implements AuditOutput {
     if (!endsWithWholeLine(path)) {
       Files.write(path, new byte[] {'\n'}, StandardOpenOption.APPEND);
     }
-    return FileChannel.open(
-        path,
-        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    if (Files.notExists(path)) {
+      Files.createFile(
+          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      DurableFile.fsyncNewEntry(path);
+    }
+    return FileChannel.open(path, StandardOpenOption.APPEND);
   }
 
   private static boolean endsWithWholeLine(Path path) throws IOException {

@@ -39,6 +39,11 @@ public final class DurableFile {
 
   /** Atomically replaces a file with streamed content, which is first written to FILE.new. */
   public static void replace(Path file, Content content, boolean fsync) throws IOException {
+    rename(stage(file, content, fsync), file, fsync);
+  }
+
+  /** Writes FILE.new from the start, and returns its path. */
+  static Path stage(Path file, Content content, boolean fsync) throws IOException {
     var temporary = file.resolveSibling(file.getFileName() + ".new");
     try (var channel =
         FileChannel.open(
@@ -53,7 +58,7 @@ public final class DurableFile {
         channel.force(true);
       }
     }
-    rename(temporary, file, fsync);
+    return temporary;
   }
 
   /** Atomically renames a file or directory, and fsyncs the directory that contains {@code to}. */
@@ -80,10 +85,27 @@ public final class DurableFile {
       createDirectories(parent, fsync);
       Files.createDirectories(directory);
       if (fsync) {
-        fsync(parent);
+        fsyncNewEntry(directory);
       }
     }
     return directory;
+  }
+
+  /**
+   * Fsyncs the parent of a new, empty file or directory. After a failure the entry is deleted, so
+   * that the next attempt creates it again and does not assume that it is durable.
+   */
+  public static void fsyncNewEntry(Path created) throws IOException {
+    try {
+      fsync(created.toAbsolutePath().resolveSibling(""));
+    } catch (IOException e) {
+      try {
+        Files.deleteIfExists(created);
+      } catch (IOException notDeleted) {
+        e.addSuppressed(notDeleted);
+      }
+      throw e;
+    }
   }
 
   /** Fsyncs a file's content or a directory's entries. */

@@ -1,4 +1,6 @@
-/** Durable file writes. */
+/**
+ * Durable file writes, and the checksums and repair of small files. Start at {@link MirroredFile}.
+ */
 @NullMarked
 package dev.stator.runtime.file;
 

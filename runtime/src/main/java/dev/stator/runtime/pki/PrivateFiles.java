@@ -12,11 +12,13 @@ final class PrivateFiles {
 
   /** Creates the directory with mode 0700, unless it exists. */
   static Path createDirectory(Path directory) throws IOException {
-    return Files.isDirectory(directory)
-        ? directory
-        : Files.createDirectory(
-            directory,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectory(
+          directory,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      DurableFile.fsyncNewEntry(directory);
+    }
+    return directory;
   }
 
   /** Atomically creates or replaces a file with mode 0600, and fsyncs it. */

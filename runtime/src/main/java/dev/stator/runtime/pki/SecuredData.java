@@ -1,10 +1,9 @@
 package dev.stator.runtime.pki;
 
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.security.MasterKey;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,11 +41,9 @@ public final class SecuredData {
       return;
     }
     Path marker = directory.resolve(MARKER);
-    if (!Files.readString(marker, StandardCharsets.ISO_8859_1)
-        .strip()
-        .equals(masterKey.lineage())) {
+    if (!MirroredFile.of(marker).readString().strip().equals(masterKey.lineage())) {
       throw new IOException(
-          "%s was secured with another master key than %s. Give this cluster's --security-dir. If only the first secure start used the wrong keys, and it never joined a cluster, delete %s."
+          "%s was secured with another master key than %s. Give this cluster's --security-dir. If only the first secure start used the wrong keys, and it never joined a cluster, delete %s and its copy, if it has one."
               .formatted(directory, masterKey.file(), marker));
     }
   }
@@ -56,7 +53,10 @@ public final class SecuredData {
    * other directory is marked afterwards, because the role may reject it as a mistyped path.
    */
   public static <T> T start(Path directory, Security security, Start<T> start) throws IOException {
-    if (ROLE_FILES.stream().map(directory::resolve).anyMatch(Files::isRegularFile)) {
+    if (ROLE_FILES.stream()
+        .map(directory::resolve)
+        .map(MirroredFile::of)
+        .anyMatch(MirroredFile::exists)) {
       mark(directory, security);
     }
     T started = start.run();
@@ -75,15 +75,14 @@ public final class SecuredData {
   }
 
   private static boolean isSecured(Path directory) {
-    return Files.isRegularFile(directory.resolve(MARKER));
+    return MirroredFile.of(directory.resolve(MARKER)).exists();
   }
 
   /** A router's directory is only a cache, and may be read-only. */
   private static void mark(Path directory, Security security) throws IOException {
     if (security.enabled() && !isSecured(directory) && Files.isWritable(directory)) {
-      DurableFile.replace(
-          directory.resolve(MARKER),
-          (security.masterKey().lineage() + "\n").getBytes(StandardCharsets.US_ASCII));
+      MirroredFile.of(directory.resolve(MARKER))
+          .write(security.masterKey().lineage() + "\n", /* fsync= */ true);
     }
   }
 }

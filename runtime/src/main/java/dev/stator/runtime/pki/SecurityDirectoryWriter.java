@@ -53,7 +53,10 @@ final class SecurityDirectoryWriter {
       requireEmpty();
     }
     Path parent =
-        exists ? target : Files.createDirectories(Objects.requireNonNull(target.getParent()));
+        exists
+            ? target
+            : DurableFile.createDirectories(
+                Objects.requireNonNull(target.getParent()), /* fsync= */ true);
     Path draft = Files.createTempDirectory(parent, DRAFT_PREFIX); // mode 0700
     try {
       writeFiles(draft);

@@ -44,6 +44,7 @@ public final class MasterKey {
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(file, MasterKeyVersion.first().line() + "\n");
     DurableFile.fsync(file);
+    DurableFile.fsync(file.toAbsolutePath().resolveSibling(""));
     return load(file);
   }
 

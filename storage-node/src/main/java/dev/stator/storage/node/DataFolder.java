@@ -3,12 +3,12 @@ package dev.stator.storage.node;
 import dev.stator.proto.cluster.NodeIdentity;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.lifecycle.ListenPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -40,12 +40,14 @@ public final class DataFolder implements AutoCloseable {
   public static DataFolder open(StorageNodeConfig config) throws IOException {
     var root = config.data();
     var versionFile = VersionFile.open(root, config.durable());
-    Files.createDirectories(root);
+    DurableFile.createDirectories(root, config.durable());
     var lockFile =
         FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    var folder = new DataFolder(root, lockFile, read(root.resolve("identity")), versionFile);
+    var folder = new DataFolder(root, lockFile, new LinkedHashMap<>(), versionFile);
     try {
       folder.requireLock();
+      versionFile.tryRepairFiles();
+      folder.identity.putAll(read(folder.identityFile()));
       folder.requireOwn();
       folder.requireRole();
       folder.requireSame("az", config.az());
@@ -172,10 +174,14 @@ public final class DataFolder implements AutoCloseable {
     return root;
   }
 
-  private static Map<String, String> read(Path file) throws IOException {
+  private MirroredFile identityFile() {
+    return MirroredFile.of(root.resolve("identity"));
+  }
+
+  private static Map<String, String> read(MirroredFile file) throws IOException {
     var values = new LinkedHashMap<String, String>();
-    if (Files.exists(file)) {
-      for (String line : Files.readAllLines(file)) {
+    if (file.exists()) {
+      for (String line : file.readString().lines().toList()) {
         int equals = line.indexOf('=');
         if (equals < 1) {
           throw new IOException(
@@ -190,7 +196,7 @@ public final class DataFolder implements AutoCloseable {
   private void write() throws IOException {
     var text = new StringBuilder();
     identity.forEach((name, value) -> text.append(name).append(" = ").append(value).append('\n'));
-    DurableFile.replace(root.resolve("identity"), text.toString().getBytes(StandardCharsets.UTF_8));
+    identityFile().write(text.toString(), /* fsync= */ true);
   }
 
   /** Releases the lock. */

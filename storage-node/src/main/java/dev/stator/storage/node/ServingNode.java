@@ -147,6 +147,7 @@ final class ServingNode implements AutoCloseable {
         new Replicas(
             identity,
             folder.partitions(),
+            folder.raft(),
             catalog,
             replication,
             (id, replica, hasBase) -> state(id, replica, hasBase, resources, verifier),

@@ -1,13 +1,10 @@
 package dev.stator.storage.partition;
 
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.ValueCodec;
 import dev.stator.storage.store.ReplicaFolder;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /**
  * Knows the oldest version of the cluster key that a replica's Raft log may need. Key IDs increase,
@@ -18,7 +15,7 @@ import java.nio.file.Path;
  * and rises only after a purge. Entries that are not applied yet are not covered.
  */
 public final class LogKeys {
-  private final Path file;
+  private final MirroredFile file;
   private int oldestKeyId = ValueCodec.NO_KEY;
 
   /** The last index of the purge in progress, and the oldest key after that index. */
@@ -28,15 +25,15 @@ public final class LogKeys {
   private long seenIndex = -1;
 
   LogKeys(ReplicaFolder folder) {
-    this.file = folder.root().resolve("log-key");
+    this.file = MirroredFile.ofReplica(folder.root().resolve("log-key"));
   }
 
   /**
    * @param newLog whether the replica was created on an encrypting node and has applied nothing
    */
   synchronized void open(boolean newLog, int currentKeyId) throws IOException {
-    if (Files.exists(file)) {
-      String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    if (file.exists()) {
+      String text = file.readString().strip();
       oldestKeyId = text.matches("\\d{1,9}") ? Integer.parseInt(text) : ValueCodec.NO_KEY;
     } else if (newLog) {
       store(currentKeyId);
@@ -74,7 +71,7 @@ public final class LogKeys {
 
   private void store(int keyId) {
     try {
-      DurableFile.replace(file, (keyId + "\n").getBytes(StandardCharsets.UTF_8));
+      file.write(keyId + "\n", /* fsync= */ true);
       oldestKeyId = keyId;
     } catch (IOException e) {
       throw new StoreException("the file " + file + " cannot be written", e);

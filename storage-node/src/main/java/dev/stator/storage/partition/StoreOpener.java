@@ -3,9 +3,11 @@ package dev.stator.storage.partition;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.ReplicaFolder;
+import dev.stator.storage.store.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +69,11 @@ final class StoreOpener {
             "the snapshot of partition " + environment.partitionId() + " is of an empty store");
       }
       return new LogPosition(position.term(), position.index());
+    } catch (IOException | StoreException e) {
+      if (StoreFiles.isDamage(e)) {
+        DurableFile.delete(folder.fetched()); // it would keep the intact store from opening
+      }
+      throw e;
     }
   }
 }

@@ -5,14 +5,13 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.XxHash64;
 import dev.stator.model.version.Format;
 import dev.stator.proto.cluster.PeerAddress;
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,17 +28,17 @@ public final class Catalog {
   private static final Format FORMAT = Format.only(1);
   private static final int CHECKSUM_BYTES = 8;
 
-  private final Path file;
+  private final MirroredFile file;
   private final TreeMap<Long, CatalogEntry> entries = new TreeMap<>();
 
   private Catalog(Path file) {
-    this.file = file;
+    this.file = MirroredFile.of(file);
   }
 
   public static Catalog open(Path file) throws IOException {
     var catalog = new Catalog(file);
-    if (Files.exists(file)) {
-      catalog.read(Files.readAllBytes(file));
+    if (catalog.file.exists()) {
+      catalog.read(catalog.file.read());
     }
     return catalog;
   }
@@ -56,7 +55,7 @@ public final class Catalog {
   public synchronized void put(CatalogEntry entry) throws IOException {
     var next = new TreeMap<>(entries);
     if (!entry.equals(next.put(entry.partitionId(), entry))) {
-      DurableFile.replace(file, bytes(next.values()));
+      file.write(out -> out.write(bytes(next.values())), /* fsync= */ true);
       entries.put(entry.partitionId(), entry);
     }
   }

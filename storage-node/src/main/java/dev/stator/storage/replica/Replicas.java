@@ -11,8 +11,9 @@ import dev.stator.replication.Faults;
 import dev.stator.replication.Peer;
 import dev.stator.replication.RatisReplication;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.replication.ratis.LogMarker;
 import dev.stator.rpc.node.ItemExchange;
-import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.store.ReplicaFolder;
@@ -54,6 +55,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   private final NodeIdentity node;
   private final Object lifecycleLock = new Object();
   private final Path partitionsFolder;
+  private final Path raftFolder;
   private final Catalog catalog;
   private final RatisReplication replication;
   private final StateMachineFactory states;
@@ -69,12 +71,14 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   public Replicas(
       NodeIdentity node,
       Path partitionsFolder,
+      Path raftFolder,
       Catalog catalog,
       RatisReplication replication,
       StateMachineFactory states,
       PartitionFactory partitions) {
     this.node = node;
     this.partitionsFolder = partitionsFolder;
+    this.raftFolder = raftFolder;
     this.catalog = catalog;
     this.replication = replication;
     this.states = states;
@@ -201,6 +205,11 @@ public final class Replicas implements ItemExchange, AutoCloseable {
    * leaves them.
    */
   public void removeUnlisted() throws IOException {
+    if (catalog.entries().isEmpty() && !replication.unopened().isEmpty()) {
+      throw new DamagedFileException(
+          partitionsFolder.resolveSibling("catalog"),
+          "it is missing, but the node has replicas. Replace the node: see docs/recovery/damage.md.");
+    }
     var listed = new ArrayList<UUID>();
     var listedFolders = new ArrayList<Path>();
     for (var entry : catalog.entries()) {
@@ -219,7 +228,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
       try (var folders = Files.newDirectoryStream(partitionsFolder)) {
         for (Path each : folders) {
           if (!listedFolders.contains(each)) {
-            DurableFile.delete(each);
+            new ReplicaFolder(each).delete();
           }
         }
       }
@@ -256,7 +265,10 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     prepare.accept(state);
     var peers = entry.peers().stream().map(Replicas::peer).toList();
     try {
+      var marker = new LogMarker(replicaFolder.root(), raftFolder, groupId(partitionId));
+      marker.requireLog("The control plane rebuilds the replica from the others.");
       var log = replication.open(groupId(partitionId), peers, state);
+      marker.create();
       var replica =
           new OpenReplica(partitions.create(partitionId, log, state), state, replicaFolder);
       open.put(partitionId, replica);
@@ -290,7 +302,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     closeReplica(partitionId);
     unopenable.remove(partitionId);
     replication.remove(groupId(partitionId));
-    DurableFile.delete(folderOf(partitionId).root());
+    folderOf(partitionId).delete();
   }
 
   private void closeReplica(long partitionId) throws IOException {

@@ -177,8 +177,7 @@ final class IncomingSnapshot implements AutoCloseable {
     receivedBytes += bytes.length;
     unsyncedBytes += bytes.length;
     if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
-      channel.force(false);
-      unsyncedBytes = 0;
+      force(channel, current.getName());
     }
   }
 
@@ -204,9 +203,19 @@ final class IncomingSnapshot implements AutoCloseable {
   }
 
   private LocalFile sync(FileChannel written, String name) throws IOException {
-    written.force(true);
-    unsyncedBytes = 0;
+    force(written, name);
     return new LocalFile(folder.resolve(name), written.size(), hash.value(), false);
+  }
+
+  /** After a failed fsync, the page cache can hold bytes that will never reach the disk. */
+  private void force(FileChannel written, String name) throws IOException {
+    try {
+      written.force(true);
+      unsyncedBytes = 0;
+    } catch (IOException e) {
+      Files.deleteIfExists(folder.resolve(name));
+      throw e;
+    }
   }
 
   /** Makes the folder a complete, durable store. */

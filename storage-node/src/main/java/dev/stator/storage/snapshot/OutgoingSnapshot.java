@@ -10,6 +10,8 @@ import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.store.ReplicaFolder;
+import dev.stator.storage.store.SstFile;
+import dev.stator.storage.store.StoreFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -140,6 +144,10 @@ final class OutgoingSnapshot {
   private void sendFile(SnapshotManifest.File file, @Nullable HeldFile held, ChunkStream to)
       throws IOException, InterruptedException {
     var path = folder.resolve(file.getName());
+    if (!Files.exists(path) || Files.size(path) != file.getLength()) {
+      delete(); // the next attempt makes a new checkpoint
+      throw new IOException(path + " is missing or truncated");
+    }
     var checksum = checksums.get(file.getName());
     if (held != null
         && checksum != null
@@ -147,6 +155,9 @@ final class OutgoingSnapshot {
         && held.getChecksum() == checksum) {
       startFile(file.getLength(), to);
     } else {
+      if (StoreFiles.hasRows(path)) {
+        verifyBlocks(new SstFile(path, file.getLength()));
+      }
       long offset = held == null || held.getLength() > file.getLength() ? 0 : held.getLength();
       var hash = FileDigest.ofPrefix(path, offset);
       if (held != null && hash.value() != held.getChecksum()) {
@@ -159,6 +170,20 @@ final class OutgoingSnapshot {
       checksums.put(file.getName(), checksum);
     }
     to.send(SnapshotChunk.newBuilder().setFileChecksum(checksum));
+  }
+
+  /**
+   * The transfer's checksum would also cover a damaged file, which two replicas would then share.
+   * This uses a platform thread, because a long native call blocks other virtual threads.
+   */
+  private static void verifyBlocks(SstFile file) throws IOException, InterruptedException {
+    var check = new FutureTask<>(file::verifyChecksums, true);
+    Thread.ofPlatform().name("verify-snapshot").daemon().start(check);
+    try {
+      check.get();
+    } catch (ExecutionException e) {
+      throw new IOException(file.path() + " cannot be sent", e.getCause());
+    }
   }
 
   private void startFile(long offset, ChunkStream to) throws IOException, InterruptedException {

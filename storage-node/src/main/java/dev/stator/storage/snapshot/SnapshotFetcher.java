@@ -76,7 +76,7 @@ public final class SnapshotFetcher implements SnapshotSource {
       throw new IOException("an earlier fetch of partition " + partitionId + " has not ended yet");
     }
     try {
-      Files.createDirectories(folder);
+      DurableFile.createDirectories(folder, /* fsync= */ true);
       new Attempt(partitionId, source, folder).run();
       progress.remove(partitionId);
     } catch (IOException | StatusException | RuntimeException e) {

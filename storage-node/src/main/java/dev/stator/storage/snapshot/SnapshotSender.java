@@ -4,7 +4,9 @@ import dev.stator.model.version.Format;
 import dev.stator.proto.wire.FetchSnapshotRequest;
 import dev.stator.proto.wire.SnapshotChunk;
 import dev.stator.storage.partition.PartitionStateMachine;
+import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.ReplicaFolder;
+import dev.stator.storage.store.StoreFiles;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.util.Map;
@@ -129,6 +131,9 @@ public final class SnapshotSender {
       } catch (IOException | RuntimeException e) {
         LOG.warn(
             "sending partition {} to {} failed: {}", key.partitionId, key.fetcher, e.toString());
+        if (StoreFiles.isDamage(e)) {
+          source.state.damaged(new StoreException("a snapshot found a damaged file", e));
+        }
         stream.fail(String.valueOf(e.getMessage()));
         return false;
       }

@@ -1,14 +1,15 @@
 package dev.stator.storage.split;
 
 import dev.stator.proto.cluster.PeerAddress;
-import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.replica.CatalogEntry;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.store.StoreFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -52,6 +53,13 @@ final class ChildBootstrapper implements ChildReplicas {
     } catch (IOException | RuntimeException e) {
       closeWhenCreated(store);
       replicas.awaited().release(child.childId());
+      if (StoreFiles.isDamage(e)) {
+        // The parent's snapshots would spread the damage (I1), so both replicas are rebuilt.
+        parent
+            .state()
+            .damaged(
+                new StoreException("the base of partition " + child.childId() + " is damaged", e));
+      }
       throw e;
     }
   }
@@ -64,7 +72,7 @@ final class ChildBootstrapper implements ChildReplicas {
   private PartitionStore createStore(StoredChild child, OpenReplica parent, CatalogEntry entry)
       throws IOException {
     var folder = replicas.folderOf(child.childId());
-    DurableFile.delete(folder.root());
+    folder.delete();
     SplitCheckpoint.copy(parent.folder().base(child.childId()), folder.current());
     var store = PartitionStore.openChild(folder.current(), node.resources());
     try {

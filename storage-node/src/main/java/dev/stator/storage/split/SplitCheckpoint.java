@@ -1,6 +1,7 @@
 package dev.stator.storage.split;
 
 import dev.stator.model.key.KeyRange;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.FeatureSet;
 import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.row.CoreFamilies;
@@ -29,7 +30,7 @@ public final class SplitCheckpoint {
    * whole store durable.
    */
   public static void copy(Path base, Path folder) throws IOException {
-    Files.createDirectories(folder);
+    DurableFile.createDirectories(folder, /* fsync= */ true);
     try (var files = Files.newDirectoryStream(base)) {
       for (Path file : files) {
         StoreFiles.shareLoosely(file, folder.resolve(file.getFileName()));

@@ -2,6 +2,7 @@ package dev.stator.storage.store;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.row.RowFamilies;
 import dev.stator.storage.row.RowFamily;
@@ -13,7 +14,6 @@ import dev.stator.storage.row.StoredVoters;
 import dev.stator.storage.row.ValueCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,6 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableDBOptions;
@@ -64,6 +63,7 @@ public final class PartitionStore implements AutoCloseable {
   private final MemtableBudget budget;
   private final StoreMemtables memtables;
   private final StoredKeys keys;
+  private final LiveStoreFiles files;
   private final ManualCompaction compaction;
   private final RefCount gate = new RefCount();
 
@@ -87,12 +87,13 @@ public final class PartitionStore implements AutoCloseable {
     this.deleted = new DeletedRows(database, rows, changes);
     this.budget = resources.memtables();
     this.memtables = new StoreMemtables(database, List.of(rows, changes), gate);
+    this.files = new LiveStoreFiles(database, gate);
     budget.add(memtables);
   }
 
   /** Opens the store in {@code folder}, or creates an empty one. */
   public static PartitionStore open(Path folder, StoreResources resources) throws IOException {
-    Files.createDirectories(folder);
+    DurableFile.createDirectories(folder, /* fsync= */ true);
     return open(folder, new StoreOptions(resources), resources);
   }
 
@@ -109,6 +110,9 @@ public final class PartitionStore implements AutoCloseable {
       throws IOException {
     var families = new ArrayList<ColumnFamilyHandle>();
     try {
+      ManifestPrefix.verifyRecorded(folder);
+      boolean isNew = !StoreFiles.wasFlushed(folder);
+      options.database.setCreateIfMissing(isNew).setCreateMissingColumnFamilies(isNew);
       var database =
           RocksDB.open(
               options.database,
@@ -121,7 +125,7 @@ public final class PartitionStore implements AutoCloseable {
                       "changes".getBytes(StandardCharsets.UTF_8), options.changes)),
               families);
       return new PartitionStore(options, resources, database, families).loadKeys();
-    } catch (RocksDBException e) {
+    } catch (IOException | RocksDBException e) {
       options.close();
       throw new IOException("the store in " + folder + " cannot be opened: " + e.getMessage(), e);
     }
@@ -347,6 +351,17 @@ public final class PartitionStore implements AutoCloseable {
   /** Makes all committed batches durable. */
   public void flush() {
     memtables.flush();
+    files.recordManifest();
+  }
+
+  /**
+   * Checks the MANIFEST, CURRENT and the presence of every SST file, without reading any rows.
+   *
+   * @throws StoreException if the store could not be opened again
+   */
+  public void checkFiles() {
+    files.check();
+    files.recordManifest();
   }
 
   /** Starts a flush, unless the memtables are empty or a flush is running. Does not wait. */
@@ -371,23 +386,16 @@ public final class PartitionStore implements AutoCloseable {
   /** Flushes in advance, so that the checkpoint of a split is fast. */
   public void prepareSplit() {
     compactionPause.begin();
-    flush();
-    flush(); // flushes what was written during the first flush
+    memtables.flush();
+    memtables.flush(); // flushes what was written during the first flush
   }
 
   /**
    * Writes a complete, durable copy of the committed state to {@code folder}, which must not exist.
    */
   public void checkpoint(Path folder) {
-    flush(); // the checkpoint's own flush can return early, see StoreMemtables#flush
-    gate.enter();
-    try (var checkpoint = Checkpoint.create(database)) {
-      checkpoint.createCheckpoint(folder.toString());
-    } catch (RocksDBException e) {
-      throw new StoreException("a checkpoint cannot be made", e);
-    } finally {
-      gate.leave();
-    }
+    memtables.flush();
+    files.checkpoint(folder);
   }
 
   /**

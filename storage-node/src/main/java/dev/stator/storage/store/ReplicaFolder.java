@@ -1,9 +1,11 @@
 package dev.stator.storage.store;
 
+import dev.stator.runtime.file.DamagedFileException;
+import dev.stator.runtime.file.DataFiles;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -33,8 +35,23 @@ public final class ReplicaFolder {
 
   /** Returns the directory of the current store. */
   public Path current() throws IOException {
-    var pointer = root.resolve("CURRENT");
-    return root.resolve(Files.exists(pointer) ? Files.readString(pointer) : FIRST);
+    String name = pointer().exists() ? pointer().readString() : FIRST;
+    if (!name.matches("store\\.\\d{1,9}")) {
+      throw new DamagedFileException(root.resolve("CURRENT"), "it does not name a store.");
+    }
+    return root.resolve(name);
+  }
+
+  private MirroredFile pointer() {
+    return MirroredFile.ofReplica(root.resolve("CURRENT"));
+  }
+
+  /** Deletes the whole directory. The store must be closed. */
+  public void delete() throws IOException {
+    for (var file : DataFiles.ofReplica(root)) {
+      file.delete(); // first, because a concurrent repair would restore one file from the other
+    }
+    DurableFile.delete(root);
   }
 
   public Path incoming() {
@@ -55,8 +72,8 @@ public final class ReplicaFolder {
   public void makeBase(long childId, StoreCopy copy) throws IOException {
     var base = base(childId);
     if (!Files.exists(base)) {
-      Files.createDirectories(base.resolveSibling(""));
-      DurableFile.fsync(root);
+      DurableFile.createDirectories(base.resolveSibling(""), /* fsync= */ true);
+
       var unfinished = unfinished(childId);
       DurableFile.delete(unfinished);
       copy.to(unfinished);
@@ -113,7 +130,7 @@ public final class ReplicaFolder {
         var unfinished = unfinished(childId);
         if (imported.add(childId)) {
           DurableFile.delete(unfinished);
-          Files.createDirectories(unfinished);
+          DurableFile.createDirectories(unfinished, /* fsync= */ true);
         }
         StoreFiles.share(file, unfinished.resolve(name.substring(name.indexOf('.') + 1)));
       }
@@ -179,9 +196,7 @@ public final class ReplicaFolder {
     var next = next();
     DurableFile.delete(next);
     DurableFile.rename(store, next);
-    DurableFile.replace(
-        root.resolve("CURRENT"),
-        String.valueOf(next.getFileName()).getBytes(StandardCharsets.UTF_8));
+    pointer().write(String.valueOf(next.getFileName()), /* fsync= */ true);
     DurableFile.delete(former);
   }
 
@@ -201,11 +216,12 @@ public final class ReplicaFolder {
    * Deletes what a crash or a snapshot left: unused stores, exported bases and outgoing snapshots.
    */
   public void removeLeftovers() throws IOException {
-    Files.createDirectories(root);
+    DurableFile.createDirectories(root, /* fsync= */ true);
     var current = current();
     try (var entries = Files.newDirectoryStream(root, "store.*")) {
       for (Path store : entries) {
         if (!store.equals(current)) {
+          DurableFile.fsync(root); // a crash may have preceded the fsync of the pointer
           DurableFile.delete(store);
         }
       }

@@ -1,12 +1,21 @@
 package dev.stator.storage.store;
 
+import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
-/** Copies the files of a store. SST files never change, so they are hard-linked. */
+/** Copies and classifies the files of a store. SST files never change, so they are hard-linked. */
 public final class StoreFiles {
+  /** RocksDB reports a missing CURRENT file or column family as an invalid argument. */
+  private static final Set<Status.Code> DAMAGE_CODES =
+      Set.of(Status.Code.Corruption, Status.Code.InvalidArgument, Status.Code.NotSupported);
+
   private StoreFiles() {}
 
   /** Copies a file durably, or hard-links it if it is an SST file. */
@@ -26,7 +35,32 @@ public final class StoreFiles {
     }
   }
 
-  private static boolean hasRows(Path file) {
+  /** Whether a failure was caused by a missing or damaged file, so that a retry cannot succeed. */
+  public static boolean isDamage(Throwable failure) {
+    for (var cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof DamagedFileException
+          || (cause instanceof RocksDBException rocks && isDamageStatus(rocks.getStatus()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isDamageStatus(@Nullable Status status) {
+    return status != null
+        && (DAMAGE_CODES.contains(status.getCode())
+            || String.valueOf(status.getState()).contains("No such file"));
+  }
+
+  /** Whether a directory has SST files. Every store has them from its first flush. */
+  static boolean wasFlushed(Path folder) throws IOException {
+    try (var files = Files.list(folder)) {
+      return files.anyMatch(StoreFiles::hasRows);
+    }
+  }
+
+  /** Whether this is an SST file. */
+  public static boolean hasRows(Path file) {
     return file.toString().endsWith(".sst");
   }
 }

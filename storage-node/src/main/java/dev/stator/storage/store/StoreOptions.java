@@ -82,8 +82,8 @@ final class StoreOptions implements AutoCloseable {
     var sizes = resources.sizes();
     database =
         new DBOptions()
-            .setCreateIfMissing(true)
-            .setCreateMissingColumnFamilies(true)
+            // A failed write or fsync stops the replica, which then replays its log.
+            .setMaxBgErrorResumeCount(0)
             .setAtomicFlush(true)
             .setEnv(resources.env())
             .setRateLimiter(resources.rateLimiter())

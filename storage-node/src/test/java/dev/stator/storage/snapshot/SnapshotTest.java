@@ -22,7 +22,9 @@ import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.read.RowResult;
 import dev.stator.storage.split.SplitFeature;
 import dev.stator.testing.Await;
+import dev.stator.testing.FileDamage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A real store sent over real gRPC and put into use. See also {@link InterruptedTransferTest}. */
 @NullMarked
@@ -125,6 +129,40 @@ class SnapshotTest {
     assertThrows(IOException.class, () -> target.current().swap());
     Files.delete(obstacle);
     assertEquals(new LogPosition(1, ROWS), target.current().open());
+    assertRows();
+  }
+
+  @Test
+  void aDamagedSstFileIsNotSentAndStopsItsReplica() throws Exception {
+    source.current().store().prepareSplit(); // flushes, and pauses compactions
+    try (var files = Files.newDirectoryStream(source.folder().current(), "*.sst")) {
+      for (Path file : files) {
+        FileDamage.FLIP_BIT.applyAt(file, 10);
+      }
+    }
+    assertThrows(IOException.class, transfer::fetch);
+    assertEquals(0, transfer.sentDataBytes());
+    assertEquals(1, source.faults.size());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aDamagedOutgoingCheckpointIsReplaced(FileDamage damage) throws Exception {
+    transfer.wire =
+        chunk -> {
+          var checkpoint = source.folder().outgoing().resolve(chunk.getManifest().getSnapshot());
+          transfer.wire = later -> later;
+          try (var files = Files.newDirectoryStream(checkpoint, "MANIFEST-*")) {
+            damage.applyAt(files.iterator().next(), 100);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return chunk;
+        };
+    assertThrows(IOException.class, transfer::fetch);
+    target.crash();
+    transfer.fetch();
+    target.current().swap();
     assertRows();
   }
 
