@@ -89,6 +89,10 @@ public final class TestProcess implements AutoCloseable {
         .orElseThrow(() -> new AssertionError("The process exited early:\n" + output()));
   }
 
+  public long pid() {
+    return process.pid();
+  }
+
   public String output() {
     try {
       return new String(Files.readAllBytes(outputFile), UTF_8);

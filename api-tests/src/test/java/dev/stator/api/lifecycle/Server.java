@@ -95,6 +95,10 @@ final class Server implements AutoCloseable {
         });
   }
 
+  TestProcess process() {
+    return Objects.requireNonNull(process);
+  }
+
   /** Sends SIGTERM. */
   void terminate() {
     Objects.requireNonNull(process).terminate();

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -242,6 +243,14 @@ public final class LocalCluster implements AutoCloseable {
   public @Nullable String notReadyBecause() {
     if (controlPlane.stoppedBecause() != null) {
       return "the control plane has stopped; see the log";
+    }
+    var stopped = new HashSet<Long>();
+    for (var node : nodes) {
+      for (long partitionId : node.stoppedPartitions()) {
+        if (!stopped.add(partitionId)) {
+          return "most replicas of partition " + partitionId + " have stopped; see the log";
+        }
+      }
     }
     return ready() ? null : "starting";
   }

@@ -311,6 +311,7 @@ public final class RatisProcess implements AutoCloseable {
     closing = true;
     failover.watch().close();
     purger.close();
+    closeStoppedGroups();
     try {
       server.close();
       stateMachines.values().forEach(each -> each.storage().close());
@@ -321,5 +322,21 @@ public final class RatisProcess implements AutoCloseable {
     timers.shutdownNow();
     reads.shutdown();
     blocking.shutdown();
+  }
+
+  /**
+   * The server does not wait for a division that is already closing. That division truncates its
+   * open segment last, which must not happen after this process has opened the log again.
+   */
+  private void closeStoppedGroups() {
+    for (var group : groups.values()) {
+      try {
+        if (!group.alive()) {
+          closeGroup(group.groupId());
+        }
+      } catch (IOException | RuntimeException failed) {
+        LOG.warn("closing group {}: {}", group.groupId(), failed.toString());
+      }
+    }
   }
 }

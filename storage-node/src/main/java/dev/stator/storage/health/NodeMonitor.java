@@ -21,6 +21,7 @@ public final class NodeMonitor implements AutoCloseable {
   private final ReopenSchedule reopens = new ReopenSchedule(System::nanoTime);
   private final AtomicInteger turn = new AtomicInteger();
   private final BackgroundLoop loop = new BackgroundLoop("node-monitor", this::check);
+  private final BackgroundLoop reopenLoop = new BackgroundLoop("replica-reopener", this::reopen);
 
   public NodeMonitor(DiskGuard disk, ClockGuard clock, Replicas replicas) {
     this.disk = disk;
@@ -30,6 +31,7 @@ public final class NodeMonitor implements AutoCloseable {
 
   public void start() {
     loop.start();
+    reopenLoop.start();
   }
 
   private Duration check() {
@@ -42,7 +44,14 @@ public final class NodeMonitor implements AutoCloseable {
     } else {
       replicas.revive();
     }
-    reopens.due(replicas.faults()).forEach(id -> replicas.reopen(id, ReopenSchedule::mayReopen));
+    return PERIOD;
+  }
+
+  /** Has its own thread, because an attempt on a failing disk takes seconds. */
+  private Duration reopen() {
+    for (long partitionId : reopens.due(replicas.faults(), id -> replicas.get(id) != null)) {
+      replicas.reopen(partitionId, ReopenSchedule::mayReopen);
+    }
     return PERIOD;
   }
 
@@ -75,5 +84,6 @@ public final class NodeMonitor implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
+    reopenLoop.close();
   }
 }

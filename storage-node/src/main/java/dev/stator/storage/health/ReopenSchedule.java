@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -49,12 +50,18 @@ final class ReopenSchedule {
   }
 
   /** Returns the partitions to reopen now, given the faults of the stopped replicas. */
-  List<Long> due(Map<Long, String> faults) {
+  List<Long> due(Map<Long, String> faults, LongPredicate isOpen) {
     long now = nanoClock.getAsLong();
-    attempts.values().removeIf(each -> now - each.dueNanos > STABLE_AFTER.toNanos());
+    attempts
+        .entrySet()
+        .removeIf(each ->
+            !faults.containsKey(each.getKey())
+                && now - each.getValue().dueNanos > STABLE_AFTER.toNanos());
     var due = new ArrayList<Long>();
     faults.forEach((partitionId, fault) -> {
-      if (mayReopen(fault)
+      // A failed attempt may report the same disk error in other words.
+      boolean attemptFailed = attempts.containsKey(partitionId) && !isOpen.test(partitionId);
+      if ((attemptFailed || mayReopen(fault))
           && isDue(attempts.computeIfAbsent(partitionId, _ -> new Attempts()), fault, now)) {
         due.add(partitionId);
       }

@@ -3,6 +3,7 @@ package dev.stator.storage.node;
 import dev.stator.rpc.node.ItemExchange;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public interface StorageNode extends AutoCloseable {
 
   /** Returns why this node needs a restart, or null. */
   @Nullable String notAliveBecause();
+
+  /** Returns the partitions whose replica on this node has stopped or failed to open. */
+  Set<Long> stoppedPartitions();
 
   /** Prepares for {@link #close}: transfers all leaderships, for at most {@code timeout}. */
   void drain(Duration timeout);

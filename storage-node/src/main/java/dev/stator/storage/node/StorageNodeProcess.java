@@ -41,6 +41,7 @@ import dev.stator.storage.tail.TailPublisher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -391,6 +392,12 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   public @Nullable String notAliveBecause() {
     var node = serving;
     return node == null ? null : node.replication().notAliveBecause();
+  }
+
+  @Override
+  public Set<Long> stoppedPartitions() {
+    var node = serving;
+    return node == null ? Set.of() : node.replicas().faults().keySet();
   }
 
   @Override

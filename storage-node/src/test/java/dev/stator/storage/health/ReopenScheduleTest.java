@@ -16,12 +16,14 @@ class ReopenScheduleTest {
       Faults.describe(new IllegalStateException("no log", new IOException("Input/output error")));
 
   private long nanos;
+  private boolean open = true;
   private final ReopenSchedule schedule = new ReopenSchedule(() -> nanos);
 
   @Test
   void theDelayGrowsUntilTheReplicaHasRunForAWhile() {
     assertEquals(List.of(1, 4, 9, 18, 35, 66, 97), checksThatReopen(IO_ERROR, 98));
     nanos += ReopenSchedule.STABLE_AFTER.toNanos();
+    assertEquals(List.of(), schedule.due(Map.of(), _ -> true));
     assertEquals(List.of(1), checksThatReopen(IO_ERROR, 2));
   }
 
@@ -38,6 +40,14 @@ class ReopenScheduleTest {
     assertEquals(List.of(30), checksThatReopen("While pread: 7.sst: Input/output error", 40));
   }
 
+  @Test
+  void aFailedAttemptIsRepeatedWhateverItsFault() {
+    assertEquals(List.of(1), checksThatReopen(IO_ERROR, 2));
+    assertEquals(List.of(), checksThatReopen("another fault", 3));
+    open = false;
+    assertEquals(List.of(2), checksThatReopen("another fault", 3));
+  }
+
   private static String damaged(String file) {
     return Faults.describe(new DamagedFileException(Path.of(file), "wrong checksum"));
   }
@@ -45,7 +55,7 @@ class ReopenScheduleTest {
   private List<Integer> checksThatReopen(String fault, int checks) {
     var reopened = new ArrayList<Integer>();
     for (int check = 0; check < checks; check++) {
-      if (schedule.due(Map.of(1L, fault)).contains(1L)) {
+      if (schedule.due(Map.of(1L, fault), _ -> open).contains(1L)) {
         reopened.add(check);
       }
       nanos += ReopenSchedule.DELAY_MIN.toNanos();
