@@ -103,6 +103,26 @@ groups:
           description: Node {{ $labels.node }} leads no partitions until its clock is correct.
           runbook_url: docs/runbook.md#statorclockuntrusted
 
+      - alert: StatorDeletionHeld
+        expr: stator_node_deletion_hold_seconds{job=~".*stator.*"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Deletion by age is held back after a clock jump
+          description: Node {{ $labels.node }} accepts its new time in {{ $value | humanizeDuration }}.
+          runbook_url: docs/runbook.md#statordeletionheld
+
+      - alert: StatorPartitionClockAhead
+        expr: max without (partition) (stator_partition_clock_lead_seconds{job=~".*stator.*"}) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A partition clock is ahead of true time
+          description: A partition on node {{ $labels.node }} dates its changes {{ $value | humanizeDuration }} ahead.
+          runbook_url: docs/runbook.md#statorpartitionclockahead
+
   - name: stator-replication
     rules:
       - alert: StatorPartitionLeaderless

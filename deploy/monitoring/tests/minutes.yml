@@ -212,6 +212,36 @@ tests:
           - labels: ALERTS{alertname="StatorClockUntrusted", alertstate="firing", severity="warning", instance="db1:7202", node="n1", job="stator"}
             value: 1
 
+  - name: StatorDeletionHeld
+    interval: 1m
+    input_series:
+      - series: stator_node_deletion_hold_seconds{job="stator", instance="db1:7202", node="n1"}
+        values: 0x39 3600x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorDeletionHeld"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorDeletionHeld"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorDeletionHeld", alertstate="firing", severity="warning", instance="db1:7202", node="n1", job="stator"}
+            value: 1
+
+  - name: StatorPartitionClockAhead
+    interval: 1m
+    input_series:
+      - series: stator_partition_clock_lead_seconds{job="stator", instance="db1:7202", node="n1", partition="3"}
+        values: 0x39 3600x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorPartitionClockAhead"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorPartitionClockAhead"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorPartitionClockAhead", alertstate="firing", severity="warning", instance="db1:7202", node="n1", job="stator"}
+            value: 1
+
   - name: StatorPartitionLeaderless
     interval: 1m
     input_series:

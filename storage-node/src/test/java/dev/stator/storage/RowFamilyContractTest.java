@@ -11,6 +11,7 @@ import dev.stator.model.table.ReplicaIdentity;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.LockRef;
 import dev.stator.model.transaction.TransactionId;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
@@ -25,6 +26,7 @@ import dev.stator.storage.fixture.PartitionHistory;
 import dev.stator.storage.fixture.TestKeys;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.merge.MergeFeature;
+import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.RowFamily.Layout;
 import dev.stator.storage.row.RowFamily.OnMerge;
@@ -107,7 +109,8 @@ class RowFamilyContractTest {
             StoreResources.open(new StoreSizes(32 << 20, 16 << 20), new EncryptingCodec(KEYS));
         var history = new Recording(root, resources)) {
       history.first().use(FEATURES);
-      PartitionHistory.done(history.first(), new LogCommand.RaiseSemanticsVersion(2));
+      PartitionHistory.done(
+          history.first(), new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST));
       history.run();
       afterDrop = Rows.of(history.first());
     }
@@ -241,6 +244,8 @@ class RowFamilyContractTest {
     protected void atRest(TestReplica replica) throws Exception {
       if (RESTARTS.isEmpty()) {
         openTransactions(replica);
+        long jumped = HybridClock.next(0, replica.nowMillis + 2 * HybridClock.STEP_MILLIS_MAX);
+        done(replica, new FeedCommand.CloseTime(table().tableId(), "none", jumped));
         replica.apply(
             Commands.command(new FeedCommand.AddConsumer(table().tableId(), "pitr", true)));
         done(replica, new LogCommand.SetTableAccess(table().tableId(), true, 1));

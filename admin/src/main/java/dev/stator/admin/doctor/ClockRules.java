@@ -2,6 +2,7 @@ package dev.stator.admin.doctor;
 
 import static dev.stator.admin.doctor.Finding.Check.CLOCKS;
 
+import dev.stator.admin.status.NodeClockWarning;
 import dev.stator.model.write.Expiry;
 import dev.stator.rpc.diagnostics.ClockReading;
 import dev.stator.runtime.security.ProcessRole;
@@ -55,6 +56,13 @@ final class ClockRules {
         judge(server, relative).ifPresent(findings::add);
       }
     }
+    survey
+        .nodeClocks()
+        .forEach((nodeId, clock) -> {
+          for (var warning : NodeClockWarning.of(clock)) {
+            findings.add(CLOCKS.warning(List.of(nodeId), warning.message(), warning.advice()));
+          }
+        });
     judgeCommand(-median.offsetMillis()).ifPresent(findings::add);
     if (errorMillis > FAILURE_MILLIS) {
       findings.add(
@@ -103,8 +111,7 @@ final class ClockRules {
   private static String consequence(ProcessRole role) {
     return switch (role) {
       case STORAGE_NODE -> "A node that is over 500 ms off leads no partitions.";
-      case ROUTER ->
-          "A router sets the deadlines of writes and transactions from its clock, and they fail if it is 10 s behind.";
+      case ROUTER -> "A router checks signatures, sessions and shard iterators with its clock.";
       case CONTROL_PLANE, ADMIN, MONITOR ->
           "A member's clock dates tables, jobs and the end of streams.";
     };

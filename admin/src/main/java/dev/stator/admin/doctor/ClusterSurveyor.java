@@ -6,6 +6,7 @@ import dev.stator.admin.membership.MemberReport;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.membership.ControlPlaneMember;
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.proto.upgrade.MemberVersion;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.diagnostics.ClockReading;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,7 @@ public final class ClusterSurveyor {
     var watching =
         async(() -> members.leader() == null ? List.<MemberVersion>of() : watchingRouters());
     var image = loading.join();
+    var nodeClocks = async(() -> nodeClocks(image));
     var servers = new ArrayList<CompletableFuture<Server>>();
     members.members().forEach(member -> servers.add(async(() -> member(member.recorded()))));
     image.nodes().values().stream()
@@ -81,6 +84,7 @@ public final class ClusterSurveyor {
         all,
         replicas,
         drained(image),
+        nodeClocks.join(),
         routerPorts,
         admin.security().enabled() ? TlsFacts.of(admin.security()) : null,
         apiNames);
@@ -132,6 +136,24 @@ public final class ClusterSurveyor {
         node.raftAddress(),
         answer,
         clock);
+  }
+
+  private Map<String, ClockReport> nodeClocks(ClusterImage image) {
+    var pending = new TreeMap<String, CompletableFuture<ClockReport>>();
+    image.nodes().values().stream()
+        .filter(node -> node.replacedBy() == null)
+        .forEach(node -> pending.put(node.nodeId(), async(() -> clockReport(node))));
+    var reports = new TreeMap<String, ClockReport>();
+    pending.forEach((nodeId, report) -> reports.put(nodeId, report.join()));
+    return reports;
+  }
+
+  private ClockReport clockReport(NodeRecord node) {
+    try {
+      return admin.node(node, NODE_TIMEOUT).status().clock();
+    } catch (NodeUnreachableException e) {
+      return ClockReport.NORMAL; // reported by ReachabilityRules
+    }
   }
 
   private @Nullable ClockReading clockOfOlderNode(NodeRecord node) {

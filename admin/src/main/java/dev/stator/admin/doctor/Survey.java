@@ -1,5 +1,6 @@
 package dev.stator.admin.doctor;
 
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.diagnostics.ProcessFacts;
 import dev.stator.runtime.diagnostics.PortFacts;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterVersion 0 if no member sent the cluster map; there are then no nodes or partitions
  * @param replicas the nodes of each partition
  * @param drained the nodes that have been drained, and so may be stopped
+ * @param nodeClocks what the storage nodes report about their clocks, by node ID
  * @param routerPorts the command's connections to the routers' API ports
  * @param commandTls the command's own certificates, or null on an open cluster
  * @param apiNames host names that the routers' certificates must contain
@@ -31,6 +33,7 @@ public record Survey(
     List<Server> servers,
     Map<Long, List<String>> replicas,
     Set<String> drained,
+    Map<String, ClockReport> nodeClocks,
     PortFacts routerPorts,
     @Nullable TlsFacts commandTls,
     List<String> apiNames) {

@@ -56,6 +56,9 @@ public final class StatusJson {
     json.writeBooleanField("alive", node.alive());
     json.writeBooleanField("draining", node.draining());
     json.writeNumberField("replicas", node.replicas());
+    json.writeBooleanField("clockUntrusted", !node.clock().trusted());
+    json.writeNumberField("deletionHoldMillis", node.clock().holdRemainingMillis());
+    json.writeNumberField("partitionClockLeadMillis", node.clock().partitionLeadMillis());
     json.writeArrayFieldStart("plantedBugs");
     for (var bug : node.plantedBugs()) {
       json.writeString(bug);

@@ -13,6 +13,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.version.UnsupportedVersionException;
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.proto.cluster.Membership;
 import java.util.ArrayList;
@@ -55,7 +56,8 @@ public record StatusReport(
       boolean alive,
       boolean draining,
       long replicas,
-      List<String> plantedBugs) {}
+      List<String> plantedBugs,
+      ClockReport clock) {}
 
   /**
    * @param leader node ID, or null while no replica serves
@@ -170,7 +172,8 @@ public record StatusReport(
                     image.partitions().values().stream()
                         .filter(partition -> partition.replicas().contains(node.nodeId()))
                         .count(),
-                    plantedBugs(snapshot, node.nodeId())))
+                    plantedBugs(snapshot, node.nodeId()),
+                    clock(snapshot, node.nodeId())))
             .toList();
     var partitions =
         image.partitions().values().stream().map(each -> partition(snapshot, each)).toList();
@@ -195,6 +198,11 @@ public record StatusReport(
         || reports.stream()
             .flatMap(node -> node.replicas().stream())
             .anyMatch(replica -> replica.serving() && replica.semanticsVersion() < version);
+  }
+
+  private static ClockReport clock(ClusterSnapshot snapshot, String nodeId) {
+    var report = snapshot.reports().get(nodeId);
+    return report == null ? ClockReport.NORMAL : report.clock();
   }
 
   private static List<String> plantedBugs(ClusterSnapshot snapshot, String nodeId) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.rpc.diagnostics.ClockReading;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.runtime.diagnostics.PortFacts;
@@ -58,6 +59,17 @@ class DoctorRulesTest {
     assertProblems(
         "FAILURE CLOCKS [n1] The clock is 0.60 s ahead",
         "WARNING CLOCKS [r1] The clock is 0.30 s behind");
+  }
+
+  @Test
+  void untrustedClocksHoldsAndLeadingPartitionsAreReported() {
+    cluster.nodeClocks.put("n1", new ClockReport(false, 0, 0, 0));
+    cluster.nodeClocks.put("n2", new ClockReport(true, 600_000, 0, 0));
+    cluster.nodeClocks.put("n3", new ClockReport(true, 0, 365 * 86_400_000L, 7));
+    assertProblems(
+        "WARNING CLOCKS [n1] Other nodes have not confirmed",
+        "WARNING CLOCKS [n2] The clock jumped forward, so TTL and stream trimming are held back for another 10 minutes",
+        "WARNING CLOCKS [n3] The clock of partition 7 is 365 days ahead");
   }
 
   @Test

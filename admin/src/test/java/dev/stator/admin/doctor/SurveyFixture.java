@@ -1,6 +1,7 @@
 package dev.stator.admin.doctor;
 
 import dev.stator.model.version.VersionRange;
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.rpc.diagnostics.ClockReading;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.diagnostics.ProcessFacts;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 
 /** A healthy secure cluster with a member, a node and a router on each of three machines. */
 final class SurveyFixture {
+  final Map<String, ClockReport> nodeClocks = new TreeMap<>();
   static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   static final long GIB = 1L << 30;
 
@@ -121,6 +123,7 @@ final class SurveyFixture {
             all,
             replicas,
             drained,
+            nodeClocks,
             PortFacts.NONE,
             secure ? new Draft().tls() : null,
             apiNames));

@@ -1,5 +1,6 @@
 package dev.stator.client.admin;
 
+import dev.stator.admin.status.NodeClockWarning;
 import dev.stator.admin.status.StatusReport;
 import dev.stator.client.Columns;
 import dev.stator.client.admin.keys.KeysText;
@@ -43,6 +44,7 @@ final class StatusText {
                 ? ""
                 : "\n" + IndexBuildText.columns(report.indexBuilds()),
             KeysText.forClusterStatus(report.encryption())
+                + nodeClocks(report)
                 + faults(report)
                 + recoveries(report)
                 + plantedBugs(report),
@@ -88,6 +90,17 @@ final class StatusText {
                       replica.fault(),
                       remedy(partition, replica)));
         }
+      }
+    }
+    return text.toString();
+  }
+
+  private static String nodeClocks(StatusReport report) {
+    var text = new StringBuilder();
+    for (var node : report.nodes()) {
+      for (var warning : NodeClockWarning.of(node.clock())) {
+        text.append(
+            "%nNode %s: %s%n  %s%n".formatted(node.nodeId(), warning.message(), warning.advice()));
       }
     }
     return text.toString();

@@ -52,10 +52,16 @@ public sealed interface Outcome {
   record Moved(long rangeEpoch) implements Outcome {}
 
   /**
-   * The write came later than its notAfter; it has no effect now, and whether it had one before is
-   * unknown.
+   * The command's deadline has passed, or is too far ahead of the partition clock. This copy had no
+   * effect, but an earlier copy may have had one.
+   *
+   * @param clockMillis the partition clock, or 0 if the reply has none
    */
-  record Expired() implements Outcome {}
+  record Expired(long clockMillis) implements Outcome {
+    public Expired() {
+      this(0);
+    }
+  }
 
   /**
    * A command about the partition itself was meant for another state of it; nothing changed.

@@ -83,16 +83,31 @@ public final class NodeCodec {
             .addAllPlantedBugs(report.plantedBugs())
             .setSupportedVersions(VersionCodec.encode(report.supportedVersions()));
     report.replicas().forEach(replica -> message.addReplicas(encode(replica)));
+    var clock = report.clock();
+    if (!clock.equals(ClockReport.NORMAL)) {
+      message
+          .getClockBuilder()
+          .setUntrusted(!clock.trusted())
+          .setHoldRemainingMillis(clock.holdRemainingMillis())
+          .setPartitionLeadMillis(clock.partitionLeadMillis())
+          .setLeadingPartitionId(clock.leadingPartitionId());
+    }
     return message.build();
   }
 
   public static NodeReport decode(HeartbeatRequest message) {
+    var clock = message.getClock();
     return new NodeReport(
         message.getNodeId(),
         message.getPhysicalMillis(),
         message.getReplicasList().stream().map(NodeCodec::decode).toList(),
         VersionCodec.decode(message.getSupportedVersions()),
-        message.getPlantedBugsList());
+        message.getPlantedBugsList(),
+        new ClockReport(
+            !clock.getUntrusted(),
+            clock.getHoldRemainingMillis(),
+            clock.getPartitionLeadMillis(),
+            clock.getLeadingPartitionId()));
   }
 
   private static ReplicaStatus encode(ReplicaReport replica) {

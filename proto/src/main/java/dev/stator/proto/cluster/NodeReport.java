@@ -17,14 +17,15 @@ public record NodeReport(
     long physicalMillis,
     List<ReplicaReport> replicas,
     VersionRange supportedVersions,
-    List<String> plantedBugs) {
+    List<String> plantedBugs,
+    ClockReport clock) {
   /** The report of a node without planted bugs. */
   public NodeReport(
       String nodeId,
       long physicalMillis,
       List<ReplicaReport> replicas,
       VersionRange supportedVersions) {
-    this(nodeId, physicalMillis, replicas, supportedVersions, List.of());
+    this(nodeId, physicalMillis, replicas, supportedVersions, List.of(), ClockReport.NORMAL);
   }
 
   /** The report of a node that runs this release. */

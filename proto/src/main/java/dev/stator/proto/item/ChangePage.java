@@ -15,9 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param changes in order
  * @param next where to go on
  * @param more whether there are changes behind these already
+ * @param deletionMillis the time by which the node deletes old data; 0 from an older release
  */
 public record ChangePage(
-    @Nullable Shard shard, List<PlacedChange> changes, SequenceNumber next, boolean more) {
+    @Nullable Shard shard,
+    List<PlacedChange> changes,
+    SequenceNumber next,
+    boolean more,
+    long deletionMillis) {
   /** Of a shard that is not there. */
   public static final ChangePage NO_SHARD =
       new ChangePage(null, List.of(), SequenceNumber.FIRST, false);
@@ -31,11 +36,20 @@ public record ChangePage(
     changes = List.copyOf(changes);
   }
 
+  public ChangePage(
+      @Nullable Shard shard, List<PlacedChange> changes, SequenceNumber next, boolean more) {
+    this(shard, changes, next, more, 0);
+  }
+
+  public ChangePage withDeletionMillis(long millis) {
+    return new ChangePage(shard, changes, next, more, millis);
+  }
+
   /** This page and the one that follows it, as one. */
   public ChangePage and(ChangePage rest) {
     var all = new ArrayList<>(changes);
     all.addAll(rest.changes);
-    return new ChangePage(rest.shard, all, rest.next, rest.more);
+    return new ChangePage(rest.shard, all, rest.next, rest.more, rest.deletionMillis);
   }
 
   /** Whether nothing between was trimmed meanwhile. */

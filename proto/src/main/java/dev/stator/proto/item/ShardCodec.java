@@ -73,7 +73,8 @@ final class ShardCodec {
     var message =
         ChangePageMessage.newBuilder()
             .setNext(StreamCodec.toMessage(page.next()))
-            .setMore(page.more());
+            .setMore(page.more())
+            .setDeletionMillis(page.deletionMillis());
     var shard = page.shard();
     if (shard != null) {
       message.setShard(toMessage(shard));
@@ -96,7 +97,8 @@ final class ShardCodec {
                     StreamCodec.fromMessage(change.getAt()), Wire.bytes(change.getChange())))
             .toList(),
         StreamCodec.fromMessage(message.getNext()),
-        message.getMore());
+        message.getMore(),
+        message.getDeletionMillis());
   }
 
   private static ShardMessage toMessage(Shard shard) {

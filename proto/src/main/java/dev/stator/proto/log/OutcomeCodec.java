@@ -50,7 +50,7 @@ public final class OutcomeCodec {
               OutcomeMessage.Rejected.newBuilder().setError(error.name()).setMessage(text));
       case Outcome.Moved(var rangeEpoch) ->
           message.setMoved(OutcomeMessage.Moved.newBuilder().setRangeEpoch(rangeEpoch));
-      case Outcome.Expired() -> message.setExpired(true);
+      case Outcome.Expired(var clockMillis) -> message.setExpired(true).setClockMillis(clockMillis);
       case Outcome.Each(var outcomes) ->
           message.setEach(
               OutcomeMessage.Each.newBuilder()
@@ -108,7 +108,7 @@ public final class OutcomeCodec {
       }
       case REJECTED -> fromMessage(message.getRejected());
       case MOVED -> new Outcome.Moved(message.getMoved().getRangeEpoch());
-      case EXPIRED -> new Outcome.Expired();
+      case EXPIRED -> new Outcome.Expired(message.getClockMillis());
       case EACH ->
           new Outcome.Each(
               message.getEach().getOutcomesList().stream().map(OutcomeCodec::fromMessage).toList());

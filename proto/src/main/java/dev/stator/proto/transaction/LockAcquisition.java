@@ -8,6 +8,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCodec;
 import dev.stator.proto.log.TransactionCommand;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -153,6 +154,11 @@ final class LockAcquisition {
         case Outcome.Applied _, Outcome.ConditionFailed _, Outcome.Rejected _ -> known.add(outcome);
         case Outcome.Stale(var why) -> {
           return new TransactionResult.Aborted(why);
+        }
+        case Outcome.Expired(var clockMillis) when clockMillis != 0 -> {
+          return new TransactionResult.Aborted(
+              "The transaction's deadline has passed: a partition's clock shows %s. If that time is wrong, run 'stator doctor'."
+                  .formatted(Instant.ofEpochMilli(clockMillis)));
         }
         default -> {
           return new TransactionResult.Aborted("The transaction's deadline has passed.");

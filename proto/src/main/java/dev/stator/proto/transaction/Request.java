@@ -13,8 +13,23 @@ import dev.stator.proto.log.TransactionCommand;
 public record Request(Bytes routingKey, TransactionCommand command) {
   /** Returns the command as it stands in the log. */
   public Bytes encode() {
+    return encode(0);
+  }
+
+  /**
+   * Like {@link #encode()}.
+   *
+   * @param notAfterMillis a Prepare's deadline by its own partition's clock, or 0 for the attempt's
+   *     deadline
+   */
+  public Bytes encode(long notAfterMillis) {
     return CommandCodec.encode(
         new LogCommand(
-            Bytes.EMPTY, 0, 0, SdkAttempt.UNKNOWN, LogCommand.ENTRY_ITEM_BYTES_MAX, command));
+            Bytes.EMPTY,
+            notAfterMillis,
+            0,
+            SdkAttempt.UNKNOWN,
+            LogCommand.ENTRY_ITEM_BYTES_MAX,
+            command));
   }
 }

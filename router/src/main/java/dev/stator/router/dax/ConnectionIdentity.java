@@ -146,7 +146,7 @@ final class ConnectionIdentity {
   }
 
   private boolean hasExpired(Authorized current) {
-    return clock.millis() - current.atMillis > LIFETIME.toMillis();
+    return Math.abs(clock.millis() - current.atMillis) > LIFETIME.toMillis();
   }
 
   private AuthenticationException unauthorized() {

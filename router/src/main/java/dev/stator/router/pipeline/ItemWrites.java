@@ -20,6 +20,7 @@ import dev.stator.router.plan.WritePlan;
 import dev.stator.router.plan.WriteResult;
 import dev.stator.router.routing.StorageClient;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Executes puts, updates and deletes, and computes their capacity units. */
@@ -33,8 +34,12 @@ final class ItemWrites {
   }
 
   WriteResult write(WritePlan plan, WriteId id, RequestMemory memory) {
-    var command = encode(plan, id);
-    memory.use(command.length());
+    LongFunction<Bytes> command =
+        notAfterMillis -> {
+          var encoded = encode(plan, id, notAfterMillis);
+          memory.use(encoded.length());
+          return encoded;
+        };
     return switch (storage.write(plan.table().schema(), plan.rowKey(), command, memory)) {
       case Outcome.Applied applied -> applied(plan, applied);
       case Outcome.ConditionFailed(var existing, var size) ->
@@ -42,6 +47,7 @@ final class ItemWrites {
               existing, ConsumedUnits.of(CapacityUnits.write(size, size)));
       case Outcome.Rejected(var error, var message) ->
           new WriteResult.Rejected(error, message, REJECTED_WRITE_UNITS);
+      case Outcome.Expired(var clockMillis) when clockMillis != 0 -> throw expired(clockMillis);
       case Outcome.Expired _,
           Outcome.Moved _,
           Outcome.Stale _,
@@ -57,11 +63,18 @@ final class ItemWrites {
         ErrorCode.INTERNAL_SERVER_ERROR, "Whether the write took effect is unknown.");
   }
 
-  /** Encodes the command once. Every retry sends the same bytes. */
-  private Bytes encode(WritePlan plan, WriteId id) {
+  private static RequestException expired(long clockMillis) {
+    long leadSeconds = (clockMillis - System.currentTimeMillis()) / 1_000;
+    return new RequestException(
+        ErrorCode.INTERNAL_SERVER_ERROR,
+        "Whether the write took effect is unknown. The partition rejected its deadline, and the partition's clock is %d s %s the router's. If this repeats, run 'stator doctor'."
+            .formatted(Math.abs(leadSeconds), leadSeconds < 0 ? "behind" : "ahead of"));
+  }
+
+  private static Bytes encode(WritePlan plan, WriteId id, long notAfterMillis) {
     var encoded =
         CommandCodec.encodeIfSmallEnough(
-            id.command(storage.notAfterMillis(), new LogCommand.WriteItem(itemWrite(plan))));
+            id.command(notAfterMillis, new LogCommand.WriteItem(itemWrite(plan))));
     if (encoded == null) {
       throw RequestException.validation(
           "The item, the expressions and their values must not take more than 1 MB together");

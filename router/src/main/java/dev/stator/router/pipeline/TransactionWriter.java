@@ -150,7 +150,9 @@ final class TransactionWriter {
     var id = new TransactionId(ledgerKey, ThreadLocalRandom.current().nextLong());
     var end =
         new WriteCoordinator(
-                new WriteTransaction(id, fingerprint, client.notAfterMillis(), writes), client)
+                new WriteTransaction(
+                    id, fingerprint, client.notAfterMillis(ledgerKey, writes), writes),
+                client)
             .run(this::send);
     end.followUp().forEach(client::sendOnce);
     return end.result();
@@ -167,10 +169,8 @@ final class TransactionWriter {
       }
     }
     if (requests.getFirst().command() instanceof TransactionCommand.Decide decide
-        && decide.commit() != null
-        && !mayCommit()) {
-      var abort = new TransactionCommand.Decide(decide.id(), decide.notAfterMillis(), null);
-      return send(List.of(new Request(requests.getFirst().routingKey(), abort)));
+        && decide.commit() != null) {
+      return mayCommit() ? commit(decide) : abort(decide.id(), decide.notAfterMillis());
     }
     var outcomes = client.resolve(requests, deadlineNanos, memory);
     for (int i = 0; i < requests.size(); i++) {
@@ -180,6 +180,27 @@ final class TransactionWriter {
       }
     }
     return outcomes;
+  }
+
+  private List<@Nullable Outcome> commit(TransactionCommand.Decide decide) {
+    var outcomes =
+        client.resolve(
+            List.of(new Request(decide.id().ledgerKey(), decide)), deadlineNanos, memory);
+    if (outcomes.getFirst() instanceof Outcome.Expired) {
+      // No copy of the commit can take effect, so the ledger need not remember the abort.
+      return abort(decide.id(), 0);
+    }
+    if (outcomes.getFirst() instanceof Outcome.Decided(var winner) && winner == null) {
+      // The ledger's clock may lead, and would then abort the next attempt too.
+      client.readLedgerClock(decide.id(), deadlineNanos, memory);
+    }
+    return outcomes;
+  }
+
+  private List<@Nullable Outcome> abort(TransactionId id, long notAfterMillis) {
+    return send(
+        List.of(
+            new Request(id.ledgerKey(), new TransactionCommand.Decide(id, notAfterMillis, null))));
   }
 
   private boolean mayCommit() {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,16 +46,23 @@ import org.jspecify.annotations.Nullable;
  * neither apply it twice nor lose its result. If a write may have been applied and its outcome can
  * no longer be learned, the error is InternalServerError. Reads have no effect and are retried
  * freely.
+ *
+ * <p><b>Deadlines follow the partition's clock.</b> A partition that rejects a notAfter reports its
+ * time. If no other copy of the write can have been applied, it is sent again with a new notAfter.
  */
 public final class StorageClient implements AutoCloseable {
   /** How long to wait for a reply before checking whether the leader has changed. */
   private static final long FIRST_WAIT_MILLIS = 100;
+
+  /** How many deadlines a write tries. A split or a clock jump can invalidate the second. */
+  private static final int DEADLINES_MAX = 3;
 
   final Supplier<ClusterImage> map;
   final PartitionLocationCache locations;
   final ItemExchanges exchanges;
   final RoutingLimits limits;
   final LeaderCache leaders;
+  private final PartitionClocks clocks;
   final RequestTimeouts timeouts;
   final RoutingMetrics metrics;
   final @Nullable Function<StorageReply.Throttled, RequestException> capacityErrors;
@@ -81,6 +89,7 @@ public final class StorageClient implements AutoCloseable {
     this.eventualReadsFromLeader = eventualReadsFromLeader;
     this.readsFromLeaders = eventualReadsFromLeader;
     this.leaders = new LeaderCache();
+    this.clocks = new PartitionClocks(System::currentTimeMillis, System::nanoTime);
     this.timeouts = new RequestTimeouts(FIRST_WAIT_MILLIS);
     this.pendingGsiWrites = new PendingGsiWrites();
     this.capacityErrors = null;
@@ -98,6 +107,7 @@ public final class StorageClient implements AutoCloseable {
     this.eventualReadsFromLeader = shared.eventualReadsFromLeader;
     this.readsFromLeaders = readsFromLeaders;
     this.leaders = shared.leaders;
+    this.clocks = shared.clocks;
     this.timeouts = shared.timeouts;
     this.pendingGsiWrites = shared.pendingGsiWrites;
     this.capacityErrors = capacityErrors;
@@ -125,19 +135,49 @@ public final class StorageClient implements AutoCloseable {
     return eventualReadsFromLeader;
   }
 
-  /** Returns the notAfter for a write that starts now, in milliseconds since 1970. */
-  public long notAfterMillis() {
-    return System.currentTimeMillis() + limits.deadlineMillis();
+  /** Returns the notAfter for a write of this key that starts now, by its partition's clock. */
+  long notAfterMillis(Bytes key) {
+    var partition = clocks.isEmpty() ? null : locations.image().partitionOf(key);
+    return (partition == null ? System.currentTimeMillis() : clocks.millis(partition.partitionId()))
+        + limits.deadlineMillis();
+  }
+
+  /** Records the partition's time if the outcome reports it, and returns whether it does. */
+  boolean learnClock(Bytes key, @Nullable Outcome outcome) {
+    if (!(outcome instanceof Outcome.Expired(var clockMillis)) || clockMillis == 0) {
+      return false;
+    }
+    var partition = locations.image().partitionOf(key);
+    if (partition != null) {
+      clocks.learn(partition.partitionId(), clockMillis);
+    }
+    return true;
   }
 
   /**
    * Writes an item.
    *
    * @param schema the item's table
-   * @param command the encoded command, with request ID and notAfter
+   * @param command encodes the command with its request ID and the given notAfter
    */
-  public Outcome write(TableSchema schema, Bytes rowKey, Bytes command, RequestMemory memory) {
-    var loop = new RetryLoop(this, rowKey, true, memory);
+  public Outcome write(
+      TableSchema schema, Bytes rowKey, LongFunction<Bytes> command, RequestMemory memory) {
+    long deadlineNanos = deadlineNanos();
+    for (int deadlines = 1; ; deadlines++) {
+      var loop =
+          new RetryLoop(this, image -> image.partitionOf(rowKey), true, deadlineNanos, memory);
+      var outcome = send(loop, command.apply(notAfterMillis(rowKey)));
+      if (!learnClock(rowKey, outcome)
+          || loop.mayHaveBeenApplied()
+          || deadlines == DEADLINES_MAX
+          || System.nanoTime() - deadlineNanos >= 0) {
+        trackGsiWrite(schema, rowKey, outcome);
+        return outcome;
+      }
+    }
+  }
+
+  private static Outcome send(RetryLoop loop, Bytes command) {
     var reply = loop.run(partitionId -> new StorageCall.Write(partitionId, command), true);
     if (reply instanceof StorageReply.Written(var latest)) {
       var outcome = loop.finalOutcome(latest);
@@ -150,7 +190,6 @@ public final class StorageClient implements AutoCloseable {
         throw new RequestException(
             ErrorCode.INTERNAL_SERVER_ERROR, "Whether the write took effect is unknown.");
       }
-      trackGsiWrite(schema, rowKey, outcome);
       return outcome;
     }
     throw new RequestException(ErrorCode.INTERNAL_SERVER_ERROR, "A write was answered like a read");

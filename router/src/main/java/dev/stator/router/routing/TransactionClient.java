@@ -5,13 +5,17 @@ import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.transaction.Observation;
+import dev.stator.model.transaction.TransactionId;
+import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.log.TransactionCommand;
 import dev.stator.proto.transaction.Partitioner;
 import dev.stator.proto.transaction.Request;
 import dev.stator.router.memory.RequestMemory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionClient implements Partitioner {
   /** The cluster version that added transactions. */
   private static final int VERSION = 2;
+
+  /** The cluster version from which each Prepare has a deadline by its own partition's clock. */
+  private static final int PREPARE_DEADLINES_VERSION = 3;
 
   private final StorageClient client;
 
@@ -63,9 +70,24 @@ public final class TransactionClient implements Partitioner {
     return client.deadlineNanos();
   }
 
-  /** Returns the notAfter of an attempt that starts now, in milliseconds since 1970. */
-  public long notAfterMillis() {
-    return client.notAfterMillis();
+  /**
+   * Returns the notAfter of an attempt that starts now, by the clock of its ledger's partition. In
+   * an older cluster, the partitions of its writes must accept it too.
+   */
+  public long notAfterMillis(Bytes ledgerKey, List<ItemWrite> writes) {
+    long notAfterMillis = client.notAfterMillis(ledgerKey);
+    if (client.map.get().clusterVersion() < PREPARE_DEADLINES_VERSION) {
+      for (var write : writes) {
+        notAfterMillis = Math.max(notAfterMillis, client.notAfterMillis(write.rowKey()));
+      }
+    }
+    return notAfterMillis;
+  }
+
+  /** Learns the time of a ledger's partition, from its answer to an empty, expired Prepare. */
+  public void readLedgerClock(TransactionId id, long deadlineNanos, RequestMemory memory) {
+    var expired = new TransactionCommand.Prepare(id, 1, List.of());
+    var _ = resolve(List.of(new Request(id.ledgerKey(), expired)), deadlineNanos, memory);
   }
 
   /**
@@ -86,7 +108,10 @@ public final class TransactionClient implements Partitioner {
       long deadlineNanos,
       RequestMemory memory,
       Consumer<RequestException> throttled) {
-    var commands = requests.stream().map(Request::encode).toList();
+    var commands =
+        requests.stream()
+            .map(request -> request.encode(client.notAfterMillis(request.routingKey())))
+            .toList();
     long bytes = commands.stream().mapToLong(Bytes::length).sum();
     memory.use(bytes);
     var calls = new ConcurrentCalls(client.timeouts);
@@ -97,6 +122,9 @@ public final class TransactionClient implements Partitioner {
     var outcomes = unknownOutcomes(requests.size());
     calls.await((i, reply) -> outcomes.set(i, prepareOutcome(reply, throttled)));
     memory.release(bytes);
+    for (int i = 0; i < requests.size(); i++) {
+      client.learnClock(requests.get(i).routingKey(), outcomes.get(i));
+    }
     return outcomes;
   }
 
@@ -116,7 +144,7 @@ public final class TransactionClient implements Partitioner {
   /**
    * Sends Decide or Finish commands. Other requests wait for the locks that these release, so they
    * get at least half a request timeout after the deadline, are retried when throttled, and are
-   * never refused memory.
+   * never refused memory. An outcome is Expired only if no copy of its command can take effect.
    */
   public List<@Nullable Outcome> resolve(
       List<Request> requests, long deadlineNanos, RequestMemory memory) {
@@ -127,22 +155,32 @@ public final class TransactionClient implements Partitioner {
                 deadlineNanos - now,
                 TimeUnit.MILLISECONDS.toNanos(client.limits.deadlineMillis()) / 2);
     var calls = new ConcurrentCalls(client.timeouts);
+    var loops = new ArrayList<RetryLoop>(requests.size());
     for (var request : requests) {
-      calls.start(loop(request.routingKey(), true, untilNanos, memory), write(request.encode()));
+      loops.add(loop(request.routingKey(), true, untilNanos, memory));
+      calls.start(loops.getLast(), write(request.encode()));
     }
     var outcomes = unknownOutcomes(requests.size());
-    calls.await(
-        (i, reply) -> outcomes.set(i, resolveOutcome(requests.get(i), reply, untilNanos, memory)));
+    calls.await((i, reply) ->
+        outcomes.set(i, resolveOutcome(requests.get(i), loops.get(i), reply, untilNanos, memory)));
     return outcomes;
   }
 
   private @Nullable Outcome resolveOutcome(
-      Request request, Supplier<StorageReply> first, long untilNanos, RequestMemory memory) {
+      Request request,
+      RetryLoop firstLoop,
+      Supplier<StorageReply> first,
+      long untilNanos,
+      RequestMemory memory) {
     var backoff = new RetryBackoff(client.limits, untilNanos);
     var reply = first;
-    while (true) {
+    for (boolean repeated = false; ; repeated = true) {
       try {
         var outcome = outcome(reply.get());
+        if (outcome instanceof Outcome.Expired) {
+          boolean learned = client.learnClock(request.routingKey(), outcome);
+          return learned && !repeated && !firstLoop.mayHaveBeenApplied() ? outcome : null;
+        }
         // Stale means that the leader has not raised its partition to the cluster version yet.
         if (!(outcome instanceof Outcome.Stale) || !backoff.pause(false)) {
           return outcome;

@@ -287,13 +287,28 @@ final class Delivery {
     if (options.recordAgeMaxSeconds() < 0) {
       return piece;
     }
-    long oldest = System.currentTimeMillis() - options.recordAgeMaxSeconds() * 1_000L;
-    int old = 0;
-    while (old < piece.events().size() && piece.events().get(old).millis() < oldest) {
-      old++;
+    int old = countOld(piece, System.currentTimeMillis());
+    if (old > 0) {
+      old = Math.min(old, countOldAtStorage(piece));
     }
     return giveUp(
         piece, old, Reason.AGE, "older than " + options.recordAgeMaxSeconds() + " seconds");
+  }
+
+  private int countOld(Piece piece, long nowMillis) {
+    long oldest = nowMillis - options.recordAgeMaxSeconds() * 1_000L;
+    return (int) piece.events().stream().takeWhile(event -> event.millis() < oldest).count();
+  }
+
+  /** The router's clock alone must not discard records, because it may be wrong. */
+  private int countOldAtStorage(Piece piece) {
+    try {
+      long nowMillis = source.read(shard, piece.events().getFirst().at(), 0, 0).deletionMillis();
+      return nowMillis == 0 ? piece.events().size() : countOld(piece, nowMillis);
+    } catch (RequestException e) {
+      LOG.debug("Cannot check the age of records in shard {}: {}", shard, e.getMessage());
+      return 0;
+    }
   }
 
   private Piece withoutTrimmed(Piece piece)

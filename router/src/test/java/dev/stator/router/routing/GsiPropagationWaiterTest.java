@@ -109,9 +109,9 @@ class GsiPropagationWaiterTest {
   void theLatestWriteToEachPartitionIsAwaitedOnce() {
     partitions.cut(BORDER, 0);
     partitions.publish();
-    client.write(INDEXED, FIRST, COMMAND, RequestMemory.unlimited());
-    client.write(INDEXED, SECOND, COMMAND, RequestMemory.unlimited());
-    client.write(INDEXED, FIRST, COMMAND, RequestMemory.unlimited());
+    client.write(INDEXED, FIRST, _ -> COMMAND, RequestMemory.unlimited());
+    client.write(INDEXED, SECOND, _ -> COMMAND, RequestMemory.unlimited());
+    client.write(INDEXED, FIRST, _ -> COMMAND, RequestMemory.unlimited());
     readIndex();
     assertEquals(2, awaited.size());
     assertTrue(
@@ -123,7 +123,7 @@ class GsiPropagationWaiterTest {
 
   @Test
   void afterASplitTheNewPartitionsAreAsked() {
-    client.write(INDEXED, FIRST, COMMAND, RequestMemory.unlimited());
+    client.write(INDEXED, FIRST, _ -> COMMAND, RequestMemory.unlimited());
     partitions.cut(BORDER, 2);
     readIndex();
     assertEquals(
@@ -136,19 +136,19 @@ class GsiPropagationWaiterTest {
   @Test
   void aLaggingIndexIsReadAfterATimeout() {
     ships = false;
-    client.write(INDEXED, FIRST, COMMAND, RequestMemory.unlimited());
+    client.write(INDEXED, FIRST, _ -> COMMAND, RequestMemory.unlimited());
     readIndex();
     assertFalse(awaited.isEmpty(), "the read waited for the index");
   }
 
   @Test
   void noPartitionIsAskedUnlessNecessary() {
-    client.write(PLAIN, FIRST, COMMAND, RequestMemory.unlimited());
+    client.write(PLAIN, FIRST, _ -> COMMAND, RequestMemory.unlimited());
     read(client, PLAIN, 0);
-    client.write(INDEXED, FIRST, COMMAND, RequestMemory.unlimited());
+    client.write(INDEXED, FIRST, _ -> COMMAND, RequestMemory.unlimited());
     read(client, INDEXED, 0);
     var realistic = client(false);
-    realistic.write(INDEXED, FIRST, COMMAND, RequestMemory.unlimited());
+    realistic.write(INDEXED, FIRST, _ -> COMMAND, RequestMemory.unlimited());
     read(realistic, INDEXED, INDEX);
     assertEquals(List.of(), awaited);
   }

@@ -43,6 +43,6 @@ abstract class StorageClientFixture {
   }
 
   Outcome write() {
-    return client.write(TABLE, KEY, COMMAND, RequestMemory.unlimited());
+    return client.write(TABLE, KEY, _ -> COMMAND, RequestMemory.unlimited());
   }
 }

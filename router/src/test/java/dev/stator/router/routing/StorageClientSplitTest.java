@@ -39,15 +39,15 @@ class StorageClientSplitTest extends StorageClientFixture {
     var slow = client(limits(NEVER, NEVER, NEVER));
     afterTheSplit("n1", () -> new StorageReply.NotLeader("n2"));
     nodes.answers("n2", WRITTEN);
-    assertEquals(APPLIED, slow.write(TABLE, KEY, COMMAND, RequestMemory.unlimited()));
+    assertEquals(APPLIED, slow.write(TABLE, KEY, _ -> COMMAND, RequestMemory.unlimited()));
     assertEquals(List.of("n1", "n2"), nodes.asked, "the child's first leader comes first");
     assertEquals(
         List.of(new StorageCall.Write(7, COMMAND), new StorageCall.Write(8, COMMAND)), nodes.calls);
-    slow.write(TABLE, KEY, COMMAND, RequestMemory.unlimited());
+    slow.write(TABLE, KEY, _ -> COMMAND, RequestMemory.unlimited());
     assertEquals(List.of("n1", "n2", "n2"), nodes.asked, "where it went is remembered");
     assertEquals(1.0, moved());
     nodes.answers("n1", WRITTEN);
-    slow.write(TABLE, Bytes.utf8("a key that stayed"), COMMAND, RequestMemory.unlimited());
+    slow.write(TABLE, Bytes.utf8("a key that stayed"), _ -> COMMAND, RequestMemory.unlimited());
     assertEquals("n1", nodes.asked.getLast());
   }
 
@@ -67,7 +67,8 @@ class StorageClientSplitTest extends StorageClientFixture {
           }
           return time < 21 ? new StorageReply.NotLeader(null) : WRITTEN;
         });
-    assertEquals(APPLIED, client(limits).write(TABLE, KEY, COMMAND, RequestMemory.unlimited()));
+    assertEquals(
+        APPLIED, client(limits).write(TABLE, KEY, _ -> COMMAND, RequestMemory.unlimited()));
     assertEquals(21, times.get());
     assertEquals(1, nodes.calls.stream().filter(call -> call.partitionId() == 7).count());
   }

@@ -59,7 +59,7 @@ class StorageClientThrottlingTest extends StorageClientFixture {
     return client
         .limited(
             _ -> new RequestException(ErrorCode.PROVISIONED_THROUGHPUT_EXCEEDED, "Over the limit"))
-        .write(TABLE, KEY, COMMAND, RequestMemory.unlimited());
+        .write(TABLE, KEY, _ -> COMMAND, RequestMemory.unlimited());
   }
 
   private void throttlesLimitedCalls(String node) {

@@ -26,6 +26,7 @@ final class FakeStream implements StreamSource {
   private boolean enabled = true;
   private int refusals;
   private int defects;
+  volatile long deletionMillis;
 
   private static final class Held {
     private final @Nullable ShardId parent;
@@ -151,7 +152,8 @@ final class FakeStream implements StreamSource {
         shown(shard),
         more ? found.subList(0, count) : found,
         more ? found.get(count).at() : behind,
-        more);
+        more,
+        deletionMillis);
   }
 
   @Override

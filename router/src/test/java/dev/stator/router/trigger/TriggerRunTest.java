@@ -308,6 +308,19 @@ class TriggerRunTest {
   }
 
   @Test
+  void aRouterWhoseClockIsAheadDiscardsOnlyWhatIsOldAtTheStorageNode() throws IOException {
+    options.recordAgeMaxSeconds = 60;
+    stream.deletionMillis = System.currentTimeMillis() - Duration.ofDays(365).toMillis();
+    stream.put(1, stream.deletionMillis - 61_000);
+    stream.put(1, stream.deletionMillis - 1_000);
+    try (var endpoint = new Endpoint(event -> Answer.TAKEN);
+        var rig = new Rig(stream, endpoint, options)) {
+      Await.until("both records are handled", () -> rig.next(1) == 3);
+      assertEquals(List.of(List.of(2L)), endpoint.events());
+    }
+  }
+
+  @Test
   void whatTheStreamKeepsNoMoreIsGivenUp() throws IOException {
     options.pace =
         new Pace(

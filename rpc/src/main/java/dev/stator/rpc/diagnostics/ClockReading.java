@@ -23,7 +23,7 @@ public record ClockReading(long offsetMillis, long errorMillis) {
     return best;
   }
 
-  private static ClockReading sample(LongSupplier remoteMillis) {
+  static ClockReading sample(LongSupplier remoteMillis) {
     long startNanos = System.nanoTime();
     long startMillis = System.currentTimeMillis();
     long remote = remoteMillis.getAsLong();

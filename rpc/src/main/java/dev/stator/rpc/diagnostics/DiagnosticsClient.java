@@ -7,6 +7,7 @@ import dev.stator.proto.wire.NodeDiagnosticsServiceGrpc;
 import dev.stator.proto.wire.ProcessFactsMessage;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -50,6 +51,15 @@ public final class DiagnosticsClient {
         NodeDiagnosticsServiceGrpc.newBlockingStub(channels.apply(address))
             .withDeadlineAfter(seconds(request), TimeUnit.SECONDS)
             .diagnoseNode(request));
+  }
+
+  /** Reads a storage node's clock once. Throws {@link StatusRuntimeException} on failure. */
+  public ClockReading nodeClock(String address, Duration timeout) {
+    var request = DiagnoseRequest.newBuilder().setClockOnly(true).build();
+    var node =
+        NodeDiagnosticsServiceGrpc.newBlockingStub(channels.apply(address))
+            .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return ClockReading.sample(() -> node.diagnoseNode(request).getWallMillis());
   }
 
   public Answer router(AttachedRouter router) {

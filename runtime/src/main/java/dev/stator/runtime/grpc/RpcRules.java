@@ -113,7 +113,8 @@ public final class RpcRules {
         .allow("InspectFeed", ROUTER)
         .allow("ProposeFeedCommand", ROUTER) // only the commands of one consumer
         .allow("AnnounceRouter", ROUTER);
-    new Service(rules, "NodeDiagnosticsService", STORAGE_NODE).allow("DiagnoseNode", ADMIN);
+    new Service(rules, "NodeDiagnosticsService", STORAGE_NODE)
+        .allow("DiagnoseNode", ADMIN, STORAGE_NODE);
     new Service(rules, "ReplicaRecoveryService", STORAGE_NODE)
         .allow("InspectReplicas", CONTROL_PLANE)
         .allow("PromoteSurvivor", CONTROL_PLANE)

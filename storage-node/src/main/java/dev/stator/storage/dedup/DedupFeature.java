@@ -62,7 +62,7 @@ public final class DedupFeature implements PartitionFeature {
     commands.atEntryEnd(entry -> {
       // A frozen partition's outcomes must not expire while they are copied.
       if (!core.ownership().frozen()) {
-        opened.finish(entry.position().index(), entry.clock(), entry.batch());
+        opened.finish(entry);
       }
     });
   }
@@ -121,6 +121,7 @@ public final class DedupFeature implements PartitionFeature {
 
       @Override
       public void importPage(Bytes page, ApplyContext entry) {
+        entry.recordClockJump(); // these outcomes were dated by another clock
         OutcomeRow.decode(page.toArray()).forEach(table()::importOutcome);
       }
     };

@@ -7,13 +7,13 @@ import dev.stator.model.write.SdkAttempt;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.dedup.OutcomeRow.Remembered;
+import dev.stator.storage.partition.ApplyContext;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.partition.ReplicaEnvironment;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.PartitionStore;
-import dev.stator.storage.store.StoreBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +50,16 @@ final class DedupTable implements AutoCloseable {
 
   /** How long a write without a notAfter is remembered. */
   private static final long UNBOUNDED_MILLIS = 600_000;
+
+  /** How long nothing expires after a clock jump: a router's deadline and the client's retries. */
+  static final long JUMP_HOLD_MILLIS = 10_000 + CLIENT_RETRIES_MILLIS;
+
+  /**
+   * An outcome that expires later than this was dated by a wrong clock, and would keep all later
+   * rows from expiring. It is removed, which is safe because leaders reject a deadline so far
+   * ahead.
+   */
+  private static final long LIFETIME_MILLIS_MAX = 3_600_000;
 
   private record Id(long upper, long lower) {
     static Id of(Bytes requestId) {
@@ -182,15 +192,25 @@ final class DedupTable implements AutoCloseable {
   }
 
   /** Ends an entry: writes its outcomes and removes those that have expired. */
-  void finish(long logIndex, long clock, StoreBatch batch) {
+  void finish(ApplyContext entry) {
+    long logIndex = entry.position().index();
+    var batch = entry.batch();
     if (!fresh.isEmpty()) {
       batch.put(
           DedupFeature.OUTCOMES, DedupFeature.OUTCOMES.key(logIndex), OutcomeRow.encode(fresh));
       index(logIndex, fresh);
     }
     clearEntry();
-    long nowMillis = HybridClock.physicalMillis(clock);
-    for (long expired; (expired = index.removeExpired(nowMillis)) != OutcomeIndex.ABSENT; ) {
+    if (entry.clockJumpedWithin(JUMP_HOLD_MILLIS)) {
+      return;
+    }
+    long nowMillis = entry.clockMillis();
+    long latestMillis =
+        entry.semanticsVersion() >= HybridClock.JUMP_RULES_VERSION
+            ? nowMillis + LIFETIME_MILLIS_MAX
+            : Long.MAX_VALUE;
+    for (long expired;
+        (expired = index.removeExpired(nowMillis, latestMillis)) != OutcomeIndex.ABSENT; ) {
       batch.delete(DedupFeature.OUTCOMES, DedupFeature.OUTCOMES.key(expired));
     }
   }

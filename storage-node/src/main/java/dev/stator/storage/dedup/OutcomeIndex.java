@@ -77,12 +77,18 @@ final class OutcomeIndex implements AutoCloseable {
         .add(fingerprint, logIndex -> isRemoved(logIndex) || superseded.test(logIndex));
   }
 
-  /** Removes the oldest row if it expired before the given time. Returns its index or ABSENT. */
-  long removeExpired(long nowMillis) {
-    if (oldestFirst.isEmpty() || oldestFirst.getFirst().untilMillis(removedRows) >= nowMillis) {
+  /**
+   * Removes the oldest row unless it expires between the given times. Returns its index or ABSENT.
+   */
+  long removeExpired(long nowMillis, long latestMillis) {
+    if (oldestFirst.isEmpty()) {
       return ABSENT;
     }
     var oldest = oldestFirst.getFirst();
+    long untilMillis = oldest.untilMillis(removedRows);
+    if (untilMillis >= nowMillis && untilMillis <= latestMillis) {
+      return ABSENT;
+    }
     long logIndex = oldest.logIndex(removedRows++);
     if (removedRows == oldest.rows()) {
       oldestFirst.removeFirst().release();

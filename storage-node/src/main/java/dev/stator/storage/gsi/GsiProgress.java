@@ -19,7 +19,7 @@ public final class GsiProgress {
   private volatile Map<Integer, StoredBackfill> backfills = Map.of();
   private volatile Runnable onChange = () -> {};
   private volatile long propagated;
-  private volatile long pendingSinceMillis;
+  private volatile @Nullable Long pendingSinceNanos;
   private final List<Waiter> waiters = new ArrayList<>();
 
   private record Waiter(long stamp, CompletableFuture<Void> reached) {}
@@ -29,7 +29,7 @@ public final class GsiProgress {
     appended = last == null ? 0 : last.stamp();
     this.backfills = backfills;
     propagated = 0;
-    pendingSinceMillis = 0;
+    nothingPending();
   }
 
   /** Records the stamp of the last change that an entry has queued. */
@@ -66,17 +66,19 @@ public final class GsiProgress {
     return appended;
   }
 
-  /**
-   * Sets the time of the oldest change that this leader has not propagated, or 0 if there is none.
-   */
-  public void pendingSince(long millis) {
-    pendingSinceMillis = millis;
+  /** Sets the current age of the oldest change that this leader has not propagated. */
+  public void pendingFor(long ageMillis) {
+    pendingSinceNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis));
+  }
+
+  public void nothingPending() {
+    pendingSinceNanos = null;
   }
 
   /** Returns the age of the oldest change that this leader has not propagated. */
   public long lagMillis() {
-    long since = pendingSinceMillis;
-    return since == 0 ? 0 : Math.max(0, System.currentTimeMillis() - since);
+    var since = pendingSinceNanos;
+    return since == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
   }
 
   /** Whether any queued change is not known to be propagated. */

@@ -1,129 +1,217 @@
 package dev.stator.storage.health;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import dev.stator.model.write.Expiry;
+import dev.stator.runtime.clock.RetentionClock;
+import dev.stator.storage.partition.HybridClock;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the node's wall clock while it can be trusted.
+ * Provides the node's wall clock while it can be trusted. Thread-safe.
  *
- * <p>A leader's timestamps advance its partition's clock permanently. A clock that is far ahead
- * would end retry windows, expire items and win over writes from other regions. A node that is more
- * than half a second from the median of all nodes therefore writes no timestamps and leads nothing
- * until its clock is correct again.
+ * <p>A leader's timestamps advance its partition's clock permanently. A node therefore writes no
+ * timestamps, accepts no writes and deletes nothing by age until other nodes have confirmed its
+ * clock ({@link ClockConfirmer}). It needs a new confirmation when the wall clock jumps against the
+ * monotonic clock, or the control plane finds it more than half a second from the median of all
+ * nodes.
  *
- * <p>The node learns its offset at most twice a second. It detects a jump of the same size in
- * between by comparing the wall clock with the monotonic clock, and distrusts the clock until the
- * control plane confirms it.
- *
- * <p>A starting node trusts its clock, because it must serve without the control plane. Work that
- * deletes data by age waits for the confirmation.
+ * <p>Nodes that jump together confirm each other. Deletion by age is then held back ({@link
+ * RetentionClock}). Timestamps follow such a jump at once, because the machine may have slept,
+ * unless it is too large for that.
  */
-public final class ClockGuard implements LongSupplier {
+public final class ClockGuard {
   private static final Logger LOG = LoggerFactory.getLogger(ClockGuard.class);
-  private static final long OFFSET_MILLIS_MAX = 500;
+  private static final long OFFSET_MILLIS_MAX = Expiry.CLOCKS_APART_MILLIS;
   private static final long TRUSTED_AGAIN_MILLIS = 250;
 
+  /** How long the control plane's objection counts, so that its outage does not prolong it. */
+  private static final long OBJECTION_MILLIS = 3_000;
+
   /**
-   * The first answers are unreliable. They may refer to a report in flight or the two before it, or
-   * come from a control plane that has not heard from other nodes yet.
+   * Timestamps follow a larger forward jump only after it has lasted for {@link #SETTLE_MILLIS}.
    */
-  private static final int ANSWERS_TO_TRUST = 4;
+  static final long SLEEP_MILLIS_MAX = Duration.ofDays(30).toMillis();
+
+  static final long SETTLE_MILLIS = Duration.ofMinutes(10).toMillis();
 
   private final LongSupplier wallClock;
   private final LongSupplier nanoClock;
+  private final RetentionClock retention;
 
-  /** The last reading at which the clock was correct, or null while it is not trusted. */
-  private final AtomicReference<@Nullable Reading> lastTrusted = new AtomicReference<>();
+  /** Null while the clock is not trusted. */
+  private volatile @Nullable Trust trust;
 
-  /** The number of consecutive answers that confirmed the clock. */
-  private final AtomicInteger confirmations = new AtomicInteger();
+  /** A reading from before any jump that has not settled yet. */
+  private @Nullable Reading settled;
+
+  private long objectionEndMillis = Long.MIN_VALUE;
+  private long approvals;
 
   /** The wall clock and the monotonic clock at one moment. */
-  private record Reading(long wallMillis, long nanos) {
+  record Reading(long wallMillis, long monotonicMillis) {
     /**
      * Returns how much further the wall clock advanced than the monotonic clock until a later
      * reading.
      */
     long jumpMillis(Reading later) {
-      return later.wallMillis - wallMillis - (later.nanos - nanos) / 1_000_000;
+      return later.wallMillis - wallMillis - (later.monotonicMillis - monotonicMillis);
     }
   }
 
-  public ClockGuard(LongSupplier wallClock, LongSupplier nanoClock) {
+  /**
+   * @param since the start of the period in which timestamps have had no jump
+   * @param checked the last reading at which the clock was correct
+   * @param ignoredMillis the forward jump that timestamps do not follow yet
+   */
+  private record Trust(Reading since, Reading checked, long ignoredMillis) {}
+
+  public ClockGuard(LongSupplier wallClock, LongSupplier nanoClock, RetentionClock retention) {
     this.wallClock = wallClock;
     this.nanoClock = nanoClock;
-    lastTrusted.set(read());
+    this.retention = retention;
   }
 
   /** Receives this node's clock offset from the control plane. */
-  public void offset(long millis) {
-    long off = Math.abs(millis);
-    var before = lastTrusted.get();
+  public synchronized void offset(long millis) {
     var now = read();
-    if (before == null) {
-      if (off >= TRUSTED_AGAIN_MILLIS) {
-        confirmations.set(0);
-      } else if (confirmations.incrementAndGet() >= ANSWERS_TO_TRUST) {
-        LOG.info("This node's clock is trusted again");
-        lastTrusted.set(now);
+    var current = trustAt(now);
+    if (Math.abs(millis) > OFFSET_MILLIS_MAX
+        || (now.monotonicMillis < objectionEndMillis && Math.abs(millis) >= TRUSTED_AGAIN_MILLIS)) {
+      objectionEndMillis = now.monotonicMillis + OBJECTION_MILLIS;
+      distrust("is " + millis + " ms from the median of all nodes");
+      return;
+    }
+    objectionEndMillis = Long.MIN_VALUE;
+    approvals++;
+    if (current != null) {
+      trust = new Trust(current.since, now, current.ignoredMillis);
+    }
+  }
+
+  /** Returns how often the control plane has found the clock correct. */
+  synchronized long approvals() {
+    return approvals;
+  }
+
+  /**
+   * Trusts the clock, which other nodes agreed with after {@code asked}, unless it has jumped
+   * since.
+   */
+  synchronized void confirm(Reading asked) {
+    var now = read();
+    if (now.monotonicMillis < objectionEndMillis
+        || Math.abs(asked.jumpMillis(now)) > OFFSET_MILLIS_MAX) {
+      return;
+    }
+    if (settled == null) {
+      settled = now;
+    } else {
+      LOG.info("This node's clock is trusted again");
+    }
+    long jumpMillis = settled.jumpMillis(now);
+    trust = new Trust(now, now, jumpMillis > SLEEP_MILLIS_MAX ? jumpMillis : 0);
+  }
+
+  /**
+   * Accepts a jump that has lasted, and saves the time for deletion. Call it often; it may block.
+   */
+  void update() {
+    settle();
+    retention.update(trustedMillis());
+  }
+
+  private synchronized void settle() {
+    var now = read();
+    var current = trustAt(now);
+    if (current != null && now.monotonicMillis - current.since.monotonicMillis >= SETTLE_MILLIS) {
+      settled = now;
+      if (current.ignoredMillis != 0) {
+        trust = new Trust(now, now, 0);
       }
-    } else if (off > OFFSET_MILLIS_MAX) {
-      distrust(before, millis + " ms off the median of all nodes");
-    } else if (checkForJump(before, now)) {
-      lastTrusted.compareAndSet(before, now);
-      confirmations.incrementAndGet();
     }
   }
 
-  private boolean checkForJump(Reading before, Reading now) {
-    long jump = before.jumpMillis(now);
-    if (Math.abs(jump) <= OFFSET_MILLIS_MAX) {
-      return true;
+  private @Nullable Trust trustAt(Reading now) {
+    var current = trust;
+    if (current == null) {
+      return null;
     }
-    distrust(before, "off after a jump of " + jump + " ms");
-    return false;
+    long jumpMillis = current.checked.jumpMillis(now);
+    if (Math.abs(jumpMillis) > OFFSET_MILLIS_MAX) {
+      distrust("jumped by " + jumpMillis + " ms");
+      return null;
+    }
+    return current;
   }
 
-  private void distrust(Reading before, String why) {
-    if (lastTrusted.compareAndSet(before, null)) {
-      confirmations.set(0);
+  private synchronized void distrust(String reason) {
+    if (trust != null) {
+      trust = null;
       LOG.warn(
-          "This node's clock is {}, so the node gives up its leaderships and rejects writes", why);
+          "This node's clock {}. It rejects writes until other nodes confirm its time", reason);
     }
   }
 
   public boolean trusted() {
-    return getAsLong() != 0;
+    return trustedMillis() != 0;
   }
 
-  /**
-   * Returns the time for deleting data by age, in milliseconds since 1970, or 0 if the clock is not
-   * confirmed.
-   */
-  public long confirmedMillis() {
-    long millis = getAsLong();
-    return confirmations.get() >= ANSWERS_TO_TRUST ? millis : 0;
+  /** Returns the wall clock in milliseconds since 1970, or 0 if it is not trusted. */
+  long trustedMillis() {
+    var now = read();
+    return trustAt(now) == null ? 0 : now.wallMillis;
   }
 
+  /** Returns the time for a partition's entries, or 0 if the clock is not trusted. */
+  long timestampMillis(long partitionMillis) {
+    var now = read();
+    var current = trustAt(now);
+    if (current == null) {
+      return 0;
+    }
+    long withoutJump = now.wallMillis - current.ignoredMillis;
+    // A partition that is far ahead of the old time shows that the jump was a correction.
+    return partitionMillis - withoutJump > SLEEP_MILLIS_MAX ? now.wallMillis : withoutJump;
+  }
+
+  /** Whether the node started or its clock jumped recently, and after this time. */
+  boolean mayHaveJumpedSince(long partitionMillis) {
+    var current = trust;
+    if (current == null) {
+      return true;
+    }
+    if (partitionMillis >= current.since.wallMillis - HybridClock.STEP_MILLIS_MAX) {
+      return false;
+    }
+    long elapsedMillis = monotonicMillis() - current.since.monotonicMillis;
+    long firstTimestamp = timestampMillis(partitionMillis) - elapsedMillis;
+    return elapsedMillis < SETTLE_MILLIS
+        && firstTimestamp - partitionMillis > HybridClock.STEP_MILLIS_MAX;
+  }
+
+  /** Returns the time for deleting data by age, or 0 if the clock is not trusted. */
+  public long deletionMillis() {
+    return retention.deletionMillis(trustedMillis());
+  }
+
+  /** Returns how much longer deletion by age is held back after a jump, or 0. */
+  public long holdRemainingMillis() {
+    return Math.max(0, retention.hold().remainingMillis());
+  }
+
+  /** Returns the wall clock, whether or not it is trusted. */
   public long wallMillis() {
     return wallClock.getAsLong();
   }
 
-  /**
-   * Returns the time for log entries, in milliseconds since 1970, or 0 if the clock is not trusted.
-   */
-  @Override
-  public long getAsLong() {
-    var before = lastTrusted.get();
-    var now = read();
-    return before != null && checkForJump(before, now) ? now.wallMillis : 0;
+  long monotonicMillis() {
+    return nanoClock.getAsLong() / 1_000_000;
   }
 
-  private Reading read() {
-    return new Reading(wallClock.getAsLong(), nanoClock.getAsLong());
+  Reading read() {
+    return new Reading(wallMillis(), monotonicMillis());
   }
 }

@@ -22,6 +22,7 @@ public final class NodeMonitor implements AutoCloseable {
   private final AtomicInteger turn = new AtomicInteger();
   private final BackgroundLoop loop = new BackgroundLoop("node-monitor", this::check);
   private final BackgroundLoop reopenLoop = new BackgroundLoop("replica-reopener", this::reopen);
+  private boolean ledUntrusted;
 
   public NodeMonitor(DiskGuard disk, ClockGuard clock, Replicas replicas) {
     this.disk = disk;
@@ -36,9 +37,14 @@ public final class NodeMonitor implements AutoCloseable {
 
   private Duration check() {
     disk.measure();
-    if (!clock.trusted()) {
+    boolean leadsUntrusted =
+        !clock.trusted()
+            && replicas.all().stream().anyMatch(each -> each.partition().log().servingTerm() != 0);
+    // A correct clock is usually confirmed before the second check.
+    if (leadsUntrusted && ledUntrusted) {
       transferLeaderships();
     }
+    ledUntrusted = leadsUntrusted;
     if (disk.full()) {
       flushDeletions();
     } else {

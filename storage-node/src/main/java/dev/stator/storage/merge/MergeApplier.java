@@ -210,6 +210,7 @@ final class MergeApplier {
   private void mergeState(CopiedFacts facts, StoredRange neighbour, ApplyContext entry) {
     var hooks = core.features().mergeHooks(MergeHooks.class);
     entry.raiseClock(facts.clock());
+    entry.recordClockJump(); // the neighbour's rows were dated by another clock
     hooks.forEach(each -> each.beforeTables(facts, entry));
     mergeTables(facts, neighbour, entry);
     hooks.forEach(each -> each.afterTables(facts, neighbour, entry));

@@ -57,6 +57,14 @@ final class NodeMetrics extends Collector {
         "stator_node_clock_trusted",
         "0 if clock skew or a clock jump prevents this node from leading, otherwise 1",
         clock.trusted() ? 1 : 0);
+    families.node(
+        "stator_node_deletion_hold_seconds",
+        "Time for which deletion by age is still held back after a clock jump, or 0",
+        clock.holdRemainingMillis() / 1e3);
+    families.gauge(
+        "stator_partition_clock_lead_seconds",
+        "How far the partition clock is ahead of this node's clock, or 0",
+        r -> r.state().clockLeadMillis() / 1e3);
     return families.samples();
   }
 

@@ -2,6 +2,7 @@ package dev.stator.storage.node;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.proto.cluster.NodeIdentity;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.proto.cluster.ReplicaReport;
@@ -16,6 +17,9 @@ import java.util.Set;
 
 /** Builds the replica reports for heartbeats and status requests. */
 final class ReplicaReports {
+  /** Clocks that are trusted can differ by this much. */
+  private static final long LEAD_MILLIS_IGNORED = 2_000;
+
   private final NodeIdentity node;
   private final Replicas replicas;
   private final ClockGuard clock;
@@ -50,7 +54,25 @@ final class ReplicaReports {
       }
     }
     return new NodeReport(
-        node.nodeId(), clock.wallMillis(), reports, ClusterVersion.supported(), plantedBugs);
+        node.nodeId(),
+        clock.wallMillis(),
+        reports,
+        ClusterVersion.supported(),
+        plantedBugs,
+        clockReport());
+  }
+
+  private ClockReport clockReport() {
+    long leadMillis = 0;
+    long partitionId = 0;
+    for (var replica : replicas.all()) {
+      long millis = replica.state().clockLeadMillis();
+      if (millis > Math.max(leadMillis, LEAD_MILLIS_IGNORED)) {
+        leadMillis = millis;
+        partitionId = replica.partition().partitionId();
+      }
+    }
+    return new ClockReport(clock.trusted(), clock.holdRemainingMillis(), leadMillis, partitionId);
   }
 
   private static ReplicaReport report(long partitionId, OpenReplica replica) {

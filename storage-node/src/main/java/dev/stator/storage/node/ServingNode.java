@@ -11,6 +11,7 @@ import dev.stator.replication.RatisReplication;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicationConfig;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryUse;
@@ -21,9 +22,12 @@ import dev.stator.storage.encryption.EncryptionService;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
+import dev.stator.storage.health.ClockConfirmer;
 import dev.stator.storage.health.ClockGuard;
 import dev.stator.storage.health.DiskGuard;
+import dev.stator.storage.health.GuardedReplicaClock;
 import dev.stator.storage.health.NodeMonitor;
+import dev.stator.storage.health.PeerClocks;
 import dev.stator.storage.health.ReplicaReadiness;
 import dev.stator.storage.heat.HeatService;
 import dev.stator.storage.partition.PartitionStateMachine;
@@ -77,6 +81,7 @@ final class ServingNode implements AutoCloseable {
   private final SnapshotFetcher fetcher;
   private final DiskGuard disk;
   private final ClockGuard clock;
+  private final ClockConfirmer confirmer;
   private final @Nullable EncryptionService encryption;
   private final Closing closing = new Closing();
 
@@ -136,7 +141,11 @@ final class ServingNode implements AutoCloseable {
     this.features = PlantedBugs.decorate(Features.STANDARD, config.plantedBugs(), config.az());
     this.failpoints = PlantedBugs.failpoints(config.plantedBugs(), config.data());
     this.disk = new DiskGuard(identity.nodeId(), folder.root(), config.limits());
-    this.clock = new ClockGuard(System::currentTimeMillis, System::nanoTime);
+    this.clock =
+        new ClockGuard(
+            System::currentTimeMillis,
+            System::nanoTime,
+            RetentionClock.open(folder.root(), config.durable(), System::nanoTime));
     var verifier =
         Executors.newFixedThreadPool(
             Math.max(2, Runtime.getRuntime().availableProcessors() / 4),
@@ -153,6 +162,8 @@ final class ServingNode implements AutoCloseable {
             (id, replica, hasBase) -> state(id, replica, hasBase, resources, verifier),
             (id, log, state) -> partition(id, log, state, calls));
     this.replication = replication;
+    this.confirmer =
+        new ClockConfirmer(clock, new PeerClocks(identity.nodeId(), replicas, channels)::compare);
     this.readiness = ReplicaReadiness.of(identity.nodeId(), config.electionTimeout(), replicas);
     this.reports = new ReplicaReports(identity, replicas, clock, config.plantedBugs());
     this.recovery = new SurvivorPromoter(identity, replicas, replication.recovery());
@@ -223,7 +234,7 @@ final class ServingNode implements AutoCloseable {
             hasBase,
             resources,
             config.memory().account(MemoryUse.DEDUPLICATION),
-            clock,
+            new GuardedReplicaClock(clock),
             fetcher,
             verifier,
             fault -> stop(partitionId, fault),
@@ -274,6 +285,7 @@ final class ServingNode implements AutoCloseable {
     var watcher = new NodeMonitor(disk, clock, replicas);
     closing.add(watcher);
     watcher.start();
+    closing.add(confirmer).start();
 
     var upgrader = new SemanticsUpgrader(replicas, versionFile);
     closing.add(upgrader);

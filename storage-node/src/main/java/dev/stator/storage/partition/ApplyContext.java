@@ -5,10 +5,12 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.tail.RowChange;
 import dev.stator.replication.LogPosition;
+import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.row.RowFamilies;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.RowFormat;
 import dev.stator.storage.row.RowFormat.Row;
+import dev.stator.storage.row.StoredLong;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.row.StoredVoters;
@@ -47,6 +49,7 @@ public final class ApplyContext {
   private final List<RowChange> changedRows = new ArrayList<>();
   private StoredRange range;
   private long clock;
+  private long lastJumpMillis;
   private long itemBytes;
 
   /** The state of the replica before an entry. */
@@ -58,7 +61,13 @@ public final class ApplyContext {
       int semanticsVersion) {}
 
   ApplyContext(
-      LogPosition position, long physicalMillis, int commands, Start start, RowFamilies families) {
+      LogPosition position,
+      long physicalMillis,
+      int commands,
+      Start start,
+      RowFamilies families,
+      long lastJumpMillis) {
+    this.lastJumpMillis = lastJumpMillis;
     this.position = position;
     this.physicalMillis = physicalMillis;
     this.alone = commands == 1;
@@ -116,7 +125,7 @@ public final class ApplyContext {
     return new Outcome.Moved(range.rangeEpoch());
   }
 
-  /** Returns the proposer's wall clock in milliseconds since 1970, or 0 if it was not trusted. */
+  /** Returns the proposer's timestamp in milliseconds since 1970, or 0 if it was not trusted. */
   public long physicalMillis() {
     return physicalMillis;
   }
@@ -139,7 +148,35 @@ public final class ApplyContext {
 
   /** Advances the clock to at least {@code time}. */
   public void raiseClock(long time) {
+    long beforeMillis = clockMillis();
     clock = Math.max(clock, time);
+    if (clockMillis() - beforeMillis > HybridClock.STEP_MILLIS_MAX) {
+      recordClockJump();
+    }
+  }
+
+  /** Returns {@link #clock} in milliseconds since 1970. */
+  public long clockMillis() {
+    return HybridClock.physicalMillis(clock);
+  }
+
+  /** Records that the clock no longer tells the age of the rows that exist now. */
+  public void recordClockJump() {
+    if (semanticsVersion >= HybridClock.JUMP_RULES_VERSION) {
+      lastJumpMillis = clockMillis();
+      batch.put(CoreFamilies.CLOCK_JUMP, StoredLong.encode(lastJumpMillis));
+    }
+  }
+
+  /**
+   * Whether the clock jumped within this period. Rows that must last that long cannot expire yet.
+   */
+  public boolean clockJumpedWithin(long millis) {
+    return lastJumpMillis != 0 && clockMillis() - lastJumpMillis <= millis;
+  }
+
+  long lastJumpMillis() {
+    return lastJumpMillis;
   }
 
   /** Declares one use of a row. All commands declare their rows before the first is applied. */

@@ -1,5 +1,6 @@
 package dev.stator.storage.partition;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
@@ -27,6 +28,7 @@ final class EntryApplier {
   private final DigestHistory digests = new DigestHistory();
   private int semanticsVersion;
   private RowFamilies families;
+  private long lastJumpMillis;
 
   EntryApplier(ReplicaEnvironment environment, PartitionCore core) {
     this.environment = environment;
@@ -34,6 +36,8 @@ final class EntryApplier {
     this.commands = new CommandTable(() -> core.ownership().frozen());
     this.semanticsVersion = supported(core.store().semanticsVersion());
     this.families = core.features().families().atVersion(semanticsVersion);
+    this.lastJumpMillis =
+        StoredLong.decode(core.store().get(Bytes.wrap(CoreFamilies.CLOCK_JUMP.key())), 0);
     var position = core.store().position();
     if (position.digestIndex() >= 0) {
       digests.remember(position.digestIndex(), position.digest());
@@ -86,7 +90,16 @@ final class EntryApplier {
       Consumer<StoredPosition> onCommit) {
     digests.compare(stamp.digestIndex(), stamp.digest());
     var entry =
-        new ApplyContext(position, stamp.physicalMillis(), entryCommands.size(), start, families);
+        new ApplyContext(
+            position,
+            stamp.physicalMillis(),
+            entryCommands.size(),
+            start,
+            families,
+            lastJumpMillis);
+    if (stamp.afterJump()) {
+      entry.recordClockJump();
+    }
     entryCommands.forEach(command -> commands.rowKeys(command).forEach(entry::declare));
     var outcomes = new ArrayList<Outcome>(entryCommands.size());
     for (var command : entryCommands) {
@@ -106,6 +119,7 @@ final class EntryApplier {
         new StoredPosition(
             position.term(), position.index(), entry.clock(), position.index(), batch.digest());
     core.store().commit(batch, after);
+    lastJumpMillis = entry.lastJumpMillis();
     digests.remember(position.index(), after.digest());
     onCommit.accept(after);
     entry.committed();

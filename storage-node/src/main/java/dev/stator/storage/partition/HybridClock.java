@@ -8,6 +8,12 @@ package dev.stator.storage.partition;
  * clock.
  */
 public final class HybridClock {
+  /** The semantics version that added the rules for clocks that jump or lead. */
+  public static final int JUMP_RULES_VERSION = 3;
+
+  /** A larger step of the clock is a jump, unless that much time is known to have passed. */
+  public static final long STEP_MILLIS_MAX = 5_000;
+
   private static final int COUNTER_BITS = 18;
 
   private HybridClock() {}

@@ -39,8 +39,8 @@ public final class ItemWriteApplier {
       return entry.moved();
     }
     long notAfterMillis = command.notAfterMillis();
-    if (notAfterMillis != 0 && HybridClock.physicalMillis(entry.clock()) > notAfterMillis) {
-      return new Outcome.Expired();
+    if (notAfterMillis != 0 && entry.clockMillis() > notAfterMillis) {
+      return new Outcome.Expired(entry.clockMillis());
     }
     int limit = command.entryItemBytesMax();
     if (limit != 0 && entry.itemBytes() >= limit) {

@@ -148,7 +148,11 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   @Override
   public byte[] stamp() {
     var now = applied;
-    return new EntryStamp(physicalMillis(), now.digestIndex(), now.digest()).encode();
+    long millis = physicalMillis();
+    boolean afterJump =
+        semanticsVersion >= HybridClock.JUMP_RULES_VERSION
+            && environment.clock().mayHaveJumpedSince(clockMillis());
+    return new EntryStamp(millis, now.digestIndex(), now.digest(), afterJump).encode();
   }
 
   @Override
@@ -188,7 +192,23 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
 
   /** Returns the time that an entry proposed now would carry, or 0 if the clock is not trusted. */
   public long physicalMillis() {
-    return environment.physicalMillis().getAsLong();
+    return environment.clock().entryMillis(clockMillis());
+  }
+
+  /** Returns the partition clock after the last applied entry, in milliseconds since 1970. */
+  public long clockMillis() {
+    return HybridClock.physicalMillis(applied.clock());
+  }
+
+  /** Returns how far the partition clock is ahead of the node's trusted clock, or 0. */
+  public long clockLeadMillis() {
+    long nowMillis = environment.clock().millis();
+    return nowMillis == 0 ? 0 : Math.max(0, clockMillis() - nowMillis);
+  }
+
+  /** Returns the time for deleting data by age, or 0 if the clock is not trusted. */
+  public long deletionMillis() {
+    return environment.clock().deletionMillis();
   }
 
   @Override

@@ -6,15 +6,12 @@ import dev.stator.storage.store.ReplicaFolder;
 import dev.stator.storage.store.StoreResources;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * What a node provides to one replica.
  *
  * @param hasBase whether the store was given a range when it was created. If so, a store without a
  *     range has been lost
- * @param physicalMillis the time that this node writes into entries; 0 while its clock is not
- *     trusted
  * @param background runs long scans, such as verifications
  * @param onFault receives a failure that stops the replica
  * @param onReshape called when the range, the children, the freeze or the voters may have changed;
@@ -28,7 +25,7 @@ public record ReplicaEnvironment(
     boolean hasBase,
     StoreResources resources,
     MemoryAccount deduplicationMemory,
-    LongSupplier physicalMillis,
+    ReplicaClock clock,
     SnapshotSource snapshots,
     Executor background,
     Consumer<Throwable> onFault,

@@ -85,6 +85,12 @@ public final class CoreFamilies {
               OnDrop.BY_OWNER)
           .since(2);
 
+  /** The partition clock after its last jump, in milliseconds. A merge counts as a jump. */
+  public static final RowFamily CLOCK_JUMP =
+      RowFamily.of(
+              "clock jump", Layout.SINGLE_ROW, 0x4c, OnSplit.COPIED, OnMerge.REWRITTEN, OnDrop.KEPT)
+          .since(3);
+
   /** Items, and the local index rows and sizes of their collections. */
   public static final RowFamily ITEM = RowFamily.keyed("item", Layout.KEYSPACE, 0x10);
 
@@ -100,6 +106,7 @@ public final class CoreFamilies {
           BASE,
           SEMANTICS_VERSION,
           TABLE_ACCESS,
+          CLOCK_JUMP,
           ITEM);
 
   private CoreFamilies() {}

@@ -13,6 +13,7 @@ import dev.stator.proto.log.ReplicaCommand;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.replication.Proposal;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.row.StoreException;
@@ -21,6 +22,7 @@ import dev.stator.storage.store.CacheMissException;
 import dev.stator.storage.store.StoreClosedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the writes of one replica and proposes them to its log. A write holds its {@linkplain
@@ -33,6 +35,9 @@ final class PartitionWrites {
 
   /** A write of more weight counts as this much, so that an idle partition always admits it. */
   private static final long WEIGHT_MAX = BYTES_WAITING_MAX / 2;
+
+  /** How far a deadline may be ahead of the partition clock. Its outcome is stored until then. */
+  private static final long DEADLINE_AHEAD_MILLIS_MAX = 60_000;
 
   private static final StorageReply MISSING_KEY =
       new StorageReply.Overloaded(
@@ -65,7 +70,12 @@ final class PartitionWrites {
   }
 
   CompletableFuture<StorageReply> write(Bytes command) {
-    var body = CommandCodec.decode(command).body();
+    var decoded = CommandCodec.decode(command);
+    var rejection = rejectDistantDeadline(storedDeadlineMillis(decoded));
+    if (rejection != null) {
+      return CompletableFuture.completedFuture(rejection);
+    }
+    var body = decoded.body();
     if (state.encrypts() && needsMissingKey(body)) {
       return CompletableFuture.completedFuture(refusedByLeader(MISSING_KEY));
     }
@@ -86,6 +96,41 @@ final class PartitionWrites {
           () -> throughGate(command));
     }
     return writeItem(command, write, true);
+  }
+
+  /**
+   * Returns the deadline until which the command's result may be stored, or 0 to skip the check.
+   */
+  private long storedDeadlineMillis(LogCommand command) {
+    return switch (command.body()) {
+      case LogCommand.WriteItem _ -> command.notAfterMillis();
+      // In earlier versions, the deadline must also suit the clocks of all participants.
+      case TransactionCommand.Decide decide
+          when decide.commit() != null
+              && state.semanticsVersion() >= HybridClock.JUMP_RULES_VERSION ->
+          decide.notAfterMillis();
+      default -> 0;
+    };
+  }
+
+  /**
+   * Tells a router whose clock is ahead the partition's time. Returns null for a usable deadline.
+   */
+  private @Nullable StorageReply rejectDistantDeadline(long notAfterMillis) {
+    long earliestMillis = notAfterMillis - DEADLINE_AHEAD_MILLIS_MAX;
+    if (state.clockMillis() >= earliestMillis) {
+      return null;
+    }
+    long nowMillis = state.physicalMillis();
+    if (nowMillis >= earliestMillis) {
+      return null;
+    }
+    if (nowMillis == 0) {
+      return new StorageReply.NotLeader(null);
+    }
+    return log.servingTerm() == 0
+        ? new StorageReply.NotLeader(log.status().leader())
+        : new StorageReply.Written(new Outcome.Expired(nowMillis));
   }
 
   /** Whether applying the command would stop this replica. After a barrier, apply rejects it. */

@@ -122,7 +122,10 @@ public final class StreamCalls implements CallHandler {
         return reads.moved();
       }
       reads.countServed();
-      return new StorageReply.Changes(ShardReader.page(cursor, from, changesMax, bytesMax));
+      // An untrusted clock must not look like an older release, which sends 0.
+      long deletionMillis = Math.max(1, state.deletionMillis());
+      return new StorageReply.Changes(
+          ShardReader.page(cursor, from, changesMax, bytesMax).withDeletionMillis(deletionMillis));
     }
   }
 }

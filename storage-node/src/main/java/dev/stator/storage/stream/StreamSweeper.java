@@ -5,12 +5,14 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
+import dev.stator.storage.health.ClockGuard;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.store.StoreClosedException;
 import java.time.Duration;
-import java.util.function.LongSupplier;
+import java.util.HashMap;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,8 @@ public final class StreamSweeper implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSweeper.class);
   private static final long PERIOD_MIN_MILLIS = 100;
   private static final long PERIOD_MAX_MILLIS = 60_000;
+  private static final long LEADER_SILENCE_MILLIS_MAX = 2_000;
+  private static final long UNAPPLIED_ENTRIES_MAX = 16;
 
   /**
    * Records can outlive the retention by one such part of it, so that each command removes many.
@@ -30,12 +34,13 @@ public final class StreamSweeper implements FeatureService {
   private static final int PARTS = 24;
 
   private final Replicas replicas;
-  private final LongSupplier physicalMillis;
+  private final ClockGuard clock;
+  private final Map<Long, RecordAges> ages = new HashMap<>();
   private final BackgroundLoop loop = new BackgroundLoop("stream-sweeper", this::sweepAll);
 
   public StreamSweeper(NodeContext node) {
     this.replicas = node.replicas();
-    this.physicalMillis = node.clock()::confirmedMillis;
+    this.clock = node.clock();
   }
 
   @Override
@@ -44,6 +49,7 @@ public final class StreamSweeper implements FeatureService {
   }
 
   private Duration sweepAll() {
+    ages.keySet().removeIf(partitionId -> replicas.get(partitionId) == null);
     long retentionMillis = replicas.map().streamRetentionMillis();
     if (retentionMillis != 0) {
       replicas.all().forEach(replica -> sweep(replica, retentionMillis));
@@ -54,13 +60,30 @@ public final class StreamSweeper implements FeatureService {
 
   private void sweep(OpenReplica replica, long retentionMillis) {
     try {
-      long nowMillis = physicalMillis.getAsLong();
+      long nowMillis = clock.deletionMillis();
       var log = replica.partition().log();
-      if (nowMillis == 0 || !log.status().serving()) {
+      var state = replica.state();
+      var range = state.range();
+      boolean leads = log.status().serving();
+      if (nowMillis == 0
+          || range == null
+          || !(leads || log.isCurrent(LEADER_SILENCE_MILLIS_MAX, UNAPPLIED_ENTRIES_MAX))) {
         return;
       }
-      var planner = new StreamTrimPlanner(replica.state().store());
-      var trim = planner.trim(nowMillis - retentionMillis, retentionMillis / PARTS);
+      var known = ages.computeIfAbsent(replica.partition().partitionId(), _ -> new RecordAges());
+      known.add(
+          new RecordAges.Sample(
+              state.clockMillis(), clock.wallMillis(), System.nanoTime() / 1_000_000),
+          range.rangeEpoch(),
+          retentionMillis);
+      if (!leads) {
+        return;
+      }
+      long wallCutoffMillis = nowMillis - retentionMillis;
+      long cutoffMillis = known.cutoffMillis(wallCutoffMillis);
+      // A cutoff from the samples already moves in steps, and stops when the partition is idle.
+      long slackMillis = cutoffMillis == wallCutoffMillis ? retentionMillis / PARTS : 0;
+      var trim = new StreamTrimPlanner(state.store()).trim(cutoffMillis, slackMillis);
       if (trim != null) {
         var _ = log.proposeBackground(CommandCodec.encode(LogCommand.of(trim)).toArray());
       }

@@ -6,7 +6,6 @@ import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.storage.partition.ApplyContext;
-import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.row.StoredLong;
 import dev.stator.storage.store.PartitionStore;
 import java.util.Collections;
@@ -66,17 +65,19 @@ final class Ledger {
     if (!entry.range().contains(key)) {
       return entry.moved();
     }
-    if (command.commit() != null && now(entry) - command.notAfterMillis() > LATE_COMMIT_MILLIS) {
-      return new Outcome.Expired();
+    if (command.commit() != null
+        && entry.clockMillis() - command.notAfterMillis() > LATE_COMMIT_MILLIS) {
+      return new Outcome.Expired(entry.clockMillis());
     }
-    return new Outcome.Decided(update(key, entry, row -> row.decide(command, now(entry))).commit());
+    return new Outcome.Decided(
+        update(key, entry, row -> row.decide(command, entry.clockMillis())).commit());
   }
 
   Outcome complete(TransactionId id, ApplyContext entry) {
     if (!entry.range().contains(id.ledgerKey())) {
       return entry.moved();
     }
-    update(id.ledgerKey(), entry, row -> row.complete(id.attempt(), now(entry)));
+    update(id.ledgerKey(), entry, row -> row.complete(id.attempt(), entry.clockMillis()));
     return new Outcome.Done();
   }
 
@@ -89,7 +90,11 @@ final class Ledger {
   private LedgerRow update(Bytes key, ApplyContext entry, UnaryOperator<LedgerRow> change) {
     byte[] value = rows.get(key);
     var before = value == null ? LedgerRow.EMPTY : LedgerRow.decode(value);
-    var after = change.apply(before.at(now(entry)));
+    var after =
+        change.apply(
+            entry.clockJumpedWithin(LedgerRow.TOKEN_MILLIS)
+                ? before
+                : before.at(entry.clockMillis()));
     if (after.equals(before)) {
       return after;
     }
@@ -114,10 +119,6 @@ final class Ledger {
       entry.batch().delete(family, family.key(key));
       incomplete.remove(new TransactionId(key, before));
     }
-  }
-
-  private static long now(ApplyContext entry) {
-    return HybridClock.physicalMillis(entry.clock());
   }
 
   void endEntry() {

@@ -61,8 +61,12 @@ final class Participant {
   }
 
   Outcome prepare(LogCommand command, TransactionCommand.Prepare prepare, ApplyContext entry) {
-    if (HybridClock.physicalMillis(entry.clock()) > prepare.notAfterMillis()) {
-      return new Outcome.Expired();
+    // The attempt's deadline follows the ledger's clock, which can be far from this partition's.
+    boolean hasOwnDeadline =
+        command.notAfterMillis() != 0 && entry.semanticsVersion() >= HybridClock.JUMP_RULES_VERSION;
+    if (entry.clockMillis()
+        > (hasOwnDeadline ? command.notAfterMillis() : prepare.notAfterMillis())) {
+      return new Outcome.Expired(entry.clockMillis());
     }
     return forEach(
         prepare.writes(),

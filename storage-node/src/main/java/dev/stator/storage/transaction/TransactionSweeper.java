@@ -87,7 +87,8 @@ public final class TransactionSweeper implements FeatureService {
                     .mapToLong(lock ->
                         Math.max(
                             0,
-                            node.clock().wallMillis() - HybridClock.physicalMillis(lock.version())))
+                            replica.state().physicalMillis()
+                                - HybridClock.physicalMillis(lock.version())))
                     .max()
                     .orElse(0)
                 / 1e3);

@@ -6,6 +6,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.LogCommand.Expiring;
 import dev.stator.storage.partition.ApplyContext;
+import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.partition.Mutation;
 import dev.stator.storage.partition.MutationCommitter;
 import dev.stator.storage.partition.PartitionCore;
@@ -15,11 +16,10 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Applies Expire, which deletes expired items.
  *
- * <p>Apply does not rely on what the leader saw. The item must still have the proposed expiry time,
- * and the entry's timestamp, which is equal on all replicas, must be later. The partition's clock
- * is not used, because it never goes back and stays ahead after one timestamp from a fast clock. An
- * item is therefore never deleted early or after its expiry time was extended, even if the command
- * is late, repeated or from a deposed leader.
+ * <p>The leader proposes only items that are due by its time for deletion. The item must still have
+ * the proposed expiry time, and the entry's timestamp must be later. An item is therefore never
+ * deleted after its expiry time was extended, even if the command is late, repeated or from a
+ * deposed leader.
  */
 final class ExpireApplier {
   private final PartitionTables tables;
@@ -47,12 +47,19 @@ final class ExpireApplier {
     if (table == null || row == null || Expiry.seconds(table, row.item()) != expiring.seconds()) {
       // No item of this partition matches the index row.
       entry.batch().delete(TtlRows.EXPIRY, new StoredExpiry(key, expiring.seconds()).key());
-    } else if (Expiry.isDue(expiring.seconds(), entry.physicalMillis())
+    } else if (isDue(expiring.seconds(), entry)
         && mutations
                 .commit(Mutation.delete(table, key, row, Mutation.Cause.EXPIRY, entry), entry)
                 .refusal()
             == null) {
       deleted.increment();
     }
+  }
+
+  /** A timestamp can lead by more than five years, so only the leader applies that limit. */
+  private static boolean isDue(long seconds, ApplyContext entry) {
+    return entry.semanticsVersion() >= HybridClock.JUMP_RULES_VERSION
+        ? seconds != Expiry.NEVER && seconds <= Expiry.newestDue(entry.physicalMillis())
+        : Expiry.isDue(seconds, entry.physicalMillis());
   }
 }

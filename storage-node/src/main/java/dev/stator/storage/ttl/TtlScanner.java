@@ -26,7 +26,7 @@ public final class TtlScanner {
   public TtlScanner(PartitionStateMachine state) {
     this.state = state;
     this.feature = TtlFeature.of(state);
-    this.clockMillis = state.physicalMillis();
+    this.clockMillis = state.deletionMillis();
     this.oldestSeconds = Expiry.newestDue(clockMillis);
   }
 

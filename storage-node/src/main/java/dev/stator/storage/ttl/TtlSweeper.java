@@ -99,7 +99,7 @@ public final class TtlSweeper implements FeatureService {
 
   private boolean leads(OpenReplica replica) {
     return !closed
-        && node.clock().confirmedMillis() != 0
+        && node.clock().trusted()
         && node.refusal().replyTo(WriteRefusal.Kind.DELETION) == null
         && replica.partition().log().status().serving();
   }

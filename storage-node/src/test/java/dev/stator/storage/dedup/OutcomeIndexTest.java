@@ -46,7 +46,7 @@ class OutcomeIndexTest {
               older -> rows.get(older).stream().allMatch(each -> each == id || each / 3 != id / 3));
         }
         long removed = now > 600 ? rows.pollFirstEntry().getKey() : OutcomeIndex.ABSENT;
-        assertEquals(removed, index.removeExpired(now));
+        assertEquals(removed, index.removeExpired(now, Long.MAX_VALUE));
 
         int wanted = random.nextInt(3_000);
         long expected = newest.getOrDefault(wanted, OutcomeIndex.ABSENT);
@@ -72,7 +72,7 @@ class OutcomeIndexTest {
         for (int i = 0; i < 50; i++) {
           index.add(OutcomeIndex.fingerprint(0, id++), older -> false);
         }
-        index.removeExpired(millis);
+        index.removeExpired(millis, Long.MAX_VALUE);
         peakBytes = Math.max(peakBytes, account.usedBytes());
       }
     }

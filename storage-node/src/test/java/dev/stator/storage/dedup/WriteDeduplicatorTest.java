@@ -78,7 +78,7 @@ class WriteDeduplicatorTest {
   void pastItsNotAfterAWriteIsRefused() {
     var late = command(add("x", 1), 1, NOT_AFTER);
     replica.nowMillis = NOT_AFTER + 1;
-    assertEquals(new Outcome.Expired(), replica.applyOne(late));
+    assertEquals(new Outcome.Expired(NOT_AFTER + 1), replica.applyOne(late));
     assertEquals(item("x", 10), replica.item("x"));
   }
 

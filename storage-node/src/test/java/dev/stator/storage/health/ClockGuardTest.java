@@ -1,87 +1,142 @@
 package dev.stator.storage.health;
 
+import static dev.stator.storage.health.PeerClocks.Verdict.AGREE;
+import static dev.stator.storage.health.PeerClocks.Verdict.DISAGREE;
+import static dev.stator.storage.health.PeerClocks.Verdict.NO_ANSWER;
+import static dev.stator.storage.health.PeerClocks.Verdict.UNDECIDED;
+import static dev.stator.storage.health.TestClocks.DAY;
+import static dev.stator.storage.health.TestClocks.MINUTE;
+import static dev.stator.storage.health.TestClocks.START;
+import static dev.stator.storage.health.TestClocks.YEAR;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.jspecify.annotations.NullMarked;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clocks that the test sets. */
-@NullMarked
+/** When a node trusts its clock, and which times it then uses. */
 class ClockGuardTest {
-  private long wallMillis = 1_795_000_000_000L;
-  private long nanos = -7;
-  private final ClockGuard clock = new ClockGuard(() -> wallMillis, () -> nanos);
+  private final TestClocks clocks = new TestClocks();
+  private final ClockGuard guard = clocks.guard;
 
-  private void pass(long millis) {
-    wallMillis += millis;
-    nanos += millis * 1_000_000;
-  }
-
-  private void heard(long offMillis, int times) {
+  private void approveByControlPlane(int times) {
     for (int i = 0; i < times; i++) {
-      clock.offset(offMillis);
+      guard.offset(0);
+      clocks.pass(500);
     }
   }
 
   @Test
-  void timeMayPassUnheardOf() {
-    pass(86_400_000);
-    wallMillis += 500;
-    assertEquals(wallMillis, clock.getAsLong());
+  void aStartingNodeUsesItsClockOnlyAfterItsPeersAgree() {
+    for (var verdict : List.of(NO_ANSWER, DISAGREE)) {
+      clocks.peers = verdict;
+      approveByControlPlane(10);
+      assertEquals(0, guard.timestampMillis(0));
+      assertEquals(0, guard.deletionMillis());
+    }
+    clocks.peers = AGREE;
+    clocks.check();
+    assertEquals(clocks.wallMillis, guard.timestampMillis(0));
+    assertEquals(clocks.wallMillis, guard.deletionMillis());
   }
 
   @Test
-  void nothingIsRemovedByAClockThatNobodyBoreOut() {
-    assertEquals(wallMillis, clock.getAsLong());
-    assertEquals(0, clock.confirmedMillis());
-    heard(10, 3);
-    assertEquals(0, clock.confirmedMillis(), "the others may not have been heard yet");
-    heard(10, 1);
-    assertEquals(wallMillis, clock.confirmedMillis());
-    heard(501, 1);
-    assertEquals(0, clock.confirmedMillis());
+  void aMajorityNeedsAnotherNode() {
+    assertEquals(NO_ANSWER, PeerClocks.majority(List.of(NO_ANSWER, NO_ANSWER)));
+    assertEquals(AGREE, PeerClocks.majority(List.of(AGREE, NO_ANSWER)));
+    assertEquals(AGREE, PeerClocks.majority(List.of(AGREE, DISAGREE)));
+    assertEquals(UNDECIDED, PeerClocks.majority(List.of(DISAGREE, NO_ANSWER)));
+    assertEquals(UNDECIDED, PeerClocks.majority(List.of(UNDECIDED, UNDECIDED)));
+    assertEquals(DISAGREE, PeerClocks.majority(List.of(AGREE, DISAGREE, DISAGREE, DISAGREE)));
   }
 
   @Test
-  void aClockThatWasSetStampsNothingUntilTheOthersAreHeard() {
-    pass(100);
-    wallMillis += 501;
-    assertEquals(0, clock.getAsLong());
-    assertFalse(clock.trusted());
-    wallMillis -= 501;
-    assertEquals(0, clock.getAsLong());
-    heard(10, 3);
-    assertEquals(0, clock.getAsLong(), "three answers may be about what was before");
-    heard(10, 1);
-    assertEquals(wallMillis, clock.getAsLong());
-    wallMillis -= 501;
-    assertEquals(0, clock.getAsLong());
+  void theControlPlaneBreaksATieOnlyWithNewAnswers() {
+    clocks.peers = NO_ANSWER;
+    approveByControlPlane(10);
+    clocks.peers = UNDECIDED;
+    approveByControlPlane(3);
+    assertFalse(guard.trusted());
+    approveByControlPlane(1);
+    assertTrue(guard.trusted());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {501, -501, YEAR, -YEAR})
+  void aJumpNeedsANewConfirmation(long jumpMillis) {
+    clocks.check();
+    var beforeJump = guard.read();
+    clocks.wallMillis += jumpMillis;
+    guard.offset(0);
+    guard.confirm(beforeJump);
+    assertEquals(0, guard.timestampMillis(0));
+    assertEquals(0, guard.deletionMillis());
+    clocks.jump(-jumpMillis);
+    assertEquals(START, guard.timestampMillis(0));
   }
 
   @Test
-  void anAnswerFromBeforeItWasSetDoesNotHideThat() {
-    wallMillis += 20_000;
-    clock.offset(300);
-    assertEquals(0, clock.getAsLong());
-  }
-
-  @Test
-  void aClockThatDriftsIsTrustedAsLongAsTheOthersBearItOut() {
+  void driftIsAcceptedUntilTheControlPlaneObjects() {
+    clocks.check();
     for (int i = 0; i < 10; i++) {
-      pass(500);
-      wallMillis += 100;
-      clock.offset(200);
+      clocks.wallMillis += 100;
+      guard.offset(300);
     }
-    assertTrue(clock.trusted());
-    clock.offset(501);
-    assertFalse(clock.trusted());
-    heard(10, 3);
-    heard(250, 1);
-    heard(10, 3);
-    assertFalse(clock.trusted());
-    heard(-249, 1);
-    assertTrue(clock.trusted());
+    assertTrue(guard.trusted());
+    guard.offset(501);
+    guard.offset(250);
+    clocks.check();
+    assertFalse(guard.trusted());
+    guard.offset(-249);
+    clocks.check();
+    assertTrue(guard.trusted());
+  }
+
+  @Test
+  void anObjectionEndsWhileTheControlPlaneIsDown() {
+    guard.offset(YEAR);
+    clocks.check();
+    assertFalse(guard.trusted());
+    clocks.pass(3_000);
+    assertTrue(guard.trusted());
+  }
+
+  @Test
+  void timestampsFollowAJumpOfAYearOnlyAfterItHasLasted() {
+    clocks.check();
+    clocks.jump(YEAR);
+    assertEquals(START, guard.timestampMillis(START));
+    assertEquals(START + YEAR, guard.timestampMillis(START + YEAR - DAY), "a correction");
+    clocks.pass(ClockGuard.SETTLE_MILLIS);
+    assertEquals(clocks.wallMillis, guard.timestampMillis(START));
+    assertTrue(guard.mayHaveJumpedSince(START));
+    assertEquals(clocks.wallMillis - YEAR, guard.deletionMillis());
+  }
+
+  @Test
+  void afterAWeekOfSleepTimestampsResumeAtOnceAndDeletionAfterAnHour() {
+    clocks.check();
+    clocks.jump(7 * DAY);
+    assertEquals(clocks.wallMillis, guard.timestampMillis(START));
+    assertEquals(START, guard.deletionMillis());
+    assertTrue(guard.holdRemainingMillis() > 0);
+    clocks.pass(60 * MINUTE);
+    assertEquals(clocks.wallMillis, guard.deletionMillis());
+    assertEquals(0, guard.holdRemainingMillis());
+  }
+
+  @Test
+  void aLeadIsGoneAfterTwiceItsLength() {
+    clocks.check();
+    var replica = new GuardedReplicaClock(guard);
+    long partitionMillis = replica.entryMillis(START + 5 * MINUTE - 1);
+    for (int minutes = 1; minutes <= 12; minutes++) {
+      clocks.pass(MINUTE);
+      partitionMillis = replica.entryMillis(partitionMillis);
+      assertEquals(Math.max(0, 10 - minutes) * MINUTE / 2, partitionMillis - clocks.wallMillis);
+    }
   }
 }

@@ -42,6 +42,7 @@ import dev.stator.storage.store.StoreLimits;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestPorts;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.prometheus.client.CollectorRegistry;
@@ -134,6 +135,11 @@ abstract class StorageNodesFixture {
     nodes.put(id, node);
     metrics.put(id, base.metrics());
     return node;
+  }
+
+  /** The control plane no longer confirms any clock. */
+  void rejectHeartbeats() {
+    played.rejectsHeartbeats = true;
   }
 
   void stopNode(String id) {
@@ -393,6 +399,7 @@ abstract class StorageNodesFixture {
   private static final class PlayedControlPlane
       extends ControlPlaneServiceGrpc.ControlPlaneServiceImplBase {
     private final List<StreamObserver<MapUpdate>> watchers = new ArrayList<>();
+    private volatile boolean rejectsHeartbeats;
     private ClusterImage image = ClusterImage.EMPTY;
 
     synchronized void publish(ClusterImage next) {
@@ -416,6 +423,10 @@ abstract class StorageNodesFixture {
 
     @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> reply) {
+      if (rejectsHeartbeats) {
+        reply.onError(Status.UNAVAILABLE.asException());
+        return;
+      }
       reply.onNext(HeartbeatReply.getDefaultInstance());
       reply.onCompleted();
     }

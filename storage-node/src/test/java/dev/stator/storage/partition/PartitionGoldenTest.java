@@ -13,7 +13,12 @@ class PartitionGoldenTest {
     var golden = GoldenBytes.open("partition");
     golden.check(
         "entry stamp",
-        new EntryStamp(1, 2, 3),
+        new EntryStamp(1, 2, 3, false),
+        EntryStamp::encode,
+        bytes -> EntryStamp.decode(ByteBuffer.wrap(bytes)));
+    golden.check(
+        "entry stamp after a clock jump",
+        new EntryStamp(1, 2, 3, true),
         EntryStamp::encode,
         bytes -> EntryStamp.decode(ByteBuffer.wrap(bytes)));
     golden.verify();

@@ -361,7 +361,7 @@ public final class PartitionModel {
   private Outcome once(Invocation invocation, ModelOperation.Write write, long physicalMillis) {
     var rowKey = Invocation.rowKey(write);
     if (invocation.notAfterMillis() != 0 && clock >> 18 > invocation.notAfterMillis()) {
-      return new Outcome.Expired();
+      return new Outcome.Expired(clock >> 18);
     }
     var done = invocation.requestId().isEmpty() ? null : dedup.get(invocation.requestId());
     if (done != null) {

@@ -13,6 +13,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.router.operation.TestRouter;
+import dev.stator.testing.Await;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * How transactions and plain writes handle storage replies that a black-box test cannot provoke.
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.Test;
 class TransactionFailuresTest {
   private static final String PUT =
       "{'Put':{'TableName':'Music','Item':{'p':{'S':'a'},'s':{'N':'1'}}}}";
+  private static final String PUT_ITEM =
+      "{'TableName':'Music','Item':{'p':{'S':'a'},'s':{'N':'1'}}}";
   private static final String WRITE = "{'ClientRequestToken':'t','TransactItems':[" + PUT + "]}";
   private static final String READ =
       "{'TransactItems':[{'Get':{'TableName':'Music','Key':{'p':{'S':'a'},'s':{'N':'1'}}}},"
@@ -226,5 +231,66 @@ class TransactionFailuresTest {
     scriptLockedReads(Integer.MAX_VALUE);
     assertContains(
         "specific reasons [None, TransactionConflict]", router.call("TransactGetItems", READ));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-525_600, 3, 525_600})
+  void aTransactionAdoptsTheClockOfItsLedger(long leadMinutes) {
+    long clockMillis = System.currentTimeMillis() + leadMinutes * 60_000 + Await.TIMEOUT.toMillis();
+    var expired = new StorageReply.Written(new Outcome.Expired(clockMillis));
+    script(body ->
+        switch (body) {
+          case TransactionCommand.Prepare prepare when prepare.writes().isEmpty() -> expired;
+          case TransactionCommand.Decide decide
+              when decide.commit() != null
+                  && Math.abs(decide.notAfterMillis() - clockMillis) > 3_600_000 ->
+              expired;
+          case TransactionCommand.Decide decide when decide.notAfterMillis() < clockMillis ->
+              new StorageReply.Written(new Outcome.Decided(null));
+          default -> null;
+        });
+    assertEquals("{}", router.call("TransactWriteItems", WRITE));
+    assertEquals(
+        2,
+        sent(TransactionCommand.Decide.class).stream()
+            .filter(each -> each.commit() != null)
+            .count());
+  }
+
+  @Test
+  void anExpiredCommitIsNotAbortedIfAnEarlierCopyMayHaveCommitted() {
+    var replies =
+        new ArrayDeque<StorageReply>(
+            List.of(
+                new StorageReply.Unknown(null), new StorageReply.Written(new Outcome.Expired(1))));
+    script(body -> body instanceof TransactionCommand.Decide ? replies.poll() : null);
+    assertContains("took effect is unknown", router.call("TransactWriteItems", WRITE));
+    assertEquals(List.of(), sent(TransactionCommand.Finish.class));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-365, 365})
+  void plainWritesAdoptThePartitionClockAfterOneRejection(long leadDays) {
+    long clockMillis = System.currentTimeMillis() + leadDays * 86_400_000;
+    router.cluster.script(call -> {
+      var command = CommandCodec.decode(((StorageCall.Write) call).command());
+      commands.add(command.body());
+      return new StorageReply.Written(
+          Math.abs(command.notAfterMillis() - clockMillis) > 3_600_000
+              ? new Outcome.Expired(clockMillis)
+              : new Outcome.Applied(null, null, 0, 5, 7));
+    });
+    assertEquals("{}", router.call("PutItem", PUT_ITEM));
+    assertEquals("{}", router.call("PutItem", PUT_ITEM));
+    assertEquals(3, commands.size());
+  }
+
+  @Test
+  void aPlainWriteGetsNoNewDeadlineIfAnEarlierCopyMayHaveBeenApplied() {
+    var expired = new Outcome.Expired(System.currentTimeMillis() + 86_400_000);
+    script(_ ->
+        commands.size() == 1 ? new StorageReply.Unknown(null) : new StorageReply.Written(expired));
+    assertContains("s ahead of the router", router.call("PutItem", PUT_ITEM));
+    assertEquals(2, commands.size());
   }
 }

@@ -126,7 +126,7 @@ final class GsiPropagator implements AutoCloseable {
         LOG.warn("Propagating the index changes of partition {} failed", partitionId(), e);
       } finally {
         // A replica that is not propagating applies no backpressure.
-        progress.pendingSince(0);
+        progress.nothingPending();
         memory.release();
       }
     } while (wakeups.addAndGet(-served) > 0);
@@ -155,7 +155,7 @@ final class GsiPropagator implements AutoCloseable {
         progress.propagated(batch.lastStamp());
         observe(batch);
       } else {
-        progress.pendingSince(0);
+        progress.nothingPending();
         progress.propagated(appended);
         if (!awaitReindex()) {
           record();
@@ -167,7 +167,7 @@ final class GsiPropagator implements AutoCloseable {
   }
 
   private void observe(GsiBatch batch) {
-    long now = System.currentTimeMillis();
+    long now = replica.state().physicalMillis();
     batch
         .stamps()
         .forEach(stamp ->
@@ -202,7 +202,8 @@ final class GsiPropagator implements AutoCloseable {
     var batch = new GsiBatch();
     queue().take(cursor, batch::take);
     if (!batch.isEmpty()) {
-      progress.pendingSince(HybridClock.physicalMillis(batch.firstStamp()));
+      progress.pendingFor(
+          replica.state().physicalMillis() - HybridClock.physicalMillis(batch.firstStamp()));
     }
     return memory.tryHold(batch) ? batch : null;
   }

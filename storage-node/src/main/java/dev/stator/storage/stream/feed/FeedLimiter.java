@@ -49,7 +49,7 @@ public final class FeedLimiter implements FeatureService {
 
   public FeedLimiter(NodeContext node) {
     this.replicas = node.replicas();
-    this.physicalMillis = node.clock()::confirmedMillis;
+    this.physicalMillis = node.clock()::deletionMillis;
     this.spareDiskBytes = node.spareDiskBytes();
     this.channels = node.channels();
   }

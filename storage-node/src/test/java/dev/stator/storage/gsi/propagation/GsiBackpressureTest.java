@@ -90,7 +90,7 @@ class GsiBackpressureTest {
   }
 
   private void lag(long millis) {
-    GsiFeature.progress(replica.current()).pendingSince(System.currentTimeMillis() - millis);
+    GsiFeature.progress(replica.current()).pendingFor(millis);
   }
 
   private static void assertTaken(CompletableFuture<StorageReply> reply) throws Exception {
