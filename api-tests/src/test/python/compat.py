@@ -15,7 +15,7 @@ OPTION_LISTER = Path(__file__).resolve().parents[1] / "java/dev/stator/api/compa
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("action", choices=["record", "check"])
-    parser.add_argument("part", choices=["local", "cluster", "interface"])
+    parser.add_argument("part", choices=["local", "cluster", "secure", "interface"])
     parser.add_argument("launcher", type=Path, help="deploy/bin/stator of a built checkout")
     parser.add_argument("fixtures", type=Path, help="directory of one release's fixtures")
     parser.add_argument(
@@ -43,11 +43,11 @@ def run(arguments: argparse.Namespace, stator: Stator) -> None:
     match arguments.action, arguments.part:
         case "record", "interface":
             file.with_name("client-options.txt").write_text(stator.run_java_source(OPTION_LISTER))
-            pins = Pins(None)
+            pins = Pins([])
             interface.observe(stator, pins)
             pins.save(file)
         case "check", "interface":
-            pins = Pins(file)
+            pins = Pins(file.parents[1].glob(f"*/{file.name}"))  # One run checks the interfaces of all releases.
             interface.observe(stator, pins)
             pins.require_all_observed()
         case "record", layout:

@@ -12,6 +12,7 @@ from .assertions import TIMEOUT_SECONDS, Json, expect, wait_until
 from .signing import Administrator
 
 STREAM_OPERATIONS = {"ListStreams", "DescribeStream", "GetShardIterator", "GetRecords"}
+SCALING_OPERATIONS = {"RegisterScalableTarget", "DescribeScalableTargets", "PutScalingPolicy", "DescribeScalingPolicies"}
 
 
 class Response(NamedTuple):
@@ -57,28 +58,36 @@ class Api:
     def date(self) -> str:
         return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(self.clock()))
 
-    def send(self, method: str, path: str, headers: dict[str, str], body: str | None = None) -> Response:
+    def send(
+        self, method: str, path: str, headers: dict[str, str], body: str | None = None, service: str = "dynamodb"
+    ) -> Response:
         """Sends the headers as they are to an open router, and with a valid signature to a secure one."""
         if not self.admin:
             return request(self.port, method, path, headers, body)
         headers = headers | {"Host": f"127.0.0.1:{self.port}", "X-Amz-Date": self.date()}
         headers.pop("Authorization", None)
-        headers["Authorization"] = self.admin.authorization(method, path, headers, body or "")
+        headers["Authorization"] = self.admin.authorization(method, path, headers, body or "", service)
         return request(self.port, method, path, headers, body, self.admin.tls)
 
     def call(self, operation: str, **members: Any) -> Json:
-        service = "DynamoDBStreams" if operation in STREAM_OPERATIONS else "DynamoDB"
-        date = self.date()
-        headers = {
-            "Content-Type": "application/x-amz-json-1.0",
-            "X-Amz-Target": f"{service}_20120810.{operation}",
-            "X-Amz-Date": date,
-            "Authorization": f"AWS4-HMAC-SHA256 Credential=test/{date[:8]}/us-east-1/dynamodb/aws4_request, "
-            f"SignedHeaders=host;x-amz-date;x-amz-target, Signature={'0' * 64}",
-        }
-        response = self.send("POST", "/", headers, json.dumps(members))
+        response = self.attempt(operation, **members)
         expect(response.status == 200, f"{operation} {members!r:.200}: {response}")
         return parse(response.body or "{}")
+
+    def attempt(self, operation: str, **members: Any) -> Response:
+        target = "DynamoDBStreams_20120810" if operation in STREAM_OPERATIONS else "DynamoDB_20120810"
+        service, protocol = "dynamodb", "1.0"
+        if operation in SCALING_OPERATIONS:
+            target, service, protocol = "AnyScaleFrontendService", "application-autoscaling", "1.1"
+        date = self.date()
+        headers = {
+            "Content-Type": f"application/x-amz-json-{protocol}",
+            "X-Amz-Target": f"{target}.{operation}",
+            "X-Amz-Date": date,
+            "Authorization": f"AWS4-HMAC-SHA256 Credential=test/{date[:8]}/us-east-1/{service}/aws4_request, "
+            f"SignedHeaders=host;x-amz-date;x-amz-target, Signature={'0' * 64}",
+        }
+        return self.send("POST", "/", headers, json.dumps(members), service)
 
     def status(self) -> Json:
         return parse(self.send("GET", "/console/status.json", {}).body)

@@ -9,19 +9,18 @@ from pathlib import Path
 
 from .assertions import Json, expect
 from .database import DATA
-from .namespace import WORK_DIRECTORY
 
 EXPECTED = Path("expected.json")
 
 
 def pack(archive: Path, expected: Json, launcher: Path) -> None:
-    """Omits diagnostic logs, and fails if any other file contains a path of this machine."""
+    """Omits diagnostic logs and the shell environment, and fails if any other file contains a path of this machine."""
     EXPECTED.write_text(json.dumps(expected, indent=1, sort_keys=True))
     shutil.rmtree(DATA / "logs", ignore_errors=True)
-    for log in [*DATA.rglob("LOG"), *DATA.rglob("LOG.old*")]:
+    for log in [*DATA.rglob("LOG"), *DATA.rglob("LOG.old*"), *DATA.glob("security/admin/env")]:
         log.unlink()
     for file in filter(Path.is_file, [EXPECTED, *DATA.rglob("*")]):
-        for path in WORK_DIRECTORY.parent, launcher.parents[1], Path.home(), Path("/tmp"), Path("/usr"):
+        for path in launcher.parents[1], Path.home(), Path("/tmp"), Path("/usr"):
             expect(f"{path}/".encode() not in file.read_bytes(), f"{file} contains the path {path}")
     with tarfile.open(archive, "w:xz") as tar:
         for path in EXPECTED, DATA:

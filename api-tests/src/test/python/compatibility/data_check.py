@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from . import archive, dataset
+from . import archive, dataset, features, identities
 from .api import Api
 from .assertions import Json, expect, expect_equal, wait_until
 from .database import START_COMMANDS, Database, in_canonical_order
@@ -15,18 +15,22 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
     stator.set_clock(expected["reopenAt"])
     receiver = Receiver()
     database = Database(stator, stator.start(START_COMMANDS[layout] + (" --secure" if secure else "")))
-    expect_equal("security", secure, database.api.admin is not None)
+    expect_equal("security", secure or layout == "secure", database.api.admin is not None)
     expect_equal("endpoint port", expected["port"], database.api.port)
     expect_equal("metadata", expected["metadata"], database.metadata(), allow_new_fields=True)
     expect_equal("state of the upgrade", "CURRENT", database.admin("upgrade status")["state"])
     check_items(database, expected)
     check_indexes(database, expected)
     check_stream(database.api, expected)
+    if "features" in expected:
+        features.check(database, expected)
+    if "identities" in expected:
+        identities.check(database.api, expected["identities"])
     check_time_to_live(database, expected)
     orders = check_new_writes(database, expected)
     check_trigger(database.api, receiver, expected)
     database.verify()
-    if layout == "local":  # The directory now has files of both builds, and must open again.
+    if layout != "cluster":  # The directory now has files of both builds, and must open again.
         database.server.stop()
         database = Database(stator, stator.start(START_COMMANDS[layout]))
         expect_equal("Orders after a restart", orders, database.items("Orders"))

@@ -6,7 +6,7 @@ import re
 import signal
 from pathlib import Path
 
-from . import archive, dataset, receiver
+from . import archive, dataset, features, identities, receiver
 from .api import Api, parse
 from .assertions import Json, expect, expect_equal, wait_until
 from .database import DATA, START_COMMANDS, Database, in_canonical_order
@@ -16,6 +16,7 @@ from .processes import Stator
 # The fixture's clock starts at 2020-01-01 UTC. By the real clock, its stream records and TTL values are
 # already too old, so a check that depends on the real date fails at once instead of years later.
 RECORDED_AT = 1_577_836_800
+RESTARTED_AT = RECORDED_AT + 5 * 60  # Transaction tokens of the second run are valid for 10 minutes from here.
 EXPIRES_AT = RECORDED_AT + 8 * 60
 REOPEN_AT = RECORDED_AT + 9 * 60  # Within the 15 minutes for which the recorded shard iterators are valid.
 TAIL_MARKER = "written-after-the-last-flush"
@@ -29,19 +30,25 @@ def record(stator: Stator, layout: str, file: Path, mismatched_labels: bool) -> 
     database = Database(stator, server)
     orders = write_flushed_data(database)
     delivered = add_triggers(database)
+    stored = features.write(database)
+    secured = {"identities": identities.write(database.api)} if layout == "secure" else {}
     database.verify()
     server.stop()
 
+    expect(stator.now() < RESTARTED_AT, "Recording took too long. Repeat it on an idle machine.")
+    stator.set_clock(RESTARTED_AT)
     database = Database(stator, stator.start(START_COMMANDS[layout]))
     expect_equal("Orders", in_canonical_order(orders), database.items("Orders"))
+    stored["descriptions"] = features.describe(database, stored)
     flushed = store_files()
+    features.write_log_tail(database.api)
     orders = write_log_tail(database.api, orders)
-    expected: Json = read_contents(database) | {"deliveredEvents": delivered}
+    expected: Json = read_contents(database) | {"deliveredEvents": delivered, "features": stored} | secured
     database.server.kill()
 
     expect_equal("Orders", in_canonical_order(orders), expected["items"]["Orders"])
     expect(stator.now() < EXPIRES_AT, "Recording took so long that items expired. Repeat it on an idle machine.")
-    expect_tail_only_in_raft_logs(flushed)
+    expect_tail_only_in_raft_logs(flushed, encrypted=layout == "secure")
     print("Node id by directory:", node_ids())
     expect(not mismatched_labels or node_ids()["n1"] != "n1", "Process n1 has node id n1")
     archive.pack(file, expected, stator.launcher)
@@ -198,7 +205,7 @@ def store_files() -> dict[Path, bytes]:
     return {file: file.read_bytes() for file in DATA.glob("*/partitions/**/*") if file.suffix in (".sst", ".log")}
 
 
-def expect_tail_only_in_raft_logs(flushed: dict[Path, bytes]) -> None:
+def expect_tail_only_in_raft_logs(flushed: dict[Path, bytes], encrypted: bool) -> None:
     """SST files are compressed, so a search cannot prove absence. They must be unchanged instead."""
     stores = store_files()
     expect(any(file.suffix == ".sst" for file in stores), "No data was flushed")
@@ -208,5 +215,6 @@ def expect_tail_only_in_raft_logs(flushed: dict[Path, bytes]) -> None:
     # Routers and nodes cache the cluster map, which includes the tag.
     others = [file for file in marked if file not in logs and "map" not in file.name]
     expect(not others, f"The tail is also in {others}")
-    expect(len({file.parts[1] for file in logs}) == 4, f"Three nodes and the control plane must have the tail: {logs}")
+    readable = 1 if encrypted else 4  # The control plane, and three nodes unless they encrypt their logs.
+    expect(len({file.parts[1] for file in logs}) == readable, f"{readable} processes must have the tail: {logs}")
     print(f"The tail is in {len(logs)} Raft log segments; all {len(stores)} store files are unchanged.")

@@ -11,7 +11,7 @@ from .processes import Server, Stator
 from .signing import Administrator
 
 DATA = Path("stator-data")  # The default of `stator local`.
-START_COMMANDS = {"local": "local", "cluster": f"cluster start --dir {DATA}"}
+START_COMMANDS = {"local": "local", "secure": "local --secure", "cluster": f"cluster start --dir {DATA}"}
 ESTIMATES = {"ItemCount", "TableSizeBytes", "IndexSizeBytes"}
 TRIGGER_PROGRESS = {"router", "token", "lagMillis", "delivered", "note", "lastError", "lastErrorMillis", "shards"}
 

@@ -45,6 +45,13 @@ BLOBS: Json = {
     "KeySchema": key_schema("id", "part"),
     "ProvisionedThroughput": {"ReadCapacityUnits": 7, "WriteCapacityUnits": 3},
 }
+ACCOUNTS: Json = {
+    "TableName": "Accounts",
+    "AttributeDefinitions": attributes(id="S"),
+    "KeySchema": key_schema("id"),
+    "ProvisionedThroughput": {"ReadCapacityUnits": 5, "WriteCapacityUnits": 5},
+    "SSESpecification": {"Enabled": True},
+}
 ALL_TYPES: Json = {
     "string": {"S": "Zürich \0 東京 \U0001f600"},
     "emptyString": {"S": ""},

@@ -21,6 +21,7 @@ ROUTER_REQUESTS: list[tuple[str, str, Json]] = [
     ("GET", "/console/status.json", {}),
     ("OPTIONS", "/", {"Origin": "http://localhost", "Access-Control-Request-Method": "POST"}),
 ]
+STATUS_COMMANDS = ["upgrade status", "cluster settings", "cluster members"]
 EXIT_CODE_COMMANDS = [
     "--version",
     "demo --help",
@@ -47,13 +48,12 @@ def observe(stator: Stator, pins: Pins) -> None:
             pool.submit(scenario.observe_local),
             pool.submit(scenario.observe_exit_codes, EXIT_CODE_COMMANDS),
             pool.submit(scenario.observe_remaining_settings),
+            pool.submit(scenario.roles.observe_declared_settings),
         ]
         scenario.observe_cluster(control_plane, nodes, router)
         for step in steps:
             step.result()
     pins.add("router", [f"exit {router.stop()} after SIGTERM"])
-    if pins.is_recording:
-        scenario.roles.expect_every_setting_used()
 
 
 def modify_order(api: Api) -> None:
@@ -106,6 +106,8 @@ class Scenario:
         self.observe_metrics_port("router", router)
         for action in "pause", "resume", "remove":
             self.command(f"trigger {action}", "t1")
+        for subject in STATUS_COMMANDS:
+            self.command(subject)
         self.observe_bench(router)
         self.observe_exit_codes([f"load --items 20 --workers 2 --verify {ENDPOINT}"])
         self.observe_jobs(nodes)

@@ -11,9 +11,8 @@ JSON_TYPES = {dict: "object", list: "array", str: "string", int: "number", float
 
 
 class Pins:
-    def __init__(self, recording: Path | None) -> None:
-        self.is_recording = recording is None
-        self.recorded = set(recording.read_text().splitlines()) if recording else set()
+    def __init__(self, recordings: Iterable[Path]) -> None:
+        self.recorded = {line for file in recordings for line in file.read_text().splitlines()}
         self.observed: set[str] = set()
 
     def add(self, subject: str, facts: Iterable[str]) -> None:

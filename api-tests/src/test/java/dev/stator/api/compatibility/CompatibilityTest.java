@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,9 +28,6 @@ final class CompatibilityTest {
   private static final Path SOURCES = Checkout.ROOT.resolve("api-tests/src/test");
   private static final Path FIXTURES = SOURCES.resolve("resources/compatibility");
 
-  /** Written by no release, so only the soak tier opens it. */
-  private static final String INTERMEDIATE_FORMAT = "format-2";
-
   private static final int EXIT_PREREQUISITE_MISSING = 77;
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -37,15 +35,19 @@ final class CompatibilityTest {
     return fixturesWith("interface.txt");
   }
 
-  static List<String> formats() throws IOException {
-    return fixturesWith("local.tar.xz").stream()
-        .filter(name -> Tier.choose(!name.equals(INTERMEDIATE_FORMAT), true))
-        .toList();
+  /** The test tier skips builds that were not releases, and prefers a secure local directory. */
+  static List<String> localDirectories() throws IOException {
+    var withoutSecure = new ArrayList<>(releases());
+    withoutSecure.removeAll(secureDirectories());
+    return Tier.choose(withoutSecure, fixturesWith("local.tar.xz"));
   }
 
-  /** The test tier opens the cluster directories of releases only. */
-  static List<String> clusterFormats() throws IOException {
-    return Tier.choose(releases(), formats());
+  static List<String> secureDirectories() throws IOException {
+    return fixturesWith("secure.tar.xz");
+  }
+
+  static List<String> clusterDirectories() throws IOException {
+    return Tier.choose(releases(), fixturesWith("cluster.tar.xz"));
   }
 
   private static List<String> fixturesWith(String file) throws IOException {
@@ -67,23 +69,30 @@ final class CompatibilityTest {
     assertEquals(Set.of(), missing, "Accepted by " + release + " but not by this build");
   }
 
+  /** One run checks the interfaces of all releases. */
   @Slow
-  @ParameterizedTest
-  @MethodSource("releases")
-  void keepsSettingsExitCodesRoutesMetricsAndJsonFields(String release) {
-    check("interface", release);
+  @Test
+  void keepsSettingsExitCodesRoutesMetricsAndJsonFields() throws IOException {
+    check("interface", releases().getFirst());
   }
 
   @Slow
   @ParameterizedTest
-  @MethodSource("formats")
+  @MethodSource("secureDirectories")
+  void opensSecureDataDirectory(String release) {
+    check("secure", release);
+  }
+
+  @Slow
+  @ParameterizedTest
+  @MethodSource("localDirectories")
   void opensLocalDataDirectory(String release) {
     check("local", release);
   }
 
   @Slow
   @ParameterizedTest
-  @MethodSource("clusterFormats")
+  @MethodSource("clusterDirectories")
   void opensClusterDataDirectory(String release) {
     check("cluster", release);
   }

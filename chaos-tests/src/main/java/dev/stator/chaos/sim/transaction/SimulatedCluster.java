@@ -2,6 +2,7 @@ package dev.stator.chaos.sim.transaction;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.Features;
@@ -54,7 +55,7 @@ final class SimulatedCluster implements AutoCloseable {
         new SimulatedPartition.Host(loop, root, StoreResources.open(64 << 20, 64 << 20), features);
     var first = SimulatedPartition.first(host, nextId++);
     add(first);
-    first.execute(new LogCommand.RaiseSemanticsVersion(2));
+    first.execute(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST));
   }
 
   private void add(SimulatedPartition partition) {
