@@ -8,6 +8,7 @@ from typing import Any
 from .assertions import expect, wait_until
 
 JSON_TYPES = {dict: "object", list: "array", str: "string", int: "number", float: "number", bool: "boolean"}
+BY_CHANCE = "local metrics | stator_router_refreshes"  # A short run may need no refresh.
 
 
 class Pins:
@@ -39,7 +40,7 @@ class Pins:
         expect(not missing, "\n  ".join(["The release had these, but this build does not:", *missing]))
 
     def save(self, file: Path) -> None:
-        file.write_text("".join(f"{line}\n" for line in sorted(self.observed)))
+        file.write_text("".join(f"{line}\n" for line in sorted(self.observed) if not line.startswith(BY_CHANCE)))
 
 
 def json_fields(value: Any, path: str = "$") -> Iterator[str]:

@@ -251,7 +251,7 @@ public final class AdminClient implements AutoCloseable {
     throwIfTlsRefused();
     return AdminException.unavailable(
         "The control plane at " + String.join(", ", addresses) + " has no leader.",
-        "Start more of its members: a majority must run.");
+        "Start more of its members: a majority must run. If you requested a change, check whether it took effect before you repeat it.");
   }
 
   /**

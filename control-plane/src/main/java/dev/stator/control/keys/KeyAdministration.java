@@ -1,5 +1,6 @@
 package dev.stator.control.keys;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.encryption.CustomerKey;
 import dev.stator.model.encryption.EncryptionState;
@@ -15,6 +16,7 @@ import dev.stator.runtime.security.MasterKey;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The changes that an administrator can request. Each blocks, and returns a map version that
@@ -27,13 +29,19 @@ public final class KeyAdministration {
   private static final int VERSIONS_MAX = 20;
 
   private final KeyCoordinator coordinator;
+  private final Bytes requestId;
   private final MasterKey masterKey;
   private final KeyWrapper wrapper;
   private final InstantSource clock;
 
   KeyAdministration(
-      KeyCoordinator coordinator, MasterKey masterKey, KeyWrapper wrapper, InstantSource clock) {
+      KeyCoordinator coordinator,
+      Bytes requestId,
+      MasterKey masterKey,
+      KeyWrapper wrapper,
+      InstantSource clock) {
     this.coordinator = coordinator;
+    this.requestId = requestId;
     this.masterKey = masterKey;
     this.wrapper = wrapper;
     this.clock = clock;
@@ -45,7 +53,7 @@ public final class KeyAdministration {
     var known = coordinator.state().customerKeys().get(name);
     if (known == null) {
       String ciphertext = generate(source);
-      return coordinator.change((state, edit) -> {
+      return change((state, edit) -> {
         require(
             !state.customerKeys().containsKey(name),
             "Another request has just added the key " + name + ".");
@@ -72,7 +80,7 @@ public final class KeyAdministration {
             e);
       }
     }
-    return coordinator.change((state, edit) -> {
+    return change((state, edit) -> {
       var key = customerKey(state, name);
       require(key.ring().equals(known.ring()), "The key " + name + " is being rotated. Try again.");
       edit.put(
@@ -82,7 +90,7 @@ public final class KeyAdministration {
   }
 
   public long removeCustomerKey(String name) throws InterruptedException {
-    return coordinator.change((state, edit) -> {
+    return change((state, edit) -> {
       var key = customerKey(state, name);
       require(
           state.tablesOf(key).isEmpty(),
@@ -99,7 +107,7 @@ public final class KeyAdministration {
   public long rotateCustomerKey(String name) throws InterruptedException {
     var known = customerKey(coordinator.state(), name);
     String ciphertext = generate(known.source());
-    return coordinator.change((state, edit) -> {
+    return change((state, edit) -> {
       var key = customerKey(state, name);
       require(key.accessible(), "The key " + name + " is revoked. Restore it first.");
       require(
@@ -114,7 +122,7 @@ public final class KeyAdministration {
 
   /** Does nothing while an earlier new version is pending. */
   public long rotateTableKey(String tableUuid) throws InterruptedException {
-    return coordinator.change((state, edit) -> {
+    return change((state, edit) -> {
       var table = state.tables().get(tableUuid);
       if (table == null || table.dropped()) {
         throw new IllegalArgumentException("The table is being created or deleted.");
@@ -128,14 +136,14 @@ public final class KeyAdministration {
   }
 
   public long rotateClusterKey() throws InterruptedException {
-    return coordinator.change((state, edit) ->
+    return change((state, edit) ->
         edit.putClusterKey(rotated(state.clusterKey(), WrappedKey.EXTERNAL, edit)));
   }
 
   /** Activates the newest version in this member's file, provided that every server has it. */
   public long rotateMasterKey() throws InterruptedException {
     String newest = masterKey.versionsInFile().getLast();
-    return coordinator.change((state, edit) -> {
+    return change((state, edit) -> {
       require(
           !newest.equals(
               MasterKey.versionOf(
@@ -151,6 +159,10 @@ public final class KeyAdministration {
               .formatted(newest, String.join(", ", lacking)));
       edit.activateMasterKey(masterKey, newest);
     });
+  }
+
+  private long change(BiConsumer<EncryptionState, KeyEdit> editor) throws InterruptedException {
+    return coordinator.change(requestId, editor);
   }
 
   private KeyRing rotated(KeyRing ring, int wrapperId, KeyEdit edit) {

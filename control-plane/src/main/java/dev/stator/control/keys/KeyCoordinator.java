@@ -120,8 +120,23 @@ public final class KeyCoordinator implements AutoCloseable {
     return statusBuilder.build(image, stateOf(image), census(image), writeProblem);
   }
 
-  public KeyAdministration administration() {
-    return new KeyAdministration(this, security.masterKey(), wrapper, clock);
+  /** One change by an administrator. It returns a map version that contains the change. */
+  public interface Request {
+    long run(KeyAdministration keys) throws InterruptedException;
+  }
+
+  /** Runs a request so that it takes effect once for its ID, which may be empty. */
+  public long administer(Bytes requestId, Request request) throws InterruptedException {
+    try {
+      return request.run(
+          new KeyAdministration(this, requestId, security.masterKey(), wrapper, clock));
+    } catch (IllegalArgumentException refusal) {
+      // The checks of a retry can fail because its first attempt has made the change.
+      if (metadata.get().remembered().containsKey(requestId)) {
+        return image().version();
+      }
+      throw refusal;
+    }
   }
 
   public Reconciler barriers(TableReconciler tables) {
@@ -177,7 +192,7 @@ public final class KeyCoordinator implements AutoCloseable {
                 clock.millis())
             .plan();
     try {
-      var result = edit.isEmpty() ? new MetadataResult.Done() : commit(edit);
+      var result = edit.isEmpty() ? new MetadataResult.Done() : commit(Bytes.EMPTY, edit);
       noteProblem(result);
     } catch (ReconcileContext.DeposedException e) {
       LOG.debug("Key management stops: {}", e.getMessage());
@@ -199,8 +214,8 @@ public final class KeyCoordinator implements AutoCloseable {
     writeProblem = problem;
   }
 
-  private MetadataResult commit(KeyEdit edit) throws InterruptedException {
-    var result = group.propose(Bytes.EMPTY, edit.command());
+  private MetadataResult commit(Bytes requestId, KeyEdit edit) throws InterruptedException {
+    var result = group.propose(requestId, edit.command());
     if (result instanceof MetadataResult.Done) {
       edit.warnings().forEach(warning -> LOG.warn("{}", warning));
     }
@@ -208,7 +223,8 @@ public final class KeyCoordinator implements AutoCloseable {
   }
 
   /** Commits an administrator's change, and computes it again after a conflict. */
-  long change(BiConsumer<EncryptionState, KeyEdit> editor) throws InterruptedException {
+  long change(Bytes requestId, BiConsumer<EncryptionState, KeyEdit> editor)
+      throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       var image = image();
       if (!EncryptionState.isEnabled(image)
@@ -219,7 +235,7 @@ public final class KeyCoordinator implements AutoCloseable {
       var state = stateOf(image);
       var edit = new KeyEdit(state);
       editor.accept(state, edit);
-      var result = commit(edit);
+      var result = commit(requestId, edit);
       if (result instanceof MetadataResult.Done) {
         return image().version();
       }

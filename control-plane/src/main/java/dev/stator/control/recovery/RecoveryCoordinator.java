@@ -139,8 +139,12 @@ public final class RecoveryCoordinator {
   /**
    * Starts the recoveries unless a plan has changed. Returns the version of a map that has them.
    */
-  public long start(List<RecoveryPlan> confirmed, String from) throws InterruptedException {
+  public long start(Bytes requestId, List<RecoveryPlan> confirmed, String from)
+      throws InterruptedException {
     var current = metadata.get();
+    if (current.remembered().containsKey(requestId)) {
+      return current.image().version();
+    }
     var plans = new HashMap<Long, RecoveryPlan>();
     plan(current, confirmed.stream().map(RecoveryPlan::partitionId).toList(), from)
         .forEach(plan -> plans.put(plan.partitionId(), plan));
@@ -181,7 +185,7 @@ public final class RecoveryCoordinator {
       records.addAll(pendingChildren(current, recovery));
     }
     if (!partitions.isEmpty()) {
-      if (group.propose(Bytes.EMPTY, new ChangeReplicas(partitions, records))
+      if (group.propose(requestId, new ChangeReplicas(partitions, records))
           instanceof MetadataResult.Refused(var reason)) {
         throw new RefusedException(reason + " Run the command again.");
       }

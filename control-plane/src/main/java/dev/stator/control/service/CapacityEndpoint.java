@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 /** Receives routers' usage reports on the leader. */
 public final class CapacityEndpoint extends CapacityServiceGrpc.CapacityServiceImplBase {
   private final Responder responder;
+  private final RecentReplies<ReportUsageReply> reports = new RecentReplies<>();
   private final CapacityCoordinator coordinator;
   private final Consumer<ThrottledKey> throttledKeys;
 
@@ -24,12 +25,12 @@ public final class CapacityEndpoint extends CapacityServiceGrpc.CapacityServiceI
 
   @Override
   public void reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageReply> observer) {
-    responder.onLeader(
-        observer,
-        () -> {
-          CapacityCodec.throttledKeys(request).forEach(throttledKeys);
-          return CapacityCodec.encode(
-              coordinator.report(request.getRouter(), CapacityCodec.decode(request)));
-        });
+    responder.onLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
+  }
+
+  private ReportUsageReply accept(ReportUsageRequest request) {
+    CapacityCodec.throttledKeys(request).forEach(throttledKeys);
+    return CapacityCodec.encode(
+        coordinator.report(request.getRouter(), CapacityCodec.decode(request)));
   }
 }

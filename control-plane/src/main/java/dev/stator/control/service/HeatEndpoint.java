@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 /** The gRPC service for load measurements. All calls need the leader. */
 public final class HeatEndpoint extends HeatServiceGrpc.HeatServiceImplBase {
   private final Responder responder;
+  private final RecentReplies<ReportHeatReply> reports = new RecentReplies<>();
   private final HeatStore store;
   private final Supplier<ClusterImage> image;
 
@@ -28,12 +29,12 @@ public final class HeatEndpoint extends HeatServiceGrpc.HeatServiceImplBase {
 
   @Override
   public void reportHeat(HeatReportMessage request, StreamObserver<ReportHeatReply> observer) {
-    responder.onLeader(
-        observer,
-        () -> {
-          store.accept(HeatCodec.decode(request), image.get());
-          return ReportHeatReply.getDefaultInstance();
-        });
+    responder.onLeader(observer, () -> reports.once(request.getRequestId(), () -> accept(request)));
+  }
+
+  private ReportHeatReply accept(HeatReportMessage request) {
+    store.accept(HeatCodec.decode(request), image.get());
+    return ReportHeatReply.getDefaultInstance();
   }
 
   @Override

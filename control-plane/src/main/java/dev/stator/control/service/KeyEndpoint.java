@@ -1,8 +1,10 @@
 package dev.stator.control.service;
 
+import com.google.protobuf.ByteString;
 import dev.stator.control.keys.KeyAdministration;
 import dev.stator.control.keys.KeyCoordinator;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.proto.cluster.WireBytes;
 import dev.stator.proto.keys.KeyServiceCodec;
 import dev.stator.proto.wire.KeyChangeReply;
 import dev.stator.proto.wire.KeyServiceGrpc;
@@ -15,7 +17,6 @@ import dev.stator.proto.wire.ReportKeysRequest;
 import dev.stator.proto.wire.RotateKeyRequest;
 import dev.stator.runtime.grpc.RpcCaller;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,17 +65,15 @@ public final class KeyEndpoint extends KeyServiceGrpc.KeyServiceImplBase {
     RpcCaller.auditResource("customer key " + request.getName());
     change(
         observer,
-        () ->
-            keys()
-                .administration()
-                .putCustomerKey(request.getName(), KeyServiceCodec.source(request)));
+        request.getRequestId(),
+        admin -> admin.putCustomerKey(request.getName(), KeyServiceCodec.source(request)));
   }
 
   @Override
   public void removeCustomerKey(
       RemoveCustomerKeyRequest request, StreamObserver<KeyChangeReply> observer) {
     RpcCaller.auditResource("customer key " + request.getName());
-    change(observer, () -> keys().administration().removeCustomerKey(request.getName()));
+    change(observer, request.getRequestId(), admin -> admin.removeCustomerKey(request.getName()));
   }
 
   @Override
@@ -87,7 +86,7 @@ public final class KeyEndpoint extends KeyServiceGrpc.KeyServiceImplBase {
           case MASTER_KEY -> "master key";
           case KEY_NOT_SET -> "no key";
         });
-    change(observer, () -> rotate(keys().administration(), request));
+    change(observer, request.getRequestId(), admin -> rotate(admin, request));
   }
 
   private static long rotate(KeyAdministration keys, RotateKeyRequest request)
@@ -101,9 +100,16 @@ public final class KeyEndpoint extends KeyServiceGrpc.KeyServiceImplBase {
     };
   }
 
-  private void change(StreamObserver<KeyChangeReply> observer, Callable<Long> change) {
+  private void change(
+      StreamObserver<KeyChangeReply> observer,
+      ByteString requestId,
+      KeyCoordinator.Request change) {
     responder.onLeader(
-        observer, () -> KeyChangeReply.newBuilder().setMapVersion(change.call()).build());
+        observer,
+        () ->
+            KeyChangeReply.newBuilder()
+                .setMapVersion(keys().administer(WireBytes.in(requestId), change))
+                .build());
   }
 
   private KeyCoordinator keys() {

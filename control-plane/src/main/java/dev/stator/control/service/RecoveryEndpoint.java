@@ -1,6 +1,7 @@
 package dev.stator.control.service;
 
 import dev.stator.control.recovery.RecoveryCoordinator;
+import dev.stator.proto.cluster.WireBytes;
 import dev.stator.proto.recovery.RecoveryCodec;
 import dev.stator.proto.wire.AbandonedReplicasReply;
 import dev.stator.proto.wire.AbandonedReplicasRequest;
@@ -52,7 +53,9 @@ public final class RecoveryEndpoint extends RecoveryServiceGrpc.RecoveryServiceI
         () -> {
           var confirmed = request.getConfirmedList().stream().map(RecoveryCodec::decode).toList();
           return StartRecoveryReply.newBuilder()
-              .setMapVersion(recoveries.start(confirmed, request.getFrom()))
+              .setMapVersion(
+                  recoveries.start(
+                      WireBytes.in(request.getRequestId()), confirmed, request.getFrom()))
               .build();
         });
   }

@@ -36,6 +36,7 @@ final class TriggerHandler {
   private final MetadataLimits limits;
   private final MapHistory history;
   private final Security security;
+  private final RecentReplies<RunTriggersReply> polls = new RecentReplies<>();
 
   TriggerHandler(
       Leadership leadership,
@@ -86,7 +87,8 @@ final class TriggerHandler {
     change(PropertyChange.put(key, StoredSecret.encode(security, key, header.text())));
     var add = new AddTrigger(spec.withTarget(new TriggerTarget.Http(http.url(), key)));
     var result = leadership.propose(requestId, add);
-    if (result instanceof MetadataResult.Refused) {
+    // A retry gets its original result even if the trigger has been removed since.
+    if (!(result instanceof MetadataResult.Trigger(var added) && assignor.exists(added))) {
       change(PropertyChange.remove(key));
     }
     return reply(result);
@@ -115,8 +117,10 @@ final class TriggerHandler {
     return TriggersReply.newBuilder().addAllTriggers(triggers).build();
   }
 
-  RunTriggersReply run(RunTriggersRequest request) throws InterruptedException {
-    return assignor.run(HeldTriggers.decode(request)).encode();
+  /** Repeating a reply is safe, because the router counts its leases from its first attempt. */
+  RunTriggersReply run(RunTriggersRequest request) throws Exception {
+    return polls.once(
+        request.getRequestId(), () -> assignor.run(HeldTriggers.decode(request)).encode());
   }
 
   private TriggerReply propose(Bytes requestId, MetadataCommand command)

@@ -62,6 +62,10 @@ public final class TriggerAssignor {
     this.leases = new TriggerLeaseClock(nanoTime);
   }
 
+  public boolean exists(TriggerRecord trigger) {
+    return metadata.get().triggers().containsKey(trigger.triggerId());
+  }
+
   /** In the order of their ids. */
   public List<ShownTrigger> list() throws InterruptedException {
     lock.lockInterruptibly();

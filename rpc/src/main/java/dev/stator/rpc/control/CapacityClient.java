@@ -28,7 +28,10 @@ public final class CapacityClient {
    * @throws ControlPlaneUnavailableException if no leader answers in time
    */
   public CapacityShare.Reply report(List<UsageReport> reports, List<ThrottledKey> throttledKeys) {
-    var request = CapacityCodec.encode(router, reports, throttledKeys);
+    var request =
+        CapacityCodec.encode(router, reports, throttledKeys).toBuilder()
+            .setRequestId(controlPlane.requestId())
+            .build();
     ReportUsageReply reply =
         controlPlane
             .calls()

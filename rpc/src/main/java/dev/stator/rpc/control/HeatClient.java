@@ -1,5 +1,6 @@
 package dev.stator.rpc.control;
 
+import com.google.protobuf.ByteString;
 import dev.stator.model.heat.HeatOverview;
 import dev.stator.model.heat.HeatReport;
 import dev.stator.model.heat.HotKey;
@@ -9,6 +10,7 @@ import dev.stator.proto.wire.HeatServiceGrpc;
 import dev.stator.proto.wire.HotKeysRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reports and reads load measurements. Calls block, and throw {@link RefusedException} or {@link
@@ -19,13 +21,15 @@ public final class HeatClient {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   private final LeaderCalls calls;
+  private final Supplier<ByteString> requestIds;
 
   public HeatClient(ControlPlaneClient controlPlane) {
     this.calls = controlPlane.calls();
+    this.requestIds = controlPlane::requestId;
   }
 
   public void report(HeatReport report) {
-    var request = HeatCodec.encode(report);
+    var request = HeatCodec.encode(report).toBuilder().setRequestId(requestIds.get()).build();
     var _ =
         calls.leader(
             HeatServiceGrpc::newBlockingStub, REPORT_TIMEOUT, stub -> stub.reportHeat(request));

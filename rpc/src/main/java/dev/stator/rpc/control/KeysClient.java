@@ -1,5 +1,6 @@
 package dev.stator.rpc.control;
 
+import com.google.protobuf.ByteString;
 import dev.stator.model.encryption.KeyReport;
 import dev.stator.model.encryption.KeySource;
 import dev.stator.model.encryption.KeyStatus;
@@ -12,6 +13,7 @@ import dev.stator.proto.wire.RemoveCustomerKeyRequest;
 import dev.stator.proto.wire.RotateKeyRequest;
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Calls the key service of the control plane's leader. Calls block, and throw {@link
@@ -25,9 +27,11 @@ public final class KeysClient {
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
   private final LeaderCalls calls;
+  private final Supplier<ByteString> requestIds;
 
   public KeysClient(ControlPlaneClient controlPlane) {
     this.calls = controlPlane.calls();
+    this.requestIds = controlPlane::requestId;
   }
 
   /** The leader's map. */
@@ -49,12 +53,15 @@ public final class KeysClient {
   }
 
   public long putCustomerKey(String name, KeySource source) {
-    return change(stub -> stub.putCustomerKey(KeyServiceCodec.encode(name, source)));
+    var request =
+        KeyServiceCodec.encode(name, source).toBuilder().setRequestId(requestIds.get()).build();
+    return change(stub -> stub.putCustomerKey(request));
   }
 
   public long removeCustomerKey(String name) {
-    return change(stub ->
-        stub.removeCustomerKey(RemoveCustomerKeyRequest.newBuilder().setName(name).build()));
+    var request =
+        RemoveCustomerKeyRequest.newBuilder().setName(name).setRequestId(requestIds.get()).build();
+    return change(stub -> stub.removeCustomerKey(request));
   }
 
   public long rotateTableKey(String tableUuid) {
@@ -73,8 +80,9 @@ public final class KeysClient {
     return rotate(RotateKeyRequest.newBuilder().setMasterKey(true));
   }
 
-  private long rotate(RotateKeyRequest.Builder request) {
-    return change(stub -> stub.rotateKey(request.build()));
+  private long rotate(RotateKeyRequest.Builder key) {
+    var request = key.setRequestId(requestIds.get()).build();
+    return change(stub -> stub.rotateKey(request));
   }
 
   private long change(Function<KeyServiceBlockingStub, KeyChangeReply> call) {

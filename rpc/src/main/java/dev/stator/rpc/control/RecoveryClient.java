@@ -1,5 +1,6 @@
 package dev.stator.rpc.control;
 
+import com.google.protobuf.ByteString;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.RecoveryPlan;
 import dev.stator.proto.recovery.RecoveryCodec;
@@ -9,6 +10,7 @@ import dev.stator.proto.wire.RecoveryServiceGrpc;
 import dev.stator.proto.wire.StartRecoveryRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Plans and starts partition recoveries. Calls block, can be repeated, and throw {@link
@@ -21,9 +23,11 @@ public final class RecoveryClient {
   private static final long ATTEMPT_MILLIS = 10_000;
 
   private final LeaderCalls calls;
+  private final Supplier<ByteString> requestIds;
 
   public RecoveryClient(ControlPlaneClient controlPlane) {
     this.calls = controlPlane.calls();
+    this.requestIds = controlPlane::requestId;
   }
 
   /**
@@ -49,6 +53,7 @@ public final class RecoveryClient {
   public long start(List<RecoveryPlan> confirmed, String from) {
     var request =
         StartRecoveryRequest.newBuilder()
+            .setRequestId(requestIds.get())
             .addAllConfirmed(confirmed.stream().map(RecoveryCodec::encode).toList())
             .setFrom(from)
             .build();

@@ -86,7 +86,7 @@ public final class TriggerClient {
 
   /** Reports a router's triggers and returns those that it should run. */
   public TriggerLeases run(HeldTriggers held) {
-    var request = held.encode();
+    var request = held.encode().toBuilder().setRequestId(requestIds.get()).build();
     return TriggerLeases.decode(calls.leader(RUN_TIMEOUT, stub -> stub.runTriggers(request)));
   }
 }

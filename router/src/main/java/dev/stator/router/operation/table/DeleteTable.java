@@ -35,7 +35,9 @@ public final class DeleteTable implements OperationHandler {
           .changes()
           .delete(arn, known == null ? 0 : known.revision(), /* tableId= */ 0)) {
         case TableChange.Accepted(var table, _) -> {
-          return TableReplies.description(call, table);
+          // A retry that arrives after the table is gone gets only its summary.
+          return TableReplies.description(
+              call, table.isSummary() && known != null ? known.withStatus(table.status()) : table);
         }
         case TableChange.Changed(var now) -> known = now;
         case TableChange.NotFound _ -> throw Tables.absent(arn);

@@ -1,0 +1,263 @@
+package dev.stator.deploy.local;
+
+import static dev.stator.deploy.local.TcpCluster.increment;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.admin.verify.PartitionVerdict;
+import dev.stator.admin.verify.Verification;
+import dev.stator.model.Bytes;
+import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.recovery.PartitionRecovery;
+import dev.stator.model.recovery.RecoveryPlan;
+import dev.stator.proto.cluster.OrderResult;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.LogCommand;
+import dev.stator.router.region.store.RegionRecord;
+import dev.stator.router.region.transport.RegionPort;
+import dev.stator.rpc.control.MembershipClient;
+import dev.stator.rpc.control.RecoveryClient;
+import dev.stator.rpc.membership.NodeRemoval;
+import dev.stator.rpc.node.NodeClient;
+import dev.stator.testing.Await;
+import dev.stator.testing.Soak;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Work on storage nodes takes effect once, and succeeds, when each first reply is lost. */
+class LostStorageRepliesTest extends LostRepliesFixture {
+  private static final String ITEMS = "{'TableName':'Items'}";
+
+  @Test
+  @LosesReplies({
+    "ItemService/Exchange",
+    "item_write",
+    "transaction.prepare",
+    "transaction.decide",
+    "transaction.finish",
+    "transaction.complete",
+    "DataTaskService/RunTask",
+    "load_rows",
+    "feed.add",
+    "feed.remove"
+  })
+  void writesAndRestoresApplyOnce() throws Exception {
+    var cluster = start(CONFIG);
+    cluster.createTable();
+    cluster.call(
+        "PutItem",
+        "{'TableName':'Items','Item':{'id':{'S':'a'}},'ConditionExpression':'attribute_not_exists(id)'}");
+    cluster.call("UpdateItem", increment("a"));
+    cluster.call(
+        "TransactWriteItems",
+        "{'TransactItems':[{'Update':%s},{'Update':%s}]}"
+            .formatted(increment("a"), increment("b")));
+    awaitLoss("transaction.complete");
+
+    String arn =
+        cluster
+            .call("CreateBackup", "{'TableName':'Items','BackupName':'once'}")
+            .replaceAll(".*('BackupArn':'[^']+').*", "$1");
+    cluster.await("DescribeBackup", "{" + arn + "}", "AVAILABLE");
+    cluster.call("RestoreTableFromBackup", "{" + arn + ",'TargetTableName':'Restored'}");
+    cluster.awaitActive("Restored");
+    for (String table : List.of("Items", "Restored")) {
+      cluster.assertCounter(table, "a", 2);
+      cluster.assertCounter(table, "b", 1);
+    }
+    assertContains(cluster.call("DescribeBackup", "{" + arn + "}"), "'ItemCount':2");
+    assertEquals(
+        1,
+        Pattern.compile("BackupArn").matcher(cluster.call("ListBackups", "{}")).results().count());
+    awaitLoss("feed.remove");
+  }
+
+  @Test
+  @LosesReplies({
+    "NodeService/CreateReplica",
+    "NodeService/RemoveReplica",
+    "NodeService/ChangeVoters",
+    "NodeService/TransferLeadership",
+    "NodeService/SplitPartition",
+    "NodeService/MergePartitions",
+    "NodeService/FreezePartition",
+    "NodeService/FlushReplica",
+    "NodeService/ProposeCommand",
+    "NodeService/ShipIndexRows",
+    "NodeService/Verify",
+    "MembershipService/RemoveNode",
+    "index_rows",
+    "retire",
+    "unfreeze",
+    "set_table_access"
+  })
+  void jobsComplete() throws Exception {
+    var cluster = start(CONFIG);
+    var schema = cluster.createTable().schema();
+    cluster.call("UpdateItem", increment("a"));
+    // The split separates the table from its index, and their leaders are then on different nodes.
+    var indexKey = Bytes.ofHex("%08x".formatted(schema.globalIndexes().getFirst().id()));
+    var tableKey = Bytes.ofHex("%08x".formatted(schema.tableId()));
+    var at = Collections.max(List.of(indexKey, tableKey));
+    var split =
+        (JobSpec.Split)
+            cluster.run(new JobSpec.Split(partitionOf(cluster, at).partitionId(), at, 0)).spec();
+    assertEquals(4, cluster.member.image().partitions().size());
+    cluster.run(new JobSpec.Transfer(partitionOf(cluster, indexKey).partitionId(), "n1"));
+    cluster.run(new JobSpec.Transfer(partitionOf(cluster, tableKey).partitionId(), "n1"));
+    cluster.run(new JobSpec.Transfer(partitionOf(cluster, tableKey).partitionId(), "n2"));
+    cluster.call("UpdateItem", increment("a"));
+    cluster.await(
+        "Scan",
+        "{'TableName':'Items','IndexName':'ByCount','ProjectionExpression':'n'}",
+        "[{'n':{'N':'2'}}]");
+    cluster.run(new JobSpec.Merge(split.partitionId(), split.childId()));
+    assertEquals(3, cluster.member.image().partitions().size());
+
+    String added = cluster.startNode("D");
+    Await.until("the new node reports", () -> cluster.client.members().reports().size() == 4);
+    Await.until(
+        "n3 is removed",
+        () -> new MembershipClient(cluster.client).removeNode("n3") instanceof NodeRemoval.Removed);
+    cluster
+        .member
+        .image()
+        .partitions()
+        .values()
+        .forEach(each -> assertEquals(Set.of("n1", "n2", added), Set.copyOf(each.replicas())));
+    assertEquals(
+        1,
+        cluster.client.jobs().stream().filter(job -> job.spec() instanceof JobSpec.Drain).count());
+
+    suspendAndResume(cluster, partitionOf(cluster, cluster.rowKey("a")), schema.tableId());
+    cluster.call("UpdateItem", increment("a"));
+    cluster.assertCounter("Items", "a", 3);
+    var verdicts = new Verification(cluster.admin, Await.TIMEOUT).run();
+    assertTrue(PartitionVerdict.allEqual(verdicts), verdicts::toString);
+  }
+
+  private static PartitionRecord partitionOf(TcpCluster cluster, Bytes key) {
+    return cluster.member.image().partitions().floorEntry(key).getValue();
+  }
+
+  /** Sends the commands of a cancelled merge, and of a key that is revoked and restored. */
+  private static void suspendAndResume(TcpCluster cluster, PartitionRecord partition, int tableId)
+      throws Exception {
+    long id = partition.partitionId();
+    repeatUntilDone(cluster, node -> node.freezePartition(1_000, id, partition.rangeEpoch(), 999));
+    propose(cluster, partition, new LogCommand.Unfreeze(1_000));
+    long version = cluster.member.image().version();
+    propose(cluster, partition, new LogCommand.SetTableAccess(tableId, false, version));
+    assertContains(cluster.attempt("UpdateItem", increment("a")), "__type");
+    propose(cluster, partition, new LogCommand.SetTableAccess(tableId, true, version + 1));
+  }
+
+  private static void propose(TcpCluster cluster, PartitionRecord partition, LogCommand.Body body) {
+    var command = CommandCodec.encode(new LogCommand(Bytes.EMPTY, 0, partition.rangeEpoch(), body));
+    repeatUntilDone(cluster, node -> node.proposeCommand(partition.partitionId(), command));
+  }
+
+  private static void repeatUntilDone(TcpCluster cluster, Function<NodeClient, OrderResult> order) {
+    Await.until(
+        "the leader has executed the order",
+        () ->
+            cluster.member.image().nodes().values().stream()
+                .anyMatch(node ->
+                    order.apply(cluster.admin.node(node, Await.TIMEOUT))
+                        instanceof OrderResult.Done));
+  }
+
+  @Test
+  @LosesReplies({"RecoveryService/StartRecovery", "ReplicaRecoveryService/PromoteSurvivor"})
+  @Soak
+  void aRecoveryRunsOnce() throws Exception {
+    var cluster = start(CONFIG);
+    cluster.createTable();
+    cluster.call("UpdateItem", increment("a"));
+    assertTrue(PartitionVerdict.allEqual(new Verification(cluster.admin, Await.TIMEOUT).run()));
+    cluster.stopNodes(Set.of("n2", "n3"));
+    var recoveries = new RecoveryClient(cluster.client);
+    Await.until(
+        "the majority is lost",
+        () ->
+            recoveries.plan(List.of(), "").stream()
+                .allMatch(plan -> plan.verdict() == RecoveryPlan.Verdict.RECOVERABLE));
+    recoveries.start(recoveries.plan(List.of(), ""), "");
+    cluster.startNode("D");
+    cluster.startNode("E");
+    Supplier<List<PartitionRecovery>> records =
+        () -> PartitionRecovery.all(cluster.member.image().propertySet());
+    Await.until(
+        "the recoveries end",
+        () ->
+            records.get().stream().allMatch(each -> each.phase() == PartitionRecovery.Phase.DONE));
+    var finished = records.get();
+    assertEquals(3, finished.size());
+    loss.calls("RecoveryService/StartRecovery").getFirst().resend(cluster.controlChannel());
+    assertEquals(finished, records.get());
+    cluster.assertCounter("Items", "a", 1);
+  }
+
+  @Test
+  @LosesReplies({
+    "GlobalTableService/ExchangeRecord",
+    "LinkService/Apply",
+    "FeedService/ProposeFeedCommand",
+    "FeedService/AnnounceRouter",
+    "feed.acknowledge",
+    "feed.close_time",
+    "replica.replicate",
+    "replica.raise_bounds",
+    "replica.remove_tombstones"
+  })
+  @Soak
+  void regionsConverge() throws Exception {
+    var east = start(CONFIG);
+    var west = start(CONFIG.forRegion("eu-west-1", 1, 1));
+    pair(east, west);
+    east.createTable();
+    east.call(
+        "UpdateTable",
+        "{'TableName':'Items','ReplicaUpdates':[{'Create':{'RegionName':'eu-west-1'}}]}");
+    east.await("DescribeTable", ITEMS, "'ReplicaStatus':'ACTIVE'");
+    west.awaitActive("Items");
+    east.call("UpdateItem", increment("a"));
+    east.call("UpdateItem", increment("b"));
+    west.await("Scan", ITEMS, "'Count':2");
+    west.call("DeleteItem", "{'TableName':'Items','Key':{'id':{'S':'b'}}}");
+    awaitLoss("feed.acknowledge");
+    awaitLoss("replica.remove_tombstones");
+    for (var region : List.of(east, west)) {
+      region.assertCounter("Items", "a", 1);
+      assertContains(region.call("Scan", ITEMS), "'Count':1");
+    }
+  }
+
+  private static void pair(TcpCluster... clusters) throws IOException {
+    var records = new ArrayList<RegionRecord>();
+    for (var cluster : clusters) {
+      cluster.admin.settings().set("global.cleanup-interval", "200ms");
+      var regions = cluster.router.regions();
+      String address = regions.transport().listen(RegionPort.freeOnLoopback());
+      records.add(regions.pairing().createKey(false).withAddresses(List.of(address)));
+    }
+    for (int i = 0; i < 2; i++) {
+      clusters[i].router.regions().pairing().add(records.get(1 - i));
+    }
+    Await.until(
+        "the regions connect",
+        () ->
+            IntStream.range(0, 2)
+                .allMatch(i ->
+                    clusters[i].router.regions().regions().isReachable(records.get(1 - i).name())));
+  }
+}
