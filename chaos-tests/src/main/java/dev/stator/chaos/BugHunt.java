@@ -4,6 +4,7 @@ import dev.stator.admin.AdminException;
 import dev.stator.chaos.Options.PlantedBug;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.Driver;
+import dev.stator.chaos.fault.disk.IoMode;
 import dev.stator.chaos.workload.CounterWorkload;
 import dev.stator.chaos.workload.DynamoStore;
 import dev.stator.chaos.workload.RegisterWorkload;
@@ -115,6 +116,7 @@ final class BugHunt {
         case RECORD_DOUBLED_AT_SPLIT -> judged(stream, () -> playStreamSplit(round));
         case RENEWED_ITEM_EXPIRED -> judged(stream, () -> playRenewals(round));
         case INVALIDATION_LOST -> playCachedReads(round);
+        case SKIPPED_FSYNC -> judged(set, () -> playSkippedFsync(round));
       };
     } catch (ClusterUnderTest.UnhealthyException | CommandFailure | AdminException unhealthy) {
       return new Verdict.Undecided(String.valueOf(unhealthy.getMessage()));
@@ -135,7 +137,7 @@ final class BugHunt {
   private String checker() {
     return switch (bug) {
       case STALE_READ -> register.name();
-      case DROP_ACKED_WRITE, MOVED_KEY_WRITTEN -> set.workload().name();
+      case DROP_ACKED_WRITE, MOVED_KEY_WRITTEN, SKIPPED_FSYNC -> set.workload().name();
       case RETRY_TWICE, OUTCOMES_LOST_AT_SPLIT -> counter.workload().name();
       case RECORD_LOST_AT_LEADER_CHANGE, RECORD_DOUBLED_AT_SPLIT, RENEWED_ITEM_EXPIRED ->
           stream.workload().name();
@@ -148,6 +150,19 @@ final class BugHunt {
           LATE_INDEX_ROWS_TAKEN ->
           IndexCheck.CHECKER;
     };
+  }
+
+  /** The storage nodes acknowledge writes without an fsync, and then lose power together. */
+  private void playSkippedFsync(int round) throws IOException, InterruptedException {
+    var nodes = cluster.topology().storageNames();
+    for (var node : nodes) {
+      driver.setIo(node, IoMode.SKIP_FSYNC, 0);
+    }
+    withClients(set, round, () -> awaitWrites(set, CLIENTS));
+    driver.cutPower(nodes);
+    for (var node : nodes) {
+      driver.setIo(node, IoMode.NORMAL, 0);
+    }
   }
 
   /** One write in some hundred is dropped: many are made. */

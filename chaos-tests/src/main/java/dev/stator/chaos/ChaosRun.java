@@ -43,8 +43,8 @@ public final class ChaosRun {
   public static final int UNABLE = 77;
 
   private static final int ROUTERS = 2;
+  private static final String PROCESSES = "processes";
   private static final String NESTED = "STATOR_CHAOS_NESTED";
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
   /** Long, so that the time in which two members believe to lead is long, too. */
   private static final Duration STALE_READ_ELECTION_TIMEOUT = Duration.ofSeconds(4);
@@ -153,7 +153,7 @@ public final class ChaosRun {
         | DockerException unhealthy) {
       System.out.println("UNDECIDED: " + unhealthy);
     }
-    if (exitCode == FINE && kept == null) {
+    if ((exitCode == FINE || exitCode == UNABLE) && kept == null) {
       delete(folder);
     }
     return exitCode;
@@ -166,7 +166,7 @@ public final class ChaosRun {
             options.controlPlanes(),
             options.storageNodes(),
             options.balancer() ? BalancerCheck.ZONES : options.storageNodes(),
-            ROUTERS,
+            options.load() == Options.Load.MINIMAL ? 1 : ROUTERS,
             options.splitNewTables(),
             electionTimeout(options),
             withObjectStore(storageFlags(options), options, folder),
@@ -175,18 +175,34 @@ public final class ChaosRun {
                 options,
                 folder),
             options.secure() ? createSecurityDirectory(folder) : null);
-    boolean skews = options.plantedBug() == null && options.faults().contains(FaultKind.SKEW);
-    try (var driver = driver(options, folder, skews);
+    try (var driver = driver(options, folder, runLog);
         var cluster = new ClusterUnderTest(driver, topology)) {
+      for (var kind : options.faults()) {
+        if (!FaultKind.basic().contains(kind) && !driver.unable(kind).isEmpty()) {
+          System.out.println("SKIPPED: fault " + kind.flag() + ": " + driver.unable(kind));
+          return UNABLE;
+        }
+      }
+      int exitCode = UNDECIDED;
       try {
-        return play(options, driver, cluster, runLog);
+        exitCode = play(options, folder, driver, cluster, runLog);
+      } catch (ClusterUnderTest.UnhealthyException unhealthy) {
+        var verdict = new Verdict.Undecided(String.valueOf(unhealthy.getMessage()));
+        exitCode =
+            conclude(options, Map.of(RecoveryCheck.CHECKER, verdict, PROCESSES, processes(driver)));
       } finally {
         driver.logs();
+        if (exitCode != FINE) {
+          driver.saveData(Files.createDirectories(folder.resolve("data")));
+          System.out.println("the logs and the members' data are in " + folder);
+        }
       }
+      return exitCode;
     }
   }
 
-  private static int play(Options options, Driver driver, ClusterUnderTest cluster, RunLog runLog)
+  private static int play(
+      Options options, Path folder, Driver driver, ClusterUnderTest cluster, RunLog runLog)
       throws IOException, InterruptedException {
     cluster.start();
     runLog.say("the cluster serves");
@@ -196,7 +212,11 @@ public final class ChaosRun {
       return caught ? FINE : VIOLATED;
     }
     try (var scenario = new Scenario(options, cluster, driver, runLog)) {
-      return playThrough(options, driver, cluster, runLog, scenario);
+      try {
+        return playThrough(options, driver, cluster, runLog, scenario);
+      } finally {
+        scenario.writeHistory(folder.resolve("history.jsonl"));
+      }
     }
   }
 
@@ -204,7 +224,7 @@ public final class ChaosRun {
       Options options, Driver driver, ClusterUnderTest cluster, RunLog runLog, Scenario scenario)
       throws IOException, InterruptedException {
     scenario.play();
-    var ended = cluster.ended();
+    var exitsBeforeHealing = processes(driver);
     cluster.heal();
     cluster.awaitServing();
     cluster.awaitFollowed();
@@ -213,11 +233,16 @@ public final class ChaosRun {
     verdicts.putAll(scenario.judge());
     verdicts.put(ReplicaCheck.CHECKER, ReplicaCheck.compare(cluster, driver.logs(), false));
     verdicts.put(IndexCheck.CHECKER, IndexCheck.compare(cluster, IndexCheck.LONG_TIMEOUT_SECONDS));
-    if (!ended.isEmpty()) {
-      verdicts.put("processes", new Verdict.Violation("ended by themselves: " + ended));
-    }
+    verdicts.put(PROCESSES, exitsBeforeHealing.passed() ? processes(driver) : exitsBeforeHealing);
     verdicts.forEach((name, verdict) -> System.out.println(name + ": " + verdict));
     return conclude(options, verdicts);
+  }
+
+  private static Verdict processes(Driver driver) {
+    var exits = driver.unexplainedExits();
+    return exits.isEmpty()
+        ? new Verdict.Pass("no unexplained exit")
+        : new Verdict.Violation("unexplained exits: " + exits);
   }
 
   private static Path createSecurityDirectory(Path folder) throws IOException {
@@ -225,17 +250,18 @@ public final class ChaosRun {
     return SecurityDirectory.create(folder.resolve("security"), options, null).path();
   }
 
-  private static Driver driver(Options options, Path folder, boolean skews) throws IOException {
+  private static Driver driver(Options options, Path folder, RunLog runLog) throws IOException {
     return switch (options.driver()) {
-      case NETNS -> new NetnsDriver(Program.stator(), folder, skews);
-      case DOCKER -> new DockerDriver(Program.stator(), folder, skews);
+      case NETNS -> new NetnsDriver(Program.stator(), folder, options.faults(), runLog::say);
+      case DOCKER ->
+          new DockerDriver(Program.stator(), folder, options.faults().contains(FaultKind.SKEW));
     };
   }
 
   private static Duration electionTimeout(Options options) {
     return options.plantedBug() == PlantedBug.STALE_READ
         ? STALE_READ_ELECTION_TIMEOUT
-        : ELECTION_TIMEOUT;
+        : options.electionTimeout();
   }
 
   private static List<String> storageFlags(Options options) {
@@ -243,7 +269,7 @@ public final class ChaosRun {
         new ArrayList<>(List.of("--min-free-disk-bytes", Long.toString(MIN_FREE_DISK_BYTES)));
     flags.addAll(List.of("--reads", options.quorumReads() ? "quorum" : "lease"));
     var bug = options.plantedBug();
-    if (bug != null) {
+    if (bug != null && bug != PlantedBug.SKIPPED_FSYNC) {
       flags.addAll(List.of("--planted-bug", bug.flag()));
     }
     return flags;

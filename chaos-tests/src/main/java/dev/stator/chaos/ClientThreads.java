@@ -9,16 +9,26 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Client threads that make calls, with short random pauses, until they are stopped. */
 final class ClientThreads implements AutoCloseable {
-  private static final int THOUGHT_MILLIS_MAX = 40;
+
   private static final Duration LAST_CALL_MAX = Duration.ofSeconds(40);
 
   private final long seed;
+  private volatile int pauseMillisMax;
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final List<Thread> threads = new ArrayList<>();
 
   ClientThreads(long seed) {
+    this(seed, Options.Load.FULL.pauseMillisMax());
+  }
+
+  ClientThreads(long seed, int pauseMillisMax) {
     this.seed = seed;
+    this.pauseMillisMax = pauseMillisMax;
+  }
+
+  void useFullRate() {
+    pauseMillisMax = Options.Load.FULL.pauseMillisMax();
   }
 
   /** One call of client number {@code client}. */
@@ -38,7 +48,7 @@ final class ClientThreads implements AutoCloseable {
     try {
       while (!stopped.get()) {
         call.make(client, random);
-        Thread.sleep(random.nextInt(THOUGHT_MILLIS_MAX));
+        Thread.sleep(random.nextInt(pauseMillisMax));
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

@@ -5,6 +5,7 @@ import dev.stator.admin.AdminException;
 import dev.stator.admin.ClusterSnapshot;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.Topology;
+import dev.stator.chaos.shell.Shell;
 import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.DynamoStore;
 import dev.stator.client.http.ClientSecurity;
@@ -232,7 +233,7 @@ final class ClusterUnderTest implements AutoCloseable {
   }
 
   /** {@code stator cluster verify}: the replicas of every partition are equal. */
-  Driver.Finished verify(int timeoutSeconds, String... flags) throws IOException {
+  Shell.Finished verify(int timeoutSeconds, String... flags) throws IOException {
     var command =
         new ArrayList<>(
             List.of("cluster", "verify", "--patience", Integer.toString(timeoutSeconds)));
@@ -241,13 +242,8 @@ final class ClusterUnderTest implements AutoCloseable {
   }
 
   /** Runs an admin command of {@code stator} on this cluster. */
-  Driver.Finished administer(List<String> command) throws IOException {
+  Shell.Finished administer(List<String> command) throws IOException {
     return driver.run(Stream.concat(command.stream(), topology.adminFlags().stream()).toList());
-  }
-
-  /** The members whose process is gone although nobody killed it. */
-  List<String> ended() {
-    return topology.names().stream().filter(name -> !driver.alive(name)).toList();
   }
 
   /** Ends every fault that may still be on, and starts who is dead. */

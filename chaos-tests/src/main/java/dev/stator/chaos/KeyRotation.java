@@ -3,7 +3,7 @@ package dev.stator.chaos;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.keys.KeysAdmin;
 import dev.stator.chaos.check.Verdict;
-import dev.stator.chaos.fault.Driver;
+import dev.stator.chaos.shell.Shell;
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.rpc.control.KeysClient;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
@@ -63,7 +63,7 @@ final class KeyRotation implements AutoCloseable {
     }
     try {
       long deadline = System.nanoTime() + FINISH_TIMEOUT.toNanos();
-      Driver.Finished waited;
+      Shell.Finished waited;
       do {
         // The driver limits the time of one command.
         waited = cluster.administer(List.of("keys", "wait", "--timeout", "10"));

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seed of the schedule and of the clients' choices
  * @param duration of the faults; start, healing and judging come on top
+ * @param overlap the most faults that are in force together
+ * @param powerCuts if positive, the run consists of this many power cuts and ignores the duration
+ * @param load which workloads run, and how fast
  * @param reshapings what is done to partitions meanwhile
  * @param plantedBug a defect that the storage nodes are told to have, which the run must find; null
  *     for an honest cluster
@@ -26,13 +29,17 @@ import org.jspecify.annotations.Nullable;
  * @param secure the cluster has TLS, verified signatures and encryption at rest
  * @param restores backups and point-in-time restores are checked against a history of transfers
  * @param cache reads of a cached table are checked against the staleness bound
- * @param folder where logs are kept, or null for a temporary one that is kept only when the run
- *     fails
+ * @param folder where logs and the history are kept, or null for a temporary one that is kept only
+ *     when the run fails
  */
 public record Options(
     long seed,
     Duration duration,
     Set<FaultKind> faults,
+    int overlap,
+    int powerCuts,
+    Load load,
+    Duration electionTimeout,
     Set<Reshaping> reshapings,
     @Nullable PlantedBug plantedBug,
     DriverKind driver,
@@ -53,7 +60,13 @@ public record Options(
 
         --minutes N, --seconds N   how long to inject faults (default: 1 minute)
         --seed N                   seed of the fault schedule (default: random, printed)
-        --faults LIST              faults to inject: %s (default: all)
+        --faults LIST              faults to inject: basic (default), all, none, or some of these, of which the first
+                                   nine are basic: %s
+        --overlap 1|2|3            the most faults in force at the same time (default: 1)
+        --power-cuts N             inject only N power cuts, each as soon as new writes are acknowledged
+        --load full|low|minimal    low: about 70 calls a second; minimal: about 20, only of the register, set and
+                                   bank workloads, through one router (default: full)
+        --election-timeout-ms N    Raft election timeout (default: 2000)
         --reshape LIST             partition jobs to run: %s (default: all)
         --balancer                 run an aggressive balancer and lose a node for good; the defaults become
                                    5 storage nodes in 3 AZs and --reshape none
@@ -67,7 +80,7 @@ public record Options(
         --storage-nodes 3|4|5      number of storage nodes; moves need at least 4 (default: 4)
         --split-new-tables N       split every new table into N parts, a power of two (default: 1)
         --driver netns|docker      run in network namespaces (default) or containers
-        --folder DIR               directory in which to keep the logs
+        --folder DIR               directory in which to keep the logs, history.jsonl and, after a failure, the data
 
       Exit codes: 0 no violation, or the planted bug was found; 1 a violation, or the bug was missed; 2 invalid arguments;
       3 no verdict, or the cluster did not recover; 77 this machine lacks a prerequisite, which the output names.
@@ -76,6 +89,22 @@ public record Options(
       """
           .formatted(
               names(FaultKind.values()), names(Reshaping.values()), names(PlantedBug.values()));
+
+  /** How much work the clients generate. */
+  public enum Load {
+    FULL,
+    LOW,
+    MINIMAL;
+
+    /** Returns the longest pause between two calls of a client. */
+    int pauseMillisMax() {
+      return this == FULL ? 40 : 1_000;
+    }
+
+    boolean includes(String workload) {
+      return this != MINIMAL || Set.of("register", "set", "bank").contains(workload);
+    }
+  }
 
   /** The ways to run a cluster. */
   public enum DriverKind {
@@ -100,7 +129,9 @@ public record Options(
     BACKFILL_OVERWRITES,
     INDEX_CHANGES_LOST_AT_SPLIT,
     LATE_INDEX_ROWS_TAKEN,
-    INVALIDATION_LOST;
+    INVALIDATION_LOST,
+    /** Planted by the driver, not by the storage node's flag. */
+    SKIPPED_FSYNC;
 
     /** As the storage node's flag names it. */
     public String flag() {
@@ -111,7 +142,11 @@ public record Options(
   public static Options parse(String... arguments) {
     long seed = new java.util.Random().nextLong(1_000_000);
     var duration = Duration.ofMinutes(1);
-    Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
+    Set<FaultKind> faults = FaultKind.basic();
+    int overlap = 1;
+    int powerCuts = 0;
+    var load = Load.FULL;
+    var electionTimeout = Duration.ofSeconds(2);
     Set<Reshaping> reshapings = null;
     PlantedBug bug = null;
     var driver = choice(DriverKind.class, System.getProperty("chaos.driver", "netns"));
@@ -150,7 +185,12 @@ public record Options(
         case "--seed" -> seed = Long.parseLong(value);
         case "--minutes" -> duration = Duration.ofMinutes(Long.parseLong(value));
         case "--seconds" -> duration = Duration.ofSeconds(Long.parseLong(value));
-        case "--faults" -> faults = choices(FaultKind.class, value);
+        case "--faults" ->
+            faults = value.equals("basic") ? FaultKind.basic() : choices(FaultKind.class, value);
+        case "--overlap" -> overlap = 1 + oneOf(flag, value, "1", "2", "3");
+        case "--power-cuts" -> powerCuts = positive(flag, value);
+        case "--load" -> load = choice(Load.class, value);
+        case "--election-timeout-ms" -> electionTimeout = Duration.ofMillis(positive(flag, value));
         case "--reshape" -> reshapings = choices(Reshaping.class, value);
         case "--planted-bug" -> bug = choice(PlantedBug.class, value);
         case "--reads" -> quorumReads = oneOf(flag, value, "lease", "quorum") == 1;
@@ -172,31 +212,70 @@ public record Options(
     if (restores && (driver == DriverKind.DOCKER || bug != null)) {
       throw new IllegalArgumentException("--restores needs --driver netns and no --planted-bug");
     }
+    if (powerCuts > 0 || bug == PlantedBug.SKIPPED_FSYNC) {
+      faults = EnumSet.of(FaultKind.POWER_CUT);
+    } else if (bug != null) {
+      faults = Set.of();
+    }
     if (storageNodes == 0) {
       storageNodes = balancer ? 5 : 4;
     }
     if (reshapings == null) {
       reshapings = balancer ? EnumSet.noneOf(Reshaping.class) : EnumSet.allOf(Reshaping.class);
     }
-    return new Options(
-        seed,
-        duration,
-        faults,
-        reshapings,
-        bug,
-        driver,
-        controlPlanes,
-        storageNodes,
-        splitNewTables,
-        quorumReads,
-        balancer,
-        secure,
-        restores,
-        cache,
-        folder);
+    var options =
+        new Options(
+            seed,
+            duration,
+            faults,
+            overlap,
+            powerCuts,
+            load,
+            electionTimeout,
+            reshapings,
+            bug,
+            driver,
+            controlPlanes,
+            storageNodes,
+            splitNewTables,
+            quorumReads,
+            balancer,
+            secure,
+            restores,
+            cache,
+            folder);
+    options.checkFaults();
+    return options;
+  }
+
+  private void checkFaults() {
+    if (balancer && (powerCuts > 0 || faults.contains(FaultKind.FILE_DAMAGE))) {
+      throw new IllegalArgumentException(
+          "--balancer loses a node, so it excludes --power-cuts and the fault file-damage");
+    }
+    if (restores && faults.contains(FaultKind.CLOCK_JUMP)) {
+      throw new IllegalArgumentException(
+          "--restores checks times, so it excludes the fault clock-jump");
+    }
+    if (load != Load.FULL && (cache || plantedBug != null)) {
+      throw new IllegalArgumentException("--cache and --planted-bug need --load full");
+    }
+    if (overlap > 1 && driver == DriverKind.DOCKER) {
+      throw new IllegalArgumentException("--overlap needs --driver netns");
+    }
+  }
+
+  private static int positive(String flag, String value) {
+    if (!value.matches("[1-9]\\d{0,8}")) {
+      throw new IllegalArgumentException(flag + " needs a positive integer");
+    }
+    return Integer.parseInt(value);
   }
 
   private static <E extends Enum<E>> Set<E> choices(Class<E> type, String list) {
+    if (list.equals("all")) {
+      return EnumSet.allOf(type);
+    }
     var chosen = EnumSet.noneOf(type);
     for (var name : list.split(",")) {
       if (!name.isBlank() && !name.equals("none")) {

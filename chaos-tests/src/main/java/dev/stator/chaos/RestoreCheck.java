@@ -6,8 +6,7 @@ import dev.stator.chaos.check.restore.ClockSkews;
 import dev.stator.chaos.check.restore.RestoreChecker;
 import dev.stator.chaos.check.restore.RestoreChecker.Restore;
 import dev.stator.chaos.check.restore.RestorePoint;
-import dev.stator.chaos.fault.FaultKind;
-import dev.stator.chaos.fault.PlannedFault;
+import dev.stator.chaos.fault.schedule.Fault;
 import dev.stator.chaos.workload.DynamoStore;
 import dev.stator.chaos.workload.restore.BackupClient;
 import dev.stator.chaos.workload.restore.TransferWorkload;
@@ -136,13 +135,13 @@ final class RestoreCheck implements AutoCloseable {
   }
 
   /** Records a fault that has just been undone. */
-  void faultEnded(PlannedFault fault, Instant start) {
-    if (fault.kind() == FaultKind.SKEW) {
+  void faultEnded(Fault fault, Instant start) {
+    if (fault instanceof Fault.WrongClock clock) {
       skews.add(
           new ClockSkews.Skew(
               start.toEpochMilli(),
               Instant.now().plus(SKEW_END_DELAY).toEpochMilli(),
-              fault.amount() * 1_000L));
+              clock.offset().toMillis()));
     }
   }
 

@@ -2,11 +2,13 @@ package dev.stator.chaos;
 
 import dev.stator.chaos.balancer.AggressiveBalancer;
 import dev.stator.chaos.balancer.BalancerCheck;
+import dev.stator.chaos.check.History;
+import dev.stator.chaos.check.HistoryWriter;
 import dev.stator.chaos.check.StreamChecker.Shard;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.FaultKind;
-import dev.stator.chaos.fault.FaultSchedule;
+import dev.stator.chaos.fault.schedule.FaultSchedule;
 import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.CounterWorkload;
 import dev.stator.chaos.workload.DynamoStore;
@@ -18,6 +20,7 @@ import dev.stator.chaos.workload.StreamWorkload;
 import dev.stator.chaos.workload.cache.CacheWorkload;
 import dev.stator.chaos.workload.transaction.SdkWorkload;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -51,25 +54,30 @@ final class Scenario implements AutoCloseable {
   private final @Nullable CacheCheck cache;
   private @Nullable TriggerReceiver receiver;
   private @Nullable BalancerCheck balancerCheck;
-  private final List<Part<?>> parts =
-      Stream.concat(
-              Stream.<Part<?>>of(
-                  Part.ofNumbers(
-                      new RegisterWorkload(REGISTERS, CALLS_PER_REGISTER, UNKNOWN_PER_REGISTER)),
-                  Part.ofNumbers(new SetWorkload()),
-                  Part.ofNumbers(new CounterWorkload()),
-                  new Part<>(new ScanWorkload(), DynamoStore::entries),
-                  new Part<>(new IndexWorkload(), DynamoStore::indexed),
-                  new Part<>(new StreamWorkload(), DynamoStore::streamed)),
-              SdkWorkload.all().stream()
-                  .<Part<?>>map(workload -> new Part<DynamoStore>(workload, store -> store)))
-          .toList();
+  private @Nullable RecoveryCheck recovery;
+  private final long startNanos = History.now();
+  private final SetWorkload set = new SetWorkload();
+  private final List<Part<?>> parts;
 
   Scenario(Options options, ClusterUnderTest cluster, Driver driver, RunLog runLog) {
     this.options = options;
     this.cluster = cluster;
     this.driver = driver;
     this.runLog = runLog;
+    this.parts =
+        Stream.concat(
+                Stream.<Part<?>>of(
+                    Part.ofNumbers(
+                        new RegisterWorkload(REGISTERS, CALLS_PER_REGISTER, UNKNOWN_PER_REGISTER)),
+                    Part.ofNumbers(set),
+                    Part.ofNumbers(new CounterWorkload()),
+                    new Part<>(new ScanWorkload(), DynamoStore::entries),
+                    new Part<>(new IndexWorkload(), DynamoStore::indexed),
+                    new Part<>(new StreamWorkload(), DynamoStore::streamed)),
+                SdkWorkload.all().stream()
+                    .<Part<?>>map(workload -> new Part<DynamoStore>(workload, store -> store)))
+            .filter(part -> options.load().includes(part.workload().name()))
+            .toList();
     this.keys = new KeyRotation(cluster, options.seed());
     this.restores = options.restores() ? new RestoreCheck(cluster, options, runLog) : null;
     boolean splits = options.reshapings().contains(Reshaping.SPLIT);
@@ -80,17 +88,22 @@ final class Scenario implements AutoCloseable {
 
   void play() throws IOException, InterruptedException {
     var topology = cluster.topology();
-    addTrigger();
+    if (options.load().includes("stream")) {
+      addTrigger();
+    }
     var schedule =
-        FaultSchedule.draw(
-            options.seed(),
-            options.duration(),
-            possible(options.faults()),
-            topology,
-            options.balancer());
+        options.powerCuts() > 0
+            ? FaultSchedule.powerCuts(options.seed(), options.powerCuts(), topology)
+            : FaultSchedule.draw(
+                options.seed(),
+                options.duration(),
+                possible(options.faults()),
+                options.overlap(),
+                topology,
+                options.balancer());
     try (var first = cluster.store(0);
         var second = cluster.store(1);
-        var clients = new ClientThreads(options.seed());
+        var clients = new ClientThreads(options.seed(), options.load().pauseMillisMax());
         var balancer = new AggressiveBalancer(cluster.admin(), runLog::say);
         keys;
         reshaper) {
@@ -114,14 +127,21 @@ final class Scenario implements AutoCloseable {
       if (options.balancer()) {
         balancer.start();
       }
-      schedule.run(
-          driver, topology, runLog::say, restores == null ? (_, _) -> {} : restores::faultEnded);
+      recovery =
+          new RecoveryCheck(
+              cluster,
+              driver,
+              runLog,
+              client -> set.add(client % 2 == 0 ? first : second, client),
+              restores == null ? (_, _) -> {} : restores::faultEnded);
+      schedule.run(driver, topology, recovery);
       if (options.balancer()) {
         balancerCheck = new BalancerCheck(cluster.excludeLostNode());
       }
-      if (schedule.faults().isEmpty()) {
+      if (schedule.rounds().isEmpty()) {
         Thread.sleep(options.duration());
       }
+      clients.useFullRate();
       awaitCoverage();
       if (restores != null) {
         restores.stop();
@@ -203,6 +223,9 @@ final class Scenario implements AutoCloseable {
   /** The verdict of each workload and on the jobs, by its name, in a healthy cluster. */
   Map<String, Verdict> judge() throws InterruptedException {
     var verdicts = new LinkedHashMap<String, Verdict>();
+    if (recovery != null) {
+      verdicts.put(RecoveryCheck.CHECKER, recovery.judge());
+    }
     if (balancerCheck != null) {
       AggressiveBalancer.pause(cluster.admin());
     }
@@ -238,6 +261,14 @@ final class Scenario implements AutoCloseable {
       }
     }
     return verdicts;
+  }
+
+  void writeHistory(Path file) throws IOException {
+    try (var out = new HistoryWriter(file, startNanos)) {
+      for (var part : parts) {
+        part.workload().export(out);
+      }
+    }
   }
 
   private static Verdict delivered(DynamoStore store, TriggerReceiver receiver) {

@@ -25,8 +25,39 @@ class ChaosRunTest {
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
 
   @Test
-  void shortRunWithEveryFaultViolatesNothing() {
+  void shortRunWithEveryBasicFaultViolatesNothing() {
     run(60, "--split-new-tables", "4", "--secure");
+  }
+
+  @Test
+  void shortRunWithOverlappingDiskAndClockFaultsViolatesNothing() {
+    run(
+        0,
+        words(
+            "--faults power-cut,torn-write,file-damage,io-error,slow-disk,clock-jump --overlap 2 "
+                + "--storage-nodes 3 --reshape none --load minimal"));
+  }
+
+  @Test
+  void aSkippedFsyncIsCaught() {
+    run(0, "--planted-bug", "skipped-fsync", "--storage-nodes", "3");
+  }
+
+  /** The seconds only extend the timeout. */
+  @Soak
+  @Test
+  void twoHundredPowerCutsLoseNothing() {
+    run(
+        3_600,
+        words(
+            "--power-cuts 200 --storage-nodes 3 --reshape none --load minimal "
+                + "--election-timeout-ms 500"));
+  }
+
+  @Soak
+  @Test
+  void thirtyMinutesOfCombinedFaultsViolateNothing() {
+    run(1_800, words("--faults all --overlap 3 --control-planes 3 --load low"));
   }
 
   @Soak
@@ -75,6 +106,10 @@ class ChaosRunTest {
   private static Stream<Arguments> plantedBugs() {
     return Stream.of(System.getProperty("chaos.plantedSplits", "1").split(","))
         .flatMap(split -> Stream.of(PlantedBug.values()).map(bug -> Arguments.of(bug, split)));
+  }
+
+  private static String[] words(String flags) {
+    return flags.split(" ", -1);
   }
 
   private static void run(int defaultSeconds, String... flags) {

@@ -5,6 +5,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Records what clients did to one object. Thread-safe. */
 public final class History<A> {
+  /** The client number of the reads after the last fault. */
+  public static final int FINAL_READER = -1;
+
   private final ConcurrentLinkedQueue<RecordedCall<A>> operations = new ConcurrentLinkedQueue<>();
 
   /** The moment to pass as {@code invokedNanos}: take it before the call is sent. */

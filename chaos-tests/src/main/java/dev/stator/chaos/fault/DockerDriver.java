@@ -5,6 +5,9 @@ import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Network.Ipam;
+import dev.stator.chaos.fault.disk.FileDamage;
+import dev.stator.chaos.fault.disk.IoMode;
+import dev.stator.chaos.shell.Shell;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -15,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +49,7 @@ public final class DockerDriver implements Driver {
   private final Map<String, MemberSpec> specs = new LinkedHashMap<>();
   private final Map<String, GenericContainer<?>> containers = new LinkedHashMap<>();
   private final Set<String> disconnected = new TreeSet<>();
+  private final Set<String> killed = new TreeSet<>();
   private final Set<String> deaf = new TreeSet<>();
   private final Set<String> slow = new TreeSet<>();
 
@@ -148,7 +153,7 @@ public final class DockerDriver implements Driver {
   }
 
   @Override
-  public Finished run(List<String> arguments) throws IOException {
+  public Shell.Finished run(List<String> arguments) throws IOException {
     return Shell.attempt(program.command(arguments), "");
   }
 
@@ -170,6 +175,7 @@ public final class DockerDriver implements Driver {
   public void kill(String member) throws IOException {
     resume(member);
     docker.killContainerCmd(id(member)).withSignal("SIGKILL").exec();
+    killed.add(member);
     forget(member);
   }
 
@@ -184,6 +190,7 @@ public final class DockerDriver implements Driver {
     if (alive(member)) {
       kill(member);
     }
+    killed.remove(member);
     docker.startContainerCmd(id(member)).exec();
   }
 
@@ -290,6 +297,48 @@ public final class DockerDriver implements Driver {
   }
 
   @Override
+  public void cutPower(List<String> members) {
+    throw new UnsupportedOperationException(unable(FaultKind.POWER_CUT));
+  }
+
+  @Override
+  public int tearWrites(List<String> members, Random random) {
+    throw new UnsupportedOperationException(unable(FaultKind.TORN_WRITE));
+  }
+
+  @Override
+  public String damageFile(String member, FileDamage damage, Random random) {
+    throw new UnsupportedOperationException(unable(FaultKind.FILE_DAMAGE));
+  }
+
+  @Override
+  public void setIo(String member, IoMode mode, int amount) {
+    throw new UnsupportedOperationException(unable(FaultKind.IO_ERROR));
+  }
+
+  @Override
+  public int ioErrors() {
+    return 0;
+  }
+
+  @Override
+  public List<String> unexplainedExits() {
+    return containers.keySet().stream()
+        .filter(member -> !killed.contains(member) && !alive(member))
+        .toList();
+  }
+
+  @Override
+  public void saveData(Path directory) throws IOException {
+    for (var member : containers.keySet()) {
+      if (alive(member)) {
+        kill(member);
+      }
+      Shell.run("docker", "cp", id(member) + ":" + DATA, directory.resolve(member).toString());
+    }
+  }
+
+  @Override
   public String unable(FaultKind kind) {
     return switch (kind) {
       case KILL, KILL_ALL, PAUSE, ISOLATE -> "";
@@ -297,6 +346,8 @@ public final class DockerDriver implements Driver {
       case SLOW_LINK -> needs("tc");
       case SKEW -> skewable ? "" : needs(FAKETIME);
       case FULL_DISK -> "a container's disk has no size of its own";
+      case POWER_CUT, TORN_WRITE, FILE_DAMAGE, IO_ERROR, SLOW_DISK, CLOCK_JUMP ->
+          "it needs --driver netns";
     };
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.chaos.fault;
 
+import dev.stator.chaos.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,11 @@
 package dev.stator.chaos.fault;
 
+import dev.stator.chaos.fault.disk.FileDamage;
+import dev.stator.chaos.fault.disk.IoMode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Random;
 import java.util.Set;
 
 /**
@@ -12,7 +16,7 @@ public interface FaultInjector {
   /** Name of whoever runs the workload, as a member of the network. */
   String CLIENT = "client";
 
-  /** SIGKILL: the process is gone, what it had not made durable is lost. */
+  /** SIGKILL. The kernel keeps the process's writes, even those that were not fsynced. */
   void kill(String member) throws IOException;
 
   /** Starts a killed member again, with the data it had. */
@@ -40,17 +44,28 @@ public interface FaultInjector {
   /** Ends all cuts and limits. */
   void heal() throws IOException;
 
-  /** Moves the wall clock of {@code member}, forward or back; the monotonic clock runs on. */
+  /** Shifts the wall clock of {@code member}, also after a restart, but not its monotonic clock. */
   void skew(String member, Duration offset) throws IOException;
 
   /** Leaves no free byte on the disk of {@code member}. */
   void fillDisk(String member) throws IOException;
 
-  /**
-   * Makes room again. A member that could not start for want of it is started again, as whoever
-   * runs it would.
-   */
   void freeDisk(String member) throws IOException;
+
+  /** Kills the members at the same moment, and discards the writes that they had not fsynced. */
+  void cutPower(List<String> members) throws IOException;
+
+  /** As {@link #cutPower}, and tears the end of each Raft log. Returns how many logs it tore. */
+  int tearWrites(List<String> members, Random random) throws IOException;
+
+  /** Damages one file of a killed member, and describes the change. */
+  String damageFile(String member, FileDamage damage, Random random) throws IOException;
+
+  /** Changes how the member's disk calls behave, also after a restart. */
+  void setIo(String member, IoMode mode, int amount) throws IOException;
+
+  /** Returns how many disk calls of all members {@link #setIo} has failed. */
+  int ioErrors();
 
   /** Why this machine cannot do {@code kind}, or empty when it can. */
   String unable(FaultKind kind);

@@ -1,6 +1,8 @@
 package dev.stator.chaos.fault;
 
+import dev.stator.chaos.shell.Shell;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +12,9 @@ import java.util.List;
  * behind. Needs root or unprivileged user namespaces.
  */
 public final class NamespaceSandbox {
+  /** A tmpfs that only the sandbox sees. */
+  static final Path SCRATCH = Path.of("/run");
+
   private static final String MARK = "STATOR_CHAOS_ARENA";
   private static final String SET_UP =
       "mount -t tmpfs stator-chaos /run && mkdir /run/netns && ip link set lo up && \"$@\"; exit $?";
@@ -38,7 +43,7 @@ public final class NamespaceSandbox {
 
   /** Why no arena can be made on this machine, or empty when one can. */
   public static String unable() {
-    for (var program : List.of("unshare", "ip", "nft", "tc", "bash", "mount")) {
+    for (var program : List.of("unshare", "nsenter", "ip", "nft", "tc", "bash", "mount")) {
       if (!Shell.installed(program)) {
         return program + " is not installed (Debian: apt-get install iproute2 nftables util-linux)";
       }

@@ -1,93 +1,137 @@
 package dev.stator.chaos.fault;
 
+import dev.stator.chaos.fault.disk.Disk;
+import dev.stator.chaos.fault.disk.Ext4Disk;
+import dev.stator.chaos.fault.disk.FileDamage;
+import dev.stator.chaos.fault.disk.IoControl;
+import dev.stator.chaos.fault.disk.IoMode;
+import dev.stator.chaos.fault.disk.MemoryDisk;
+import dev.stator.chaos.shell.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Real processes, each in a network namespace of its own with a small disk of its own, in an {@link
- * NamespaceSandbox}. Needs neither a container engine nor, where user namespaces are allowed, root.
+ * NamespaceSandbox}. Only power cuts and torn writes need root, where user namespaces are allowed.
  */
 public final class NetnsDriver implements Driver {
   private static final Path FAKETIME =
       Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
 
-  /** What {@code stator} returns when a role cannot start. */
-  private static final int COULD_NOT_START = 1;
-
-  private static final String FILLING = "filling";
-  private static final int[] FILLING_CHUNKS = {1 << 20, 4096};
+  /** Fsyncs are blocked for this long before a power cut, so that it interrupts some of them. */
+  private static final Duration FSYNC_BLOCK = Duration.ofMillis(100);
 
   private final Program program;
   private final Path folder;
-  private final boolean skewable;
+  private final Consumer<String> runLog;
+  private final Map<FaultKind, String> unable = new EnumMap<>(FaultKind.class);
+  private final @Nullable Path ioLibrary;
   private final SwitchNetwork network;
-  private final Map<String, MemberSpec> specs = new LinkedHashMap<>();
-  private final Map<String, Process> processes = new LinkedHashMap<>();
+  private final Map<String, Machine> machines = new LinkedHashMap<>();
 
   /**
    * @param folder empty; holds the members' disks and logs
-   * @param skewable loads the library that moves wall clocks, which costs a little at every look at
-   *     the clock
+   * @param faults the faults to prepare for; they decide the kind of disk and the preloaded
+   *     libraries
    */
-  public NetnsDriver(Program program, Path folder, boolean skewable) throws IOException {
+  public NetnsDriver(Program program, Path folder, Set<FaultKind> faults, Consumer<String> runLog)
+      throws IOException {
     if (!NamespaceSandbox.inside()) {
-      throw new IllegalStateException("start this process by the command that Arena.enter gives");
+      throw new IllegalStateException("start this process with NamespaceSandbox.enter");
     }
     this.program = program;
     this.folder = folder;
-    this.skewable = skewable && Files.exists(FAKETIME);
+    this.runLog = runLog;
+    for (var kind : FaultKind.values()) {
+      unable.put(kind, faults.contains(kind) ? missingPrerequisite(kind) : "it was not requested");
+    }
+    ioLibrary =
+        injectsAny(
+                FaultKind.POWER_CUT, FaultKind.TORN_WRITE, FaultKind.IO_ERROR, FaultKind.SLOW_DISK)
+            ? IoControl.compile(NamespaceSandbox.SCRATCH)
+            : null;
     Files.createDirectories(logs());
-    Files.createDirectories(folder.resolve("data"));
     network = new SwitchNetwork();
+  }
+
+  private static String missingPrerequisite(FaultKind kind) throws IOException {
+    return switch (kind) {
+      case SKEW, CLOCK_JUMP ->
+          Files.exists(FAKETIME)
+              ? ""
+              : FAKETIME + " is missing (Debian: apt-get install libfaketime)";
+      case POWER_CUT, TORN_WRITE ->
+          IoControl.unable().isEmpty()
+              ? Ext4Disk.unable(NamespaceSandbox.SCRATCH)
+              : IoControl.unable();
+      case IO_ERROR, SLOW_DISK -> IoControl.unable();
+      case KILL, KILL_ALL, PAUSE, ISOLATE, PARTITION, ONE_WAY, SLOW_LINK, FULL_DISK, FILE_DAMAGE ->
+          "";
+    };
+  }
+
+  private boolean injectsAny(FaultKind... kinds) {
+    return Stream.of(kinds).anyMatch(kind -> unable(kind).isEmpty());
   }
 
   @Override
   public void start(MemberSpec member) throws IOException {
-    if (specs.put(member.name(), member) == null) {
-      network.add(member.name(), member.address());
-      var disk = Files.createDirectories(disk(member.name()));
-      Shell.run(
-          "mount",
-          "-t",
-          "tmpfs",
-          "-o",
-          "size=" + program.diskBytes(),
-          "stator-" + member.name(),
-          disk.toString());
-    }
-    launch(member);
+    network.add(member.name(), member.address());
+    var root = Files.createDirectories(disk(member.name()));
+    var image = NamespaceSandbox.SCRATCH.resolve(member.name() + ".img");
+    Disk disk =
+        injectsAny(FaultKind.POWER_CUT, FaultKind.TORN_WRITE)
+            ? Ext4Disk.create(root, image, program.diskBytes())
+            : MemoryDisk.create(root, program.diskBytes());
+    var machine = new Machine(member, disk, command(member), runLog);
+    machines.put(member.name(), machine);
+    machine.process.start();
   }
 
-  private void launch(MemberSpec member) throws IOException {
+  private ProcessBuilder command(MemberSpec member) {
     var command = SwitchNetwork.as(member.name(), program.command(member.arguments()));
     var log = logs().resolve(member.name() + ".log").toFile();
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log));
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
-    if (skewable && member.storesItems()) {
-      Files.writeString(clock(member.name()), "+0s\n");
-      builder.environment().put("LD_PRELOAD", FAKETIME.toString());
-      builder.environment().putAll(MovableClock.environment(clock(member.name()).toString()));
+    var libraries = new ArrayList<String>();
+    if (ioLibrary != null) {
+      libraries.add(ioLibrary.toString());
     }
-    processes.put(member.name(), builder.start());
+    if (injectsAny(FaultKind.CLOCK_JUMP) || (injectsAny(FaultKind.SKEW) && member.storesItems())) {
+      libraries.add(FAKETIME.toString());
+    }
+    builder.environment().put("LD_PRELOAD", String.join(":", libraries));
+    return builder;
   }
 
   @Override
   public boolean alive(String member) {
-    var process = processes.get(member);
-    return process != null && process.isAlive();
+    return machine(member).process.alive();
+  }
+
+  @Override
+  public List<String> unexplainedExits() {
+    return machines.values().stream()
+        .flatMap(machine -> machine.process.unexplainedExits().stream())
+        .toList();
   }
 
   @Override
@@ -97,11 +141,11 @@ public final class NetnsDriver implements Driver {
 
   @Override
   public URI reach(String member, int port) {
-    return URI.create("http://" + spec(member).address() + ":" + port);
+    return URI.create("http://" + machine(member).spec.address() + ":" + port);
   }
 
   @Override
-  public Finished run(List<String> arguments) throws IOException {
+  public Shell.Finished run(List<String> arguments) throws IOException {
     return Shell.attempt(program.command(arguments), "");
   }
 
@@ -116,34 +160,24 @@ public final class NetnsDriver implements Driver {
   }
 
   @Override
-  public void kill(String member) throws IOException {
-    var process = process(member);
-    process.destroyForcibly();
-    try {
-      process.waitFor();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
+  public void kill(String member) {
+    machine(member).process.kill();
   }
 
   @Override
   public void restart(String member) throws IOException {
-    if (alive(member)) {
-      kill(member);
-    }
-    launch(spec(member));
+    kill(member);
+    machine(member).process.start();
   }
 
   @Override
   public void pause(String member) throws IOException {
-    signal(member, "STOP");
+    machine(member).process.signal("STOP");
   }
 
   @Override
   public void resume(String member) throws IOException {
-    if (alive(member)) {
-      signal(member, "CONT");
-    }
+    machine(member).process.signal("CONT");
   }
 
   @Override
@@ -174,87 +208,105 @@ public final class NetnsDriver implements Driver {
 
   @Override
   public void skew(String member, Duration offset) throws IOException {
-    Files.writeString(clock(member), MovableClock.offset(offset) + "\n");
+    machine(member).skew(offset);
   }
 
   @Override
-  public void fillDisk(String member) throws IOException {
-    for (int chunk : FILLING_CHUNKS) {
-      var zeroes = ByteBuffer.allocate(chunk);
-      try (var file =
-          FileChannel.open(
-              disk(member).resolve(FILLING),
-              StandardOpenOption.CREATE,
-              StandardOpenOption.APPEND)) {
-        while (true) {
-          file.write(zeroes.clear());
-        }
-      } catch (IOException full) {
-        // That is the aim.
-      }
-    }
+  public void fillDisk(String member) {
+    machine(member).fillDisk();
   }
 
   @Override
   public void freeDisk(String member) throws IOException {
-    Files.deleteIfExists(disk(member).resolve(FILLING));
-    if (!alive(member) && process(member).exitValue() == COULD_NOT_START) {
-      launch(spec(member));
+    machine(member).disk.free();
+  }
+
+  @Override
+  public void cutPower(List<String> members) throws IOException {
+    var _ = cutTogether(members, null);
+  }
+
+  @Override
+  public int tearWrites(List<String> members, Random random) throws IOException {
+    return cutTogether(members, random);
+  }
+
+  private int cutTogether(List<String> members, @Nullable Random tearing) throws IOException {
+    var cuts = new ArrayList<Callable<Integer>>();
+    for (var member : members) {
+      var machine = machine(member);
+      var random = tearing == null ? null : new Random(tearing.nextLong());
+      machine.io.blockFsync(true);
+      cuts.add(() -> machine.cutPower(random));
+    }
+    try (var executor = Executors.newCachedThreadPool()) {
+      Thread.sleep(FSYNC_BLOCK);
+      int torn = 0;
+      for (var cut : executor.invokeAll(cuts)) {
+        torn += cut.get();
+      }
+      return torn;
+    } catch (ExecutionException e) {
+      throw new IOException("the power cut of " + members + " failed", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
     }
   }
 
   @Override
-  public String unable(FaultKind kind) {
-    return switch (kind) {
-      case SKEW ->
-          skewable
-              ? ""
-              : FAKETIME + " is missing (Debian: apt-get install libfaketime), or not asked for";
-      case KILL, KILL_ALL, PAUSE, ISOLATE, PARTITION, ONE_WAY, SLOW_LINK, FULL_DISK -> "";
-    };
+  public String damageFile(String member, FileDamage damage, Random random) throws IOException {
+    return machine(member).damageFile(damage, random);
   }
 
-  /** Ends the processes; the arena takes the rest with it. */
+  @Override
+  public void setIo(String member, IoMode mode, int amount) throws IOException {
+    machine(member).io.set(mode, amount);
+  }
+
+  @Override
+  public int ioErrors() {
+    return machines.values().stream().mapToInt(machine -> machine.io.errors()).sum();
+  }
+
+  @Override
+  public String unable(FaultKind kind) {
+    return unable.getOrDefault(kind, "");
+  }
+
+  @Override
+  public void saveData(Path directory) throws IOException {
+    machines.keySet().forEach(this::kill);
+    for (var member : machines.keySet()) {
+      if (Files.exists(Path.of(data(member)))) {
+        Shell.run("cp", "-aT", data(member), directory.resolve(member).toString());
+      }
+    }
+  }
+
+  /** Kills the processes and unmounts their disks. The network ends with the sandbox. */
   @Override
   public void close() {
+    machines.keySet().forEach(this::kill);
     try {
-      for (var member : new ArrayList<>(processes.keySet())) {
-        kill(member);
+      for (var machine : machines.values()) {
+        machine.disk.unmount();
       }
-      for (var member : specs.keySet()) {
-        Shell.run("umount", "--lazy", disk(member).toString());
-      }
-      specs.clear();
+      machines.clear();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void signal(String member, String name) throws IOException {
-    Shell.run("kill", "-" + name, Long.toString(process(member).pid()));
-  }
-
-  private Process process(String member) throws IOException {
-    var process = processes.get(member);
-    if (process == null) {
-      throw new IOException(member + " was never started");
-    }
-    return process;
-  }
-
-  private MemberSpec spec(String member) {
-    var spec = specs.get(member);
-    if (spec == null) {
+  private Machine machine(String member) {
+    var machine = machines.get(member);
+    if (machine == null) {
       throw new IllegalArgumentException("no member " + member);
     }
-    return spec;
+    return machine;
   }
 
   private Path disk(String member) {
-    return folder.resolve("data").resolve(member);
-  }
-
-  private Path clock(String member) {
-    return folder.resolve(member + ".faketime");
+    return folder.resolve("mounts").resolve(member);
   }
 }

@@ -31,11 +31,16 @@ public record Program(List<String> prefix, long diskBytes) {
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseCompactObjectHeaders", // as who made the cache
             "-XX:AOTCache=" + distribution().resolve("stator.aot"),
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTAdapterCaching", // as the launcher does
+            "-XX:-AOTReplayTraining", // Compiling the trained methods in advance slows a restart.
             "-Xlog:aot*=off",
             "-Xlog:cds*=off",
             "-XX:+ExitOnOutOfMemoryError",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
+            "-XX:-UsePerfData",
+            "-Djava.library.path=" + distribution().resolve("native"),
             "-cp",
             distribution().resolve("lib") + "/*",
             "dev.stator.deploy.Main"),

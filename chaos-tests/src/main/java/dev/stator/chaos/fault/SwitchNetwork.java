@@ -1,5 +1,6 @@
 package dev.stator.chaos.fault;
 
+import dev.stator.chaos.shell.Shell;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,8 @@ final class SwitchNetwork {
    * command's own.
    */
   static List<String> as(String member, List<String> command) {
-    var whole = new ArrayList<>(List.of("ip", "netns", "exec", member));
+    // `ip netns exec` would copy the mounts, and keep the other members' old disks attached.
+    var whole = new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + member));
     whole.addAll(command);
     return whole;
   }

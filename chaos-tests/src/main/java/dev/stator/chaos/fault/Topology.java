@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster of a chaos run: storage nodes, one or three control-plane members and two routers. It
+ * The cluster of a chaos run: storage nodes, one or three control-plane members and routers. It
  * names members, addresses and ports, which are the same in every driver.
  *
  * @param zones the storage nodes take this many AZs in turn

@@ -4,7 +4,9 @@ import dev.stator.chaos.check.CounterAction;
 import dev.stator.chaos.check.CounterAction.Increment;
 import dev.stator.chaos.check.CounterChecker;
 import dev.stator.chaos.check.History;
+import dev.stator.chaos.check.HistoryWriter;
 import dev.stator.chaos.check.Verdict;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -60,9 +62,14 @@ public final class CounterWorkload implements Workload<NumberStore> {
   }
 
   private Verdict judge(NumberStore store, int counter) {
+    long invoked = History.now();
     return switch (store.read(key(counter))) {
-      case Answer.Known<Long>(var value) ->
-          CounterChecker.check(histories.get(counter).operations(), value);
+      case Answer.Known<Long>(var value) -> {
+        var history = histories.get(counter);
+        var verdict = CounterChecker.check(history.operations(), value);
+        history.returned(History.FINAL_READER, invoked, new CounterAction.Read(value));
+        yield verdict;
+      }
       case Answer.Unknown<Long>(var why) ->
           new Verdict.Undecided("final read of " + key(counter) + ": " + why);
     };
@@ -75,6 +82,13 @@ public final class CounterWorkload implements Workload<NumberStore> {
 
   private static String key(int counter) {
     return "counter-" + counter;
+  }
+
+  @Override
+  public void export(HistoryWriter out) throws IOException {
+    for (int counter = 0; counter < COUNTERS; counter++) {
+      out.write(name(), key(counter), histories.get(counter).operations());
+    }
   }
 
   @Override

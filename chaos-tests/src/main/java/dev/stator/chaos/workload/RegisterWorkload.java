@@ -1,12 +1,14 @@
 package dev.stator.chaos.workload;
 
 import dev.stator.chaos.check.History;
+import dev.stator.chaos.check.HistoryWriter;
 import dev.stator.chaos.check.Linearizability;
 import dev.stator.chaos.check.RegisterAction;
 import dev.stator.chaos.check.RegisterAction.CompareAndSet;
 import dev.stator.chaos.check.RegisterAction.Read;
 import dev.stator.chaos.check.RegisterAction.Write;
 import dev.stator.chaos.check.Verdict;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * decide.
  */
 public final class RegisterWorkload implements Workload<NumberStore> {
-  private static final int FINAL_READ_CLIENT = -1;
+
   private static final Duration BUDGET = Duration.ofSeconds(60);
 
   private final int callsMax;
@@ -166,7 +168,7 @@ public final class RegisterWorkload implements Workload<NumberStore> {
       long invoked = History.now();
       switch (store.read(register.key)) {
         case Answer.Known<Long>(var seen) ->
-            register.history.returned(FINAL_READ_CLIENT, invoked, new Read(seen));
+            register.history.returned(History.FINAL_READER, invoked, new Read(seen));
         case Answer.Unknown<Long>(var why) ->
             verdicts.add(new Verdict.Undecided("final read of " + register.key + ": " + why));
       }
@@ -184,6 +186,13 @@ public final class RegisterWorkload implements Workload<NumberStore> {
       case Verdict.Violation(var what) -> new Verdict.Violation(key + " " + what);
       case Verdict.Undecided(var why) -> new Verdict.Undecided(key + " " + why);
     };
+  }
+
+  @Override
+  public synchronized void export(HistoryWriter out) throws IOException {
+    for (var register : registers) {
+      out.write(name(), register.key, register.history.operations());
+    }
   }
 
   @Override

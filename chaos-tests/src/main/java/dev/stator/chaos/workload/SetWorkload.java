@@ -1,8 +1,13 @@
 package dev.stator.chaos.workload;
 
+import dev.stator.chaos.check.History;
+import dev.stator.chaos.check.HistoryWriter;
+import dev.stator.chaos.check.RegisterAction;
 import dev.stator.chaos.check.SetChecker;
 import dev.stator.chaos.check.Verdict;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -20,6 +25,7 @@ public final class SetWorkload implements Workload<NumberStore> {
   private final AtomicLong lastElement = new AtomicLong();
   private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
   private final Queue<String> unknown = new ConcurrentLinkedQueue<>();
+  private final Map<String, History<RegisterAction>> histories = new ConcurrentHashMap<>();
 
   @Override
   public String name() {
@@ -28,11 +34,25 @@ public final class SetWorkload implements Workload<NumberStore> {
 
   @Override
   public void call(NumberStore store, int client, Random random) {
+    var _ = add(store, client);
+  }
+
+  /** Puts a new item, and returns whether the put was acknowledged. */
+  public boolean add(NumberStore store, int client) {
     var element = "element-" + lastElement.incrementAndGet();
-    switch (tally.count(store.write(element, PRESENT))) {
-      case Answer.Known<Long> done -> acknowledged.add(element);
-      case Answer.Unknown<Long> lost -> unknown.add(element);
+    long invoked = History.now();
+    if (tally.count(store.write(element, PRESENT)) instanceof Answer.Known<Long>) {
+      history(element).returned(client, invoked, new RegisterAction.Write(PRESENT));
+      acknowledged.add(element);
+      return true;
     }
+    history(element).unknown(client, invoked, new RegisterAction.Write(PRESENT));
+    unknown.add(element);
+    return false;
+  }
+
+  private History<RegisterAction> history(String element) {
+    return histories.computeIfAbsent(element, _ -> new History<>());
   }
 
   @Override
@@ -53,19 +73,28 @@ public final class SetWorkload implements Workload<NumberStore> {
     return SetChecker.check(acknowledged, unknown, found);
   }
 
-  private static void readAll(
+  private void readAll(
       NumberStore store, Queue<String> waiting, Set<String> found, Queue<String> unread) {
     for (var element = waiting.poll();
         element != null && unread.isEmpty();
         element = waiting.poll()) {
+      long invoked = History.now();
       switch (store.read(element)) {
         case Answer.Known<Long>(var value) -> {
+          history(element).returned(History.FINAL_READER, invoked, new RegisterAction.Read(value));
           if (value == PRESENT) {
             found.add(element);
           }
         }
         case Answer.Unknown<Long>(var why) -> unread.add(element + ": " + why);
       }
+    }
+  }
+
+  @Override
+  public void export(HistoryWriter out) throws IOException {
+    for (var element : histories.entrySet()) {
+      out.write(name(), element.getKey(), element.getValue().operations());
     }
   }
 

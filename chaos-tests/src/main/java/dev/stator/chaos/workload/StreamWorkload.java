@@ -35,6 +35,7 @@ public final class StreamWorkload implements Workload<StreamedStore> {
   private static final int RENEWED_MILLIS_MAX = 1_700;
   private static final long DAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
   private static final long FIVE_YEARS_SECONDS = TimeUnit.DAYS.toSeconds(1_826);
+  private static final long SKEW_SECONDS_MAX = 60;
   private static final Duration REMOVED_MAX = Duration.ofSeconds(60);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
@@ -159,11 +160,14 @@ public final class StreamWorkload implements Workload<StreamedStore> {
     };
   }
 
-  /** Only the service removes what expires, nothing else, and when it is time. */
+  /**
+   * Only TTL deletes expiring items, when they are due. A record's time can be far in the future
+   * after a clock jump, so it is limited to the true time.
+   */
   private static boolean mayBe(Change change) {
     if (change.after().isEmpty()) {
       return change.byService()
-          ? isDue(change.before(), change.seconds())
+          ? isDue(change.before(), Math.min(change.seconds(), nowSeconds() + SKEW_SECONDS_MAX))
           : change.item().startsWith(PLAIN);
     }
     return !change.byService();

@@ -1,6 +1,8 @@
 package dev.stator.chaos.workload;
 
+import dev.stator.chaos.check.HistoryWriter;
 import dev.stator.chaos.check.Verdict;
+import java.io.IOException;
 import java.util.Random;
 
 /**
@@ -22,6 +24,9 @@ public interface Workload<S> {
    * and judges. A final reading that cannot be had is no pass.
    */
   Verdict judge(S store);
+
+  /** Writes the calls and final reads, if this workload records them one by one. */
+  default void export(HistoryWriter out) throws IOException {}
 
   /** How many calls had which end, for the report. */
   OutcomeCounts tally();

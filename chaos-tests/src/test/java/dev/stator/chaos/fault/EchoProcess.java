@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,11 +40,36 @@ public final class EchoProcess {
             case "time" -> Long.toString(System.currentTimeMillis());
             case "peer" -> ask(words[1], "time");
             case "write" -> write(folder, Integer.parseInt(words[1]));
+            case "put", "fsync", "get" -> access(words[0], folder.resolve(words[1]));
+            case "exit" -> {
+              System.exit(Integer.parseInt(words[1]));
+              yield "";
+            }
+
             default -> "what?";
           };
       new PrintStream(socket.getOutputStream(), true, StandardCharsets.UTF_8).println(answer);
     } catch (IOException gone) {
       // The asker went away.
+    }
+  }
+
+  private static String access(String action, Path file) {
+    try {
+      switch (action) {
+        case "put" -> Files.writeString(file, "content");
+        case "fsync" -> {
+          try (var channel = FileChannel.open(file)) {
+            channel.force(true);
+          }
+        }
+        default -> {
+          return "[" + (Files.exists(file) ? Files.readString(file) : "") + "]";
+        }
+      }
+      return "done";
+    } catch (IOException e) {
+      return "failed " + e.getMessage();
     }
   }
 

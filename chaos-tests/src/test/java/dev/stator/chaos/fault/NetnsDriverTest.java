@@ -2,11 +2,14 @@ package dev.stator.chaos.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.stator.chaos.ChaosRun;
+import dev.stator.chaos.shell.Shell;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +20,16 @@ class NetnsDriverTest {
   void everyFaultIsFeltAndHealed(@TempDir Path folder) throws IOException {
     needNamespaces();
     var finished = Shell.attempt(trial(folder), "");
+    assertEquals(0, finished.exitCode(), finished.output());
+  }
+
+  @Test
+  void diskFaultsTakeEffectAndOnlyExplainedExitsAreRestarted(@TempDir Path folder)
+      throws IOException {
+    needNamespaces();
+    var finished =
+        Shell.attempt(Stream.concat(trial(folder).stream(), Stream.of("disk")).toList(), "");
+    Prerequisites.require(finished.exitCode() != ChaosRun.UNABLE, finished.output());
     assertEquals(0, finished.exitCode(), finished.output());
   }
 

@@ -18,6 +18,7 @@ public final class NetnsTrial {
 
   private NetnsTrial() {}
 
+  /** Arguments: a directory, and any second one to run {@link DiskTrial} instead. */
   public static void main(String[] arguments) throws IOException {
     var java = ProcessHandle.current().info().command().orElseThrow();
     var program =
@@ -31,7 +32,10 @@ public final class NetnsTrial {
                 System.getProperty("java.class.path"),
                 EchoProcess.class.getName()),
             16L << 20);
-    try (var driver = new NetnsDriver(program, Path.of(arguments[0]), true)) {
+    if (arguments.length > 1) {
+      System.exit(DiskTrial.run(program, Path.of(arguments[0])));
+    }
+    try (var driver = new NetnsDriver(program, Path.of(arguments[0]), FaultKind.basic(), _ -> {})) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> print(driver.logs())));
       driver.start(new MemberSpec("n1", N1, List.of(N1, driver.data("n1"))));
       driver.start(new MemberSpec("n2", N2, List.of(N2, driver.data("n2"))));
@@ -97,6 +101,8 @@ public final class NetnsTrial {
   private static void clock(NetnsDriver driver) throws IOException {
     driver.skew("n1", Duration.ofHours(1));
     soon("an hour ahead", () -> Math.abs(offsetMillis(N1) - 3_600_000) < 2000);
+    driver.restart("n1");
+    soon("starts an hour ahead", () -> Math.abs(offsetMillis(N1) - 3_600_000) < 2000);
     driver.skew("n1", Duration.ofSeconds(-30));
     soon("half a minute behind", () -> Math.abs(offsetMillis(N1) + 30_000) < 2000);
     driver.skew("n1", Duration.ZERO);
@@ -128,14 +134,14 @@ public final class NetnsTrial {
     return !EchoProcess.ask(address, "time").startsWith("failed");
   }
 
-  private static void expect(String what, boolean holds) {
+  static void expect(String what, boolean holds) {
     if (!holds) {
       throw new AssertionError(what);
     }
     System.out.println("ok: " + what);
   }
 
-  private static void soon(String what, BooleanSupplier condition) {
+  static void soon(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     boolean holds = condition.getAsBoolean();
     while (!holds && System.nanoTime() - deadline < 0) {

@@ -1,6 +1,7 @@
 package dev.stator.chaos.workload.transaction;
 
 import dev.stator.chaos.check.History;
+import dev.stator.chaos.check.HistoryWriter;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.check.transaction.ItemValue;
 import dev.stator.chaos.check.transaction.Operation;
@@ -9,6 +10,7 @@ import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.DynamoStore;
 import dev.stator.chaos.workload.OutcomeCounts;
 import dev.stator.chaos.workload.Workload;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,6 +45,7 @@ public final class SdkWorkload implements Workload<DynamoStore> {
   private final OutcomeCounts tally = new OutcomeCounts();
   private final LongAdder commits = new LongAdder();
   private final LongAdder snapshots = new LongAdder();
+  private final History<TransactionCall> finalReads = new History<>();
   private volatile boolean reads;
 
   private SdkWorkload(TransactionWorkload workload, long roundOffsetNanos) {
@@ -99,7 +102,13 @@ public final class SdkWorkload implements Workload<DynamoStore> {
     var items = new HashMap<String, ItemValue>();
     try {
       for (var keys : batches()) {
-        items.putAll(readUnlocked(operations, keys));
+        long invoked = History.now();
+        var found = readUnlocked(operations, keys);
+        finalReads.returned(
+            History.FINAL_READER,
+            invoked,
+            new TransactionCall(new Operation.Read(keys), TransactionCall.Result.OK, found));
+        items.putAll(found);
       }
     } catch (TransactionCanceledException cancelled) {
       return new Verdict.Violation(
@@ -139,6 +148,12 @@ public final class SdkWorkload implements Workload<DynamoStore> {
       batches.getLast().addAll(group);
     }
     return batches;
+  }
+
+  @Override
+  public void export(HistoryWriter out) throws IOException {
+    out.write(name(), null, workload.calls());
+    out.write(name(), null, finalReads.operations());
   }
 
   @Override

@@ -56,6 +56,10 @@ public abstract class TransactionWorkload {
     observe(call.action());
   }
 
+  final synchronized List<RecordedCall<TransactionCall>> calls() {
+    return List.copyOf(calls);
+  }
+
   /** Returns the groups of keys that have been used. */
   public final synchronized List<List<String>> groups() {
     return IntStream.range(0, Math.ceilDiv(operations, operationsPerGroup))

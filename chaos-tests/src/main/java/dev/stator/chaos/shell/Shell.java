@@ -1,4 +1,4 @@
-package dev.stator.chaos.fault;
+package dev.stator.chaos.shell;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,18 +6,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs small system programs to their end. */
-final class Shell {
+public final class Shell {
   private static final int SECONDS_MAX = 20;
 
   private Shell() {}
 
+  /** A program's exit code and output. */
+  public record Finished(int exitCode, String output) {}
+
   /** Runs a program that must succeed, and returns what it printed. */
-  static String run(String... command) throws IOException {
+  public static String run(String... command) throws IOException {
     return run(List.of(command), "");
   }
 
   /** As {@link #run(String...)}, with {@code input} on its standard input. */
-  static String run(List<String> command, String input) throws IOException {
+  public static String run(List<String> command, String input) throws IOException {
     var finished = attempt(command, input);
     if (finished.exitCode() != 0) {
       throw new IOException(String.join(" ", command) + " failed: " + finished.output().strip());
@@ -25,7 +28,7 @@ final class Shell {
     return finished.output();
   }
 
-  static Driver.Finished attempt(List<String> command, String input) throws IOException {
+  public static Finished attempt(List<String> command, String input) throws IOException {
     var process = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (var out = process.getOutputStream()) {
       out.write(input.getBytes(StandardCharsets.UTF_8));
@@ -43,10 +46,10 @@ final class Shell {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", interrupted);
     }
-    return new Driver.Finished(process.exitValue(), output);
+    return new Finished(process.exitValue(), output);
   }
 
-  static boolean installed(String program) {
+  public static boolean installed(String program) {
     for (var folder : (System.getenv("PATH") + ":/usr/sbin:/sbin").split(":")) {
       if (java.nio.file.Files.isExecutable(java.nio.file.Path.of(folder, program))) {
         return true;

@@ -1,0 +1,24 @@
+package dev.stator.chaos.fault.schedule;
+
+import dev.stator.chaos.fault.Topology;
+import java.time.Instant;
+
+/** Lets a schedule wait for the cluster, and report to the run. */
+public interface ClusterProbe {
+  /** Waits until these members have rejoined their groups, and new writes are acknowledged. */
+  void awaitRecovered(Topology topology);
+
+  /** Waits until every replica has caught up, and all rows are readable and equal. */
+  void awaitRepaired();
+
+  /** Gives the running members a limited time to open their ports. Faults may prevent that. */
+  void allowStart();
+
+  /** Attempts some writes, which the checkers see. Faults may make them fail. */
+  void attemptWrites();
+
+  void log(String event);
+
+  /** Called as soon as a fault is undone. */
+  void faultEnded(Fault fault, Instant start);
+}

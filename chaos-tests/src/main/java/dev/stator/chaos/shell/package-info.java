@@ -1,0 +1,5 @@
+/** Runs system programs. */
+@NullMarked
+package dev.stator.chaos.shell;
+
+import org.jspecify.annotations.NullMarked;
