@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +28,17 @@ record LogReport(LogPosition last, LogPosition lost, long leaderTerm, List<Strin
    *
    * @param reports by node ID, including the caller's own
    */
-  static @Nullable LogPosition commitBound(Map<String, LogReport> reports, long term) {
+  static @Nullable LogPosition commitBound(
+      Map<String, LogReport> reports, String caller, long term) {
+    var own = Objects.requireNonNull(reports.get(caller));
     var voters = new HashSet<String>();
     for (var report : reports.values()) {
       if (report.leaderTerm >= term) {
         return report.last;
       }
-      voters.addAll(report.voters);
+      if (report.last.compareTo(own.last) >= 0) { // a lagging replica may name removed voters
+        voters.addAll(report.voters);
+      }
     }
     if (voters.isEmpty() || !reports.keySet().containsAll(voters)) {
       return null;

@@ -302,7 +302,11 @@ final class PeerAnswers implements PeerServer.Service {
       CompletableFuture<AppendEntriesReplyProto> flushed) {
     try {
       var log = division.getRaftLog();
-      boolean fsynced = log.getFlushIndex() >= answer.getMatchIndex();
+      // Ratis accepts the entries after a snapshot before the snapshot is durable.
+      boolean fsynced =
+          log.getFlushIndex() >= answer.getMatchIndex()
+              && !(division.getStateMachine() instanceof RatisStateMachine<?> state
+                  && state.installsSnapshot());
       // Only the leader of a later term can have replaced the entries.
       if (division.getInfo().getCurrentTerm() != term) {
         flushed.completeExceptionally(new IOException("term " + term + " has ended"));

@@ -189,7 +189,7 @@ final class RatisLog implements EntryLog {
       if (role() == Role.LEADING) {
         state.lag().announced(term, known.getRaftLog().getLastCommittedIndex());
       }
-      return state.storage().votes().isRestricted() ? null : state.lag().lag();
+      return state.lag().lag();
     } catch (IOException notThere) {
       return null;
     }

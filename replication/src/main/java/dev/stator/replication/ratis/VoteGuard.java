@@ -134,7 +134,9 @@ final class VoteGuard {
   private void relax(RaftServer.Division division) throws IOException {
     if (!isRepaired(division)) {
       var reports = collectReports(division);
-      var bound = LogReport.commitBound(reports, state.restriction().required().term());
+      var bound =
+          LogReport.commitBound(
+              reports, division.getId().toString(), state.restriction().required().term());
       if (bound != null) {
         state.saveRestriction(state.restriction().atMost(bound));
       } else if (++checks % CHECKS_PER_WARNING == FIRST_WARNING) {

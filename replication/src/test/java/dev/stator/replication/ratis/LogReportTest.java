@@ -26,31 +26,40 @@ class LogReportTest {
 
   @Test
   void allVotersMustAnswer() {
-    assertNull(LogReport.commitBound(Map.of("a", intact(1), "b", intact(1)), 5));
+    assertNull(LogReport.commitBound(Map.of("a", intact(1), "b", intact(1)), "a", 5));
     assertEquals(
         at(3),
-        LogReport.commitBound(Map.of("a", damaged(1, 4), "b", intact(1), "c", intact(3)), 5));
+        LogReport.commitBound(Map.of("a", damaged(1, 4), "b", intact(1), "c", intact(3)), "a", 5));
   }
 
   @Test
   void aVoterThatOnlyAPeerKnowsMustAnswerToo() {
     var grown = new LogReport(at(3), LogPosition.NONE, -1, List.of("a", "b", "c", "d"));
-    assertNull(LogReport.commitBound(Map.of("a", intact(1), "b", intact(1), "c", grown), 5));
+    assertNull(LogReport.commitBound(Map.of("a", intact(1), "b", intact(1), "c", grown), "a", 5));
   }
 
   @Test
   void aLeaderIsEnoughUnlessItsTermIsEarlier() {
     var reports = Map.of("a", intact(1), "b", new LogReport(at(3), LogPosition.NONE, 5, VOTERS));
-    assertEquals(at(3), LogReport.commitBound(reports, 5));
-    assertNull(LogReport.commitBound(reports, 6));
+    assertEquals(at(3), LogReport.commitBound(reports, "a", 5));
+    assertNull(LogReport.commitBound(reports, "a", 6));
   }
 
   @Test
   void entriesThatTwoReplicasHaveLostMustExistOnTheThird() {
     assertNull(
-        LogReport.commitBound(Map.of("a", damaged(1, 4), "b", damaged(2, 4), "c", intact(3)), 5));
+        LogReport.commitBound(
+            Map.of("a", damaged(1, 4), "b", damaged(2, 4), "c", intact(3)), "a", 5));
     assertEquals(
         at(4),
-        LogReport.commitBound(Map.of("a", damaged(1, 4), "b", damaged(2, 4), "c", intact(4)), 5));
+        LogReport.commitBound(
+            Map.of("a", damaged(1, 4), "b", damaged(2, 4), "c", intact(4)), "a", 5));
+  }
+
+  @Test
+  void aRemovedVoterThatALaggingPeerNamesNeedNotAnswer() {
+    var lagging = new LogReport(at(1), LogPosition.NONE, -1, List.of("a", "b", "c", "d"));
+    assertEquals(
+        at(3), LogReport.commitBound(Map.of("a", intact(3), "b", intact(3), "c", lagging), "a", 5));
   }
 }

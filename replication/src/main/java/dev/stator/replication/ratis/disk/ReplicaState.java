@@ -39,8 +39,20 @@ record ReplicaState(
    * with a snapshot request has no term and may be uncommitted, so any other replaces it.
    */
   ReplicaState with(LogEntryProto next) {
-    boolean replayed = voters.getTerm() > 0 && next.getIndex() <= voters.getIndex();
+    boolean replayed = voters.getTerm() > 0 && !isLater(next, voters);
     return replayed ? this : new ReplicaState(founders, vote, next, restriction);
+  }
+
+  /**
+   * Compares configurations. After a recovery from a shortened log, a later one can have a lower
+   * index.
+   */
+  static boolean isLater(LogEntryProto one, LogEntryProto other) {
+    if (!one.hasConfigurationEntry() || !other.hasConfigurationEntry()) {
+      return one.hasConfigurationEntry();
+    }
+    boolean byTerm = one.getTerm() > 0 && other.getTerm() > 0 && one.getTerm() != other.getTerm();
+    return byTerm ? one.getTerm() > other.getTerm() : one.getIndex() > other.getIndex();
   }
 
   byte[] encode() throws IOException {

@@ -84,12 +84,8 @@ public final class SegmentContent {
         tail = frame(at).end;
       }
     }
-    long bound = file.lastIndex();
-    if (file.isOpen() && tail >= used) {
-      bound = highest;
-    } else if (file.isOpen() && frame(tail).end >= used) {
-      bound = highest + 1;
-    }
+    // Half a record can be the start of a zeroed or truncated range of any length.
+    long bound = file.isOpen() && tail >= used ? highest : file.lastIndex();
     var header =
         new String(bytes, 0, Math.min(bytes.length, HEADER.length()), StandardCharsets.US_ASCII);
     return new Summary(file, header.equals(HEADER), last, intactBytes, used, highest, bound);

@@ -105,13 +105,10 @@ final class StateCopies {
     var ofRatis = readVoters(ratisVoters);
     return later != null
             && ofRatis != null
-            && Math.min(index(later), index(ofRatis)) > index(state.voters())
+            && ReplicaState.isLater(later, state.voters())
+            && ReplicaState.isLater(ofRatis, state.voters())
         ? merged.with(later)
         : merged;
-  }
-
-  private static long index(LogEntryProto voters) {
-    return voters.hasConfigurationEntry() ? voters.getIndex() : -1;
   }
 
   /** Writes the copies that differ from {@code state}, and returns their paths. */

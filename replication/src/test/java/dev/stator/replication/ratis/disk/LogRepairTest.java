@@ -121,7 +121,7 @@ class LogRepairTest {
     create(THREE);
     tearLastRecord();
     assertEquals(
-        new VoteRestriction(new LogPosition(TERM, LAST), LogPosition.NONE),
+        new VoteRestriction(new LogPosition(TERM, Long.MAX_VALUE), LogPosition.NONE),
         reopen(-1).restriction());
     assertEquals(LAST, entries().size());
   }
@@ -206,6 +206,10 @@ class LogRepairTest {
     reopen(-1).saveVoters(voters(19, THREE));
     reopen(-1).saveVoters(voters(0, THREE));
     assertEquals(voters(19, THREE), reopen(-1).voters());
+
+    var recovered = voters(9, THREE.subList(0, 1)).toBuilder().setTerm(TERM + 1).build();
+    reopen(-1).saveVoters(recovered);
+    assertEquals(recovered, reopen(-1).voters());
   }
 
   @Test
