@@ -112,7 +112,7 @@ final class MemberLog {
     }
     var marker = new LogMarker(folder.path(), folder.path().resolve("raft"), folder.group());
     marker.requireLog(
-        "Replace this member as if it had lost its disk: see docs/recovery/damage.md.");
+        "Without a majority of other members, restore the metadata: see docs/recovery/damage.md.");
     var log = replication.open(folder.group(), initialVoters(), member.state());
     if (shared == null) {
       marker.create();

@@ -28,6 +28,7 @@ import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
+import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -160,6 +161,13 @@ class ControlPlaneTest {
         assertEquals("n4", lost.replacedBy());
         nodes.groups().values().forEach(group -> assertTrue(group.voters.contains("n4")));
         assertEquals(List.of(), nodes.broken());
+
+        String address = "127.0.0.1:" + TestPorts.reserve();
+        var repeated =
+            client.registration(
+                new Registration("", "", REGION, "A", "127.0.0.1", address, address, "", ""));
+        assertEquals("n5", repeated.get().nodeId());
+        assertEquals("n5", repeated.get().nodeId());
 
         var foreign = new Registration("other", "n1", REGION, "A", "h", "h:1", "h:2", "", "");
         var refused = assertThrows(RefusedException.class, () -> client.register(foreign));

@@ -62,6 +62,7 @@ class MemberRecoveryTest {
         Await.until("a commit that needs c1", () -> registers(control, c2));
       }
 
+      Await.until("c2 to lose its majority", () -> !control.member("c2").leads());
       DurableFile.delete(config.data().resolve("raft/log"));
       try (var first = MemberSupervisor.start(config, () -> ControlPlane.start(config))) {
         assertTrue(first.notReadyBecause().contains("is damaged"), first.notReadyBecause());
