@@ -83,6 +83,26 @@ groups:
           description: The clock of node {{ $labels.node }} is {{ $value | humanizeDuration }} from the median of all nodes. At 500 ms the node stops leading partitions.
           runbook_url: docs/runbook.md#statorclockskew
 
+      - alert: StatorControlPlaneClockWrong
+        expr: abs(stator_control_plane_clock_offset_seconds{job=~".*stator.*"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The control plane leader's clock differs from those of the storage nodes
+          description: The clock of member {{ $labels.member }} is {{ $value | humanizeDuration }} off. The member uses the time of the nodes.
+          runbook_url: docs/runbook.md#statorcontrolplaneclockwrong
+
+      - alert: StatorBackupExpiryHeld
+        expr: stator_control_plane_deletion_hold_seconds{job=~".*stator.*"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The clock jumped forward, so backups and archives expire late
+          description: Member {{ $labels.member }} accepts the new time in {{ $value | humanizeDuration }}. If it is wrong, correct it before then.
+          runbook_url: docs/runbook.md#statorbackupexpiryheld
+
       - alert: StatorClockWrong
         expr: abs(stator_process_time_seconds{job=~".*stator.*"} - timestamp(stator_process_time_seconds{job=~".*stator.*"})) > 2
         for: 5m
@@ -264,7 +284,7 @@ groups:
 
       - alert: StatorMetadataBackupOld
         expr: |-
-          time() - max by (cluster, namespace) (stator_control_plane_last_backup_timestamp_seconds{job=~".*stator.*"}) > 86400
+          abs(time() - max by (cluster, namespace) (stator_control_plane_last_backup_timestamp_seconds{job=~".*stator.*"})) > 86400
           and
           max by (cluster, namespace) (stator_control_plane_cluster_version{job=~".*stator.*"}) >= 2
         for: 1d

@@ -182,6 +182,36 @@ tests:
           - labels: ALERTS{alertname="StatorClockSkew", alertstate="firing", severity="warning", node="n1"}
             value: 1
 
+  - name: StatorControlPlaneClockWrong
+    interval: 1m
+    input_series:
+      - series: stator_control_plane_clock_offset_seconds{job="stator", instance="db1:7102", member="c1"}
+        values: 0x39 -60x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorControlPlaneClockWrong"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorControlPlaneClockWrong"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorControlPlaneClockWrong", alertstate="firing", severity="warning", instance="db1:7102", member="c1", job="stator"}
+            value: 1
+
+  - name: StatorBackupExpiryHeld
+    interval: 1m
+    input_series:
+      - series: stator_control_plane_deletion_hold_seconds{job="stator", instance="db1:7102", member="c1"}
+        values: 0x39 3600x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorBackupExpiryHeld"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorBackupExpiryHeld"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorBackupExpiryHeld", alertstate="firing", severity="warning", instance="db1:7102", member="c1", job="stator"}
+            value: 1
+
   - name: StatorClockWrong
     interval: 1m
     input_series:

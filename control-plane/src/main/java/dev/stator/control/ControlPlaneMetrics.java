@@ -5,10 +5,12 @@ import dev.stator.control.nodes.NodeReports;
 import dev.stator.control.service.Leadership;
 import dev.stator.model.cluster.LastMetadataBackup;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.proto.cluster.MemberClock;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** What a member of the control plane measures of itself, read when it is scraped. */
 final class ControlPlaneMetrics extends Collector {
@@ -16,6 +18,7 @@ final class ControlPlaneMetrics extends Collector {
   private final MapHistory history;
   private final NodeReports reports;
   private final IntSupplier watchers;
+  private final Supplier<MemberClock> clock;
   private final String memberId;
 
   ControlPlaneMetrics(
@@ -23,11 +26,13 @@ final class ControlPlaneMetrics extends Collector {
       MapHistory history,
       NodeReports reports,
       IntSupplier watchers,
+      Supplier<MemberClock> clock,
       String memberId) {
     this.leadership = leadership;
     this.history = history;
     this.reports = reports;
     this.watchers = watchers;
+    this.clock = clock;
     this.memberId = memberId;
   }
 
@@ -35,6 +40,7 @@ final class ControlPlaneMetrics extends Collector {
   public List<MetricFamilySamples> collect() {
     var status = leadership.status();
     var image = history.latest();
+    var time = clock.get();
     long active = image.partitions().values().stream().filter(PartitionRecord::active).count();
     return List.of(
         gauge(
@@ -78,6 +84,14 @@ final class ControlPlaneMetrics extends Collector {
             "stator_control_plane_last_backup_timestamp_seconds",
             "Unix time of the last metadata backup, or 0",
             LastMetadataBackup.millis(image) / 1_000),
+        gauge(
+            "stator_control_plane_clock_offset_seconds",
+            "How far the leader's clock is ahead of the storage nodes, or 0 if it agrees with them",
+            time.offsetMillis() / 1_000),
+        gauge(
+            "stator_control_plane_deletion_hold_seconds",
+            "Time until deletion by age accepts a forward jump of the clock, or 0",
+            Math.ceilDiv(time.holdRemainingMillis(), 1_000)),
         gauge("stator_control_plane_tables", "Tables in the cluster map", image.tables().size()),
         gauge(
             "stator_control_plane_table_metadata_bytes",

@@ -10,7 +10,6 @@ import dev.stator.control.datajob.NodeTasks;
 import dev.stator.control.nodes.NodeReports;
 import dev.stator.control.reconcile.PartitionLeaders;
 import dev.stator.control.reconcile.ReconcileLoop;
-import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the services that data jobs use during one term of this member's leadership. */
@@ -41,6 +40,6 @@ record DataJobTerms(
             new NodeTasks(member::image, reports, member::fencedChannel, new StoreIdCache(stores)),
             stores,
             new ArchiveKeys(member.config().security(), member::image),
-            InstantSource.system());
+            member.clock());
   }
 }

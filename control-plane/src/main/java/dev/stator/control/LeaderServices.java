@@ -45,7 +45,6 @@ import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.memory.MemoryBudget;
 import io.grpc.BindableService;
 import io.prometheus.client.Collector;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,7 +58,7 @@ final class LeaderServices {
   private final Leadership leadership;
   private final Closing closing;
   private final IndexBuilds builds = new IndexBuilds(System::nanoTime);
-  private final NodeReports reports = new NodeReports(System::nanoTime, System::currentTimeMillis);
+  private final NodeReports reports;
   private final ConsumptionMeter consumption = new ConsumptionMeter();
   private final HeatStore heat = new HeatStore(System::nanoTime);
   private final AtomicLong orderSteps = new AtomicLong();
@@ -78,13 +77,14 @@ final class LeaderServices {
     this.config = member.config();
     this.leadership = member.leadership();
     this.closing = closing;
+    this.reports = member.reports();
     this.capacity =
         new CapacityCoordinator(
             member::image,
             () -> member.leadership().status().term(),
             System::nanoTime,
-            InstantSource.system());
-    this.history = new LoadHistory(member::image, InstantSource.system(), MemoryBudget.heapBytes());
+            member.clock());
+    this.history = new LoadHistory(member::image, member.clock(), MemoryBudget.heapBytes());
     this.memberChanges =
         new MemberChanges(
             leadership,
@@ -124,7 +124,8 @@ final class LeaderServices {
         leadership,
         member::metadata,
         () -> member.members().stream().map(Peer::id).toList(),
-        this::wakeReconcilers);
+        this::wakeReconcilers,
+        member.clock());
   }
 
   private ReconcileLoop reconcileLoop() {
@@ -138,7 +139,8 @@ final class LeaderServices {
             capacity,
             consumption,
             recoveries,
-            keys);
+            keys,
+            member.clock());
     return new ReconcileLoop(this::reconcileContext, member::metadata, list.create());
   }
 
@@ -156,12 +158,18 @@ final class LeaderServices {
     String memberId = config.memberId();
     register(
         new ControlPlaneMetrics(
-            leadership, member.history(), reports, endpoint::watchers, memberId));
+            leadership,
+            member.history(),
+            reports,
+            endpoint::watchers,
+            member.clock()::status,
+            memberId));
     var balancerLog = new BalancerLog(leadership, member::metadata, reconcilers::wake);
     var balancer =
         new Balancer(memberId, balancerLog, reports, heat::current, submitter, System::nanoTime);
     register(balancer.metrics());
-    register(new ClusterHealthMetrics(memberId, balancerLog, reports, System::currentTimeMillis));
+    register(new ClusterHealthMetrics(memberId, balancerLog, reports, member.clock()::millis));
+    startClock();
     closing.add(new BackgroundLoop("balancer", balancer::runRound)).start();
     startDataJobs();
     var responder = endpoint.responder();
@@ -172,6 +180,7 @@ final class LeaderServices {
         new MembershipEndpoint(
             responder,
             memberChanges,
+            member.clock()::status,
             new NodeRemover(leadership, member::metadata, reports, reconcilers::wake)),
         new RecoveryEndpoint(responder, recoveries),
         new KeyEndpoint(responder, member::image, keys),
@@ -186,14 +195,19 @@ final class LeaderServices {
                     member.image(), key.id(), key.rowKey(), key.write(), key.count())));
   }
 
+  /** The first update writes the clock's file before the member serves. */
+  private void startClock() {
+    member.clock().update();
+    closing.add(new BackgroundLoop("cluster-clock", member.clock()::update)).start();
+  }
+
   /** Every member keeps the load history: the leader records it, and the others copy it. */
   private void startHistory() {
     var client =
         new HistoryClient(
             new ControlPlaneClient(List.of(member.serviceAddress()), member.channels()::to));
     var updater =
-        new HistoryUpdater(
-            history, member::image, heat::keyLoad, client::copy, InstantSource.system());
+        new HistoryUpdater(history, member::image, heat::keyLoad, client::copy, member.clock());
     var loop = closing.add(new BackgroundLoop("load-history", () -> updater.runRound(role())));
     member
         .history()

@@ -1,9 +1,11 @@
 package dev.stator.control;
 
+import dev.stator.control.clock.ClusterClock;
 import dev.stator.control.membership.MemberDirectory;
 import dev.stator.control.metadata.MapHistory;
 import dev.stator.control.metadata.Metadata;
 import dev.stator.control.metadata.MetadataState;
+import dev.stator.control.nodes.NodeReports;
 import dev.stator.control.service.Leadership;
 import dev.stator.control.service.MemberClient;
 import dev.stator.model.cluster.ClusterImage;
@@ -11,6 +13,7 @@ import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.GenerationHeader;
 import dev.stator.rpc.membership.MemberProbe;
+import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.lifecycle.Closing;
 import io.grpc.Channel;
@@ -26,7 +29,9 @@ record MemberContext(
     MemberDirectory directory,
     MapHistory history,
     MetadataState state,
-    Leadership leadership) {
+    Leadership leadership,
+    NodeReports reports,
+    ClusterClock clock) {
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(1_500);
 
   /** Locks the data directory. It does not open the log. */
@@ -39,15 +44,22 @@ record MemberContext(
             config.memberId(), configuredMembers(config, folder), folder::noteMembers);
     var client = new MemberClient(config.memberId(), channels::to);
     var history = new MapHistory();
+    var reports = new NodeReports(System::nanoTime, System::currentTimeMillis);
+    var clock =
+        new ClusterClock(
+            System::currentTimeMillis,
+            reports::clocksMillis,
+            RetentionClock.open(folder.path(), config.durable(), System::nanoTime));
     var state =
         new MetadataState(
             folder.path(),
             config.durable(),
-            System::currentTimeMillis,
+            clock::time,
             (peer, out) -> client.fetch(directory.locate(peer), out),
             history);
     history.listen(() -> directory.learn(ControlPlaneMembers.of(history.latest())));
-    return new MemberContext(config, folder, channels, directory, history, state, new Leadership());
+    return new MemberContext(
+        config, folder, channels, directory, history, state, new Leadership(), reports, clock);
   }
 
   private static List<Peer> configuredMembers(ControlPlaneConfig config, MemberFolder folder) {

@@ -1,5 +1,6 @@
 package dev.stator.control;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MapHistory;
 import dev.stator.control.metadata.MetadataState;
 import dev.stator.replication.ratis.StoredLog;
@@ -27,7 +28,7 @@ public final class MemberSnapshot {
         new MetadataState(
             directory,
             /* durable= */ false,
-            System::currentTimeMillis,
+            () -> ClusterTime.exact(System.currentTimeMillis()),
             (_, _) -> {
               throw new IOException("A stopped member cannot fetch a snapshot.");
             },

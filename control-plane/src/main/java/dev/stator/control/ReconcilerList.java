@@ -1,6 +1,7 @@
 package dev.stator.control;
 
 import dev.stator.control.capacity.CapacityCoordinator;
+import dev.stator.control.clock.ClusterClock;
 import dev.stator.control.job.ExtraVoterReconciler;
 import dev.stator.control.job.JobReconciler;
 import dev.stator.control.keys.KeyCoordinator;
@@ -15,6 +16,7 @@ import dev.stator.control.reconcile.IndexPropertyReconciler;
 import dev.stator.control.reconcile.IndexReconciler;
 import dev.stator.control.reconcile.InitialPartitionsReconciler;
 import dev.stator.control.reconcile.LeaderSpreadReconciler;
+import dev.stator.control.reconcile.MetadataClockReconciler;
 import dev.stator.control.reconcile.PartitionLeaders;
 import dev.stator.control.reconcile.Reconciler;
 import dev.stator.control.reconcile.ReplicaRebuildReconciler;
@@ -42,7 +44,8 @@ record ReconcilerList(
     CapacityCoordinator capacity,
     ConsumptionMeter consumption,
     RecoveryCoordinator recoveries,
-    @Nullable KeyCoordinator keys) {
+    @Nullable KeyCoordinator keys,
+    ClusterClock clock) {
 
   List<Reconciler> create() {
     var leaders = new PartitionLeaders(reports);
@@ -51,6 +54,7 @@ record ReconcilerList(
     Reconciler barriers = keys == null ? _ -> List.of() : keys.barriers(tables);
     return List.of(
         new ClusterIdReconciler(),
+        new MetadataClockReconciler(clock::time),
         new MemberReconciler(leadership, memberChanges),
         new StreamRetentionReconciler(config.streamRetention()),
         new StartupSettingsReconciler(config.settings()),
@@ -74,7 +78,7 @@ record ReconcilerList(
             consumption,
             capacity::isFullyReported,
             System::nanoTime,
-            System::currentTimeMillis),
+            clock::time),
         new ReplicaRepairReconciler(leaders),
         new ReplicaRebuildReconciler(reports, leaders, System::nanoTime),
         new ExtraVoterReconciler(reports, leaders),

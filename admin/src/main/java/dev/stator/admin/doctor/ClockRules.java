@@ -2,6 +2,7 @@ package dev.stator.admin.doctor;
 
 import static dev.stator.admin.doctor.Finding.Check.CLOCKS;
 
+import dev.stator.admin.status.MemberClockWarning;
 import dev.stator.admin.status.NodeClockWarning;
 import dev.stator.model.write.Expiry;
 import dev.stator.rpc.diagnostics.ClockReading;
@@ -64,6 +65,9 @@ final class ClockRules {
           }
         });
     judgeCommand(-median.offsetMillis()).ifPresent(findings::add);
+    for (var hold : MemberClockWarning.holds(survey.memberClocks())) {
+      findings.add(CLOCKS.warning(List.of(hold.memberId()), hold.message(), hold.advice()));
+    }
     if (errorMillis > FAILURE_MILLIS) {
       findings.add(
           CLOCKS.warning(
@@ -113,7 +117,7 @@ final class ClockRules {
       case STORAGE_NODE -> "A node that is over 500 ms off leads no partitions.";
       case ROUTER -> "A router checks signatures, sessions and shard iterators with its clock.";
       case CONTROL_PLANE, ADMIN, MONITOR ->
-          "A member's clock dates tables, jobs and the end of streams.";
+          "A member whose clock is seconds off uses the time of the storage nodes.";
     };
   }
 

@@ -81,6 +81,7 @@ public final class ClusterSurveyor {
         Instant.now(),
         image.version() == 0 ? 0 : image.clusterVersion(),
         members.leader() != null,
+        members.clocks(),
         all,
         replicas,
         drained(image),

@@ -1,6 +1,7 @@
 package dev.stator.admin.doctor;
 
 import dev.stator.proto.cluster.ClockReport;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.diagnostics.ProcessFacts;
 import dev.stator.runtime.diagnostics.PortFacts;
@@ -30,6 +31,7 @@ public record Survey(
     Instant now,
     int clusterVersion,
     boolean hasLeader,
+    Map<String, MemberClock> memberClocks,
     List<Server> servers,
     Map<Long, List<String>> replicas,
     Set<String> drained,

@@ -3,6 +3,7 @@ package dev.stator.admin.membership;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.model.membership.ControlPlaneMember;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.membership.MemberDescription;
 import dev.stator.rpc.membership.MemberProbe;
@@ -11,6 +12,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +32,8 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
       boolean votes,
       boolean running,
       boolean inTouch,
-      long appliedIndex) {}
+      long appliedIndex,
+      MemberClock clock) {}
 
   /**
    * @throws AdminException if no member responds
@@ -70,10 +74,15 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
       boolean votes = newest.voters().contains(member.id());
       members.add(
           own == null
-              ? new Member(member, votes, false, false, -1)
-              : new Member(member, votes, true, own.inTouch(), own.appliedIndex()));
+              ? new Member(member, votes, false, false, -1, MemberClock.UNKNOWN)
+              : new Member(member, votes, true, own.inTouch(), own.appliedIndex(), own.clock()));
     }
     return new MemberReport(newest.leads() ? newest.memberId() : null, members);
+  }
+
+  /** Returns the members' clocks by ID. */
+  public Map<String, MemberClock> clocks() {
+    return members.stream().collect(Collectors.toMap(each -> each.recorded().id(), Member::clock));
   }
 
   /** Whether there is a leader, and every member votes and follows it. */

@@ -23,6 +23,14 @@ public final class StatusJson {
     json.writeBooleanField("upgradePending", report.upgradePending());
     json.writeStringField("controlPlane", report.controlPlane());
     json.writeBooleanField("healthy", report.healthy());
+    json.writeArrayFieldStart("memberClockWarnings");
+    for (var warning : report.memberClocks()) {
+      json.writeStartObject();
+      json.writeStringField("member", warning.memberId());
+      json.writeStringField("message", warning.message());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
     json.writeArrayFieldStart("nodes");
     for (var node : report.nodes()) {
       node(json, node);

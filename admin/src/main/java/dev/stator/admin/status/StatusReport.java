@@ -15,9 +15,11 @@ import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.proto.cluster.ClockReport;
 import dev.stator.proto.cluster.IndexBuild;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.proto.cluster.Membership;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ public record StatusReport(
     int clusterVersion,
     boolean upgradePending,
     String controlPlane,
+    List<MemberClockWarning> memberClocks,
     List<Node> nodes,
     List<Partition> partitions,
     List<JobRecord> jobs,
@@ -115,9 +118,20 @@ public record StatusReport(
     return of(
         admin.snapshot(),
         members,
+        members == null ? List.of() : memberClocks(admin, members),
         jobs(admin),
         admin.indexBuilds(),
         new KeysAdmin(admin).report().tables());
+  }
+
+  private static List<MemberClockWarning> memberClocks(AdminClient admin, Membership members) {
+    var clocks = new HashMap<String, MemberClock>();
+    admin
+        .memberProbe()
+        .describeAll(members.members().stream().map(Membership.Member::serviceAddress).toList())
+        .values()
+        .forEach(member -> clocks.put(member.memberId(), member.clock()));
+    return MemberClockWarning.all(clocks, members.leader());
   }
 
   /** Empty while the control plane has no leader, which {@link #controlPlane()} reports. */
@@ -153,6 +167,7 @@ public record StatusReport(
   static StatusReport of(
       ClusterSnapshot snapshot,
       @Nullable Membership members,
+      List<MemberClockWarning> memberClocks,
       List<JobRecord> jobs,
       List<IndexBuild> indexBuilds,
       List<TableEncryption> encryption) {
@@ -183,6 +198,7 @@ public record StatusReport(
         image.clusterVersion(),
         upgradePending(snapshot, members),
         controlPlane(members),
+        memberClocks,
         nodes,
         partitions,
         jobs.stream().filter(JobRecord::runs).toList(),

@@ -45,7 +45,7 @@ public final class BackupJson {
           json.writeStringField("name", schedule.name());
           texts(json, "tables", schedule.tables());
           json.writeNumberField("periodMillis", schedule.periodMillis());
-          time(json, "nextRun", schedule.runAfter(nowMillis));
+          time(json, "nextRun", schedule.asOf(nowMillis).runAfter(nowMillis));
           json.writeNumberField("keepCount", schedule.keepCount());
           json.writeNumberField("keepMillis", schedule.keepMillis());
           texts(json, "overdueTables", health.overdue());

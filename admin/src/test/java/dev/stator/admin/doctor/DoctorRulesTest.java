@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.proto.cluster.ClockReport;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.rpc.diagnostics.ClockReading;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.runtime.diagnostics.PortFacts;
@@ -78,6 +79,13 @@ class DoctorRulesTest {
     assertProblems();
     server("n1").clock = new ClockReading(600, 900);
     assertProblems("WARNING CLOCKS [] Replies were so slow");
+  }
+
+  @Test
+  void aMembersDeletionHoldIsReported() {
+    cluster.memberClocks =
+        Map.of("c1", new MemberClock(1, 0, 60_000, 600_000), "c2", MemberClock.UNKNOWN);
+    assertProblems("WARNING CLOCKS [c1] The clock jumped forward");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.stator.admin.doctor;
 
 import dev.stator.model.version.VersionRange;
 import dev.stator.proto.cluster.ClockReport;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.rpc.diagnostics.ClockReading;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.diagnostics.ProcessFacts;
@@ -28,6 +29,7 @@ final class SurveyFixture {
   Set<String> drained = Set.of();
   List<String> apiNames = List.of();
   int clusterVersion = 2;
+  Map<String, MemberClock> memberClocks = Map.of();
   boolean hasLeader = true;
   boolean secure = true;
 
@@ -120,6 +122,7 @@ final class SurveyFixture {
             NOW,
             clusterVersion,
             hasLeader,
+            memberClocks,
             all,
             replicas,
             drained,

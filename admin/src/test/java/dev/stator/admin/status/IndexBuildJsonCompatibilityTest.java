@@ -20,7 +20,17 @@ final class IndexBuildJsonCompatibilityTest {
     var build = new IndexBuild("000000000000", "us-east-1", "Orders", "ByNote", 1, 2, 3, "reason");
     var report =
         new StatusReport(
-            "id", 1, 2, false, "c1", List.of(), List.of(), List.of(), List.of(build), List.of());
+            "id",
+            1,
+            2,
+            false,
+            "c1",
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(build),
+            List.of());
 
     var values = valuesByPath(StatusJson.format(report));
 

@@ -47,11 +47,22 @@ final class StatusText {
                 + nodeClocks(report)
                 + faults(report)
                 + recoveries(report)
+                + memberClocks(report)
                 + plantedBugs(report),
             report.upgradePending()
                 ? "%nAn upgrade is pending; the cluster is at version %d. Run 'stator upgrade status'.%n"
                     .formatted(report.clusterVersion())
                 : "");
+  }
+
+  private static String memberClocks(StatusReport report) {
+    var text = new StringBuilder();
+    for (var warning : report.memberClocks()) {
+      text.append(
+          "%nMember %s: %s%n  %s%n"
+              .formatted(warning.memberId(), warning.message(), warning.advice()));
+    }
+    return text.toString();
   }
 
   private static String state(StatusReport.Node node) {

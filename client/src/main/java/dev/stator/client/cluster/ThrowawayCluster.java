@@ -11,6 +11,7 @@ import dev.stator.client.http.ClientSecurity;
 import dev.stator.client.sizing.ClusterMemory;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.pki.SecurityDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ public final class ThrowawayCluster implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterFolder folder;
+  private final Closing renewals = new Closing();
   private final OrphanGuard guard = new OrphanGuard();
   private final Layout layout;
   private final List<ServerProcess> processes;
@@ -100,6 +102,7 @@ public final class ThrowawayCluster implements AutoCloseable {
         new ThrowawayCluster(
             spec, initialNodes, memory, ClusterFolder.prepare(spec), Launcher.find());
     Runtime.getRuntime().addShutdownHook(cluster.closeAtExit);
+    spec.security().keepValid(cluster.securityDirectory(), cluster.renewals);
     try {
       for (var router : cluster.processes(ServerRole.ROUTER)) {
         router.setVariables(routerVariables.apply(router.id()));
@@ -362,6 +365,7 @@ public final class ThrowawayCluster implements AutoCloseable {
       }
       closed = true;
     }
+    renewals.close();
     admin.close();
     try {
       stopAll();

@@ -108,7 +108,7 @@ final class BackupText {
                 schedule.name(),
                 schedule.tables().isEmpty() ? "all" : tableNames(schedule.tables()),
                 Quantity.formatMillis(schedule.periodMillis()),
-                time(schedule.runAfter(nowMillis)),
+                time(schedule.asOf(nowMillis).runAfter(nowMillis)),
                 retention(schedule),
                 health(BackupSchedules.health(image, schedule, nowMillis))));
   }

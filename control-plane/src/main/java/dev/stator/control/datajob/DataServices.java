@@ -2,6 +2,7 @@ package dev.stator.control.datajob;
 
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.store.ObjectStores;
+import dev.stator.control.clock.ClusterClock;
 import dev.stator.control.metadata.Metadata;
 import dev.stator.control.metadata.MetadataCommand;
 import dev.stator.control.metadata.MetadataResult;
@@ -12,7 +13,6 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.datajob.DataJob;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,7 +31,7 @@ public record DataServices(
     NodeTasks tasks,
     ObjectStores stores,
     ArchiveKeys keys,
-    InstantSource clock) {
+    ClusterClock clock) {
 
   public ClusterImage image() {
     return map.image();

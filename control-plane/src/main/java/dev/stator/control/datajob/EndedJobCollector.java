@@ -26,7 +26,7 @@ public final class EndedJobCollector implements ControlService {
       var jobs = DataJob.all(services.image());
 
       var removals =
-          expired(jobs, services.clock().millis()).stream()
+          expired(jobs, services.clock().time().earliestMillis()).stream()
               .limit(REMOVALS_MAX)
               .map(job -> PropertyChange.remove(job.property()))
               .toList();

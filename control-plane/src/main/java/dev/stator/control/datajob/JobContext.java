@@ -149,7 +149,10 @@ public final class JobContext {
         return false;
       }
       var changes = new ArrayList<>(together);
-      changes.add(job.with(progress()).end(failure, services.clock().millis()).replacing(image));
+      changes.add(
+          job.with(progress())
+              .end(failure, services.clock().time().latestMillis())
+              .replacing(image));
       if (services.change(changes)) {
         return true;
       }

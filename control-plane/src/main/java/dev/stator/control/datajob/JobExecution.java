@@ -71,7 +71,11 @@ final class JobExecution {
     } else {
       handler.abort(context);
       services.updateJob(
-          id, each -> each.ended() ? each : each.end(each.failure(), services.clock().millis()));
+          id,
+          each ->
+              each.ended()
+                  ? each
+                  : each.end(each.failure(), services.clock().time().latestMillis()));
     }
   }
 

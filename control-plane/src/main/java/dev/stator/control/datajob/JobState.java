@@ -81,7 +81,7 @@ final class JobState {
     for (String id : archive.listDirectories(ofCluster(services))) {
 
       var job = DataJob.find(services.image(), id);
-      if (job != null ? job.ended() : isOld(id, services.clock().millis())) {
+      if (job != null ? job.ended() : isOld(id, services.clock().time().earliestMillis())) {
         archive.deleteAll(ofCluster(services) + id + "/");
       }
     }

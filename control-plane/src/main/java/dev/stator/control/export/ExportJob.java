@@ -33,8 +33,12 @@ public final class ExportJob implements DataJobHandler {
   /** The attribute that tells {@link #abort} how many data files can exist. */
   private static final String FILE_COUNT = "fileCount";
 
-  /** The parts to export, and the names of the table's key attributes. */
-  public record ExportPlan(List<SnapshotPart> parts, List<String> keyNames) {}
+  /**
+   * The parts to export, and the names of the table's key attributes.
+   *
+   * @param fromCut the cut at the start of an incremental export; 0 in a plan of an earlier release
+   */
+  public record ExportPlan(List<SnapshotPart> parts, List<String> keyNames, long fromCut) {}
 
   /** The end time in the summary. */
   public record EndTime(long millis) {}
@@ -70,19 +74,22 @@ public final class ExportJob implements DataJobHandler {
   private static ExportPlan plan(JobContext context, ExportSpec spec)
       throws IOException, InterruptedException {
     var services = context.services();
-    var snapshot =
-        new PitrResolver(services).resolve(spec.tableUuid(), spec.fromMillis(), spec.millis());
+    var resolver = new PitrResolver(services);
+    var snapshot = resolver.resolve(spec.tableUuid(), spec.fromMillis(), spec.millis());
     var parts = snapshot.parts(services.stores().archive(), services.keys(), context.workPrefix());
+    long fromCut = 0;
     if (spec.period() != null) {
+      fromCut = resolver.resolve(spec.tableUuid(), spec.fromMillis()).cut();
       var changed = parts.stream().filter(part -> !part.changes().isEmpty()).toList();
       // Like a full export, an export without changes has one empty data file.
       parts = changed.isEmpty() ? List.of(parts.getFirst()) : changed;
     }
-    return new ExportPlan(parts, snapshot.table().keys().stream().map(KeyAttribute::name).toList());
+    return new ExportPlan(
+        parts, snapshot.table().keys().stream().map(KeyAttribute::name).toList(), fromCut);
   }
 
   private static List<ExportTask> tasks(ExportLayout layout, ExportPlan plan) {
-    long fromCut = PitrResolver.cut(layout.spec().fromMillis());
+    long fromCut = Math.max(plan.fromCut(), PitrResolver.cut(layout.spec().fromMillis()));
     return IntStream.range(0, plan.parts().size())
         .mapToObj(index ->
             new ExportTask(

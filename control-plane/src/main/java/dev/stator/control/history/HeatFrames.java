@@ -99,7 +99,8 @@ final class HeatFrames {
         frame -> {
           long keptMillis =
               frame.lengthMillis() == FINE_MILLIS ? FINE_PERIOD_MILLIS : LoadHistory.PERIOD_MILLIS;
-          return frame.startMillis() < nowMillis - keptMillis - 3 * frame.lengthMillis();
+          return frame.startMillis() < nowMillis - keptMillis - 3 * frame.lengthMillis()
+              || frame.startMillis() > nowMillis + keptMillis;
         });
   }
 

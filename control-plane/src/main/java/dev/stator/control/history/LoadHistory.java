@@ -129,15 +129,18 @@ public final class LoadHistory {
   }
 
   /**
-   * Removes old records.
+   * Removes old records, and those from a clock that was ahead.
    *
    * @param leads only the leader is sure that a table which is not in its map has been deleted
    */
   synchronized void expire(boolean leads) {
     long now = clock.millis();
     long oldest = now - PERIOD_MILLIS - Duration.ofMinutes(1).toMillis();
-    log.removeIf(TrafficStep.class, step -> step.startMillis() < oldest);
-    log.removeIf(BoundaryChange.class, change -> change.millis() < oldest);
+    long newest = now + Duration.ofMinutes(1).toMillis();
+    log.removeIf(
+        TrafficStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
+    log.removeIf(
+        BoundaryChange.class, change -> change.millis() < oldest || change.millis() > newest);
     log.removeIf(RouterCursor.class, cursor -> cursor.millis() < oldest);
     frames.expire(now);
     usage.expire(now);

@@ -135,7 +135,16 @@ final class UsagePeriods {
     long oldest = recentStart(nowMillis);
     log.removeIf(
         UsagePeriod.class,
-        period -> period.startMillis() != UsagePeriod.TOTAL && period.startMillis() < oldest);
+        period ->
+            period.startMillis() != UsagePeriod.TOTAL
+                && (period.startMillis() < oldest
+                    || period.startMillis() > nowMillis + PERIOD_MILLIS));
+    if (Math.max(stepMillis, Math.max(sinceMillis, droppedMillis)) > nowMillis + PERIOD_MILLIS) {
+      // The clock has gone back.
+      stepMillis = 0;
+      sinceMillis = Math.min(sinceMillis, nowMillis);
+      droppedMillis = nowMillis;
+    }
   }
 
   void removeDeleted() {

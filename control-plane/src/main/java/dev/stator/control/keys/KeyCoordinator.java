@@ -1,5 +1,6 @@
 package dev.stator.control.keys;
 
+import dev.stator.control.clock.ClusterClock;
 import dev.stator.control.membership.ControlPlaneGroup;
 import dev.stator.control.metadata.Metadata;
 import dev.stator.control.metadata.MetadataResult;
@@ -25,7 +26,6 @@ import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.security.Security;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -49,7 +49,7 @@ public final class KeyCoordinator implements AutoCloseable {
   private final Supplier<Metadata> metadata;
   private final Supplier<List<String>> memberIds;
   private final Runnable wakeReconcilers;
-  private final InstantSource clock = InstantSource.system();
+  private final ClusterClock clock;
   private final Closing closing = new Closing();
   private final BackgroundLoop planner = closing.add(new BackgroundLoop("keys", this::plan));
   private final CustomerKeyMonitor customerKeys =
@@ -67,12 +67,14 @@ public final class KeyCoordinator implements AutoCloseable {
       ControlPlaneGroup group,
       Supplier<Metadata> metadata,
       Supplier<List<String>> memberIds,
-      Runnable wakeReconcilers) {
+      Runnable wakeReconcilers,
+      ClusterClock clock) {
     this.security = security;
     this.group = group;
     this.metadata = metadata;
     this.memberIds = memberIds;
     this.wakeReconcilers = wakeReconcilers;
+    this.clock = clock;
     this.reports = new KeyReports(() -> group.status().term(), System::nanoTime);
     this.wrapper = new KeyWrapper(security.masterKey(), customerKeys::wrappingKey);
     this.statusBuilder = new KeyStatusBuilder(security.masterKey());
@@ -189,7 +191,7 @@ public final class KeyCoordinator implements AutoCloseable {
                 security.masterKey(),
                 wrapper,
                 requestedKeys,
-                clock.millis())
+                clock.time())
             .plan();
     try {
       var result = edit.isEmpty() ? new MetadataResult.Done() : commit(Bytes.EMPTY, edit);

@@ -1,5 +1,6 @@
 package dev.stator.control.keys;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
@@ -36,7 +37,7 @@ record KeyPlanner(
     MasterKey masterKey,
     KeyWrapper wrapper,
     RequestedKeys requestedKeys,
-    long nowMillis) {
+    ClusterTime time) {
 
   KeyEdit plan() {
     var edit = new KeyEdit(state);
@@ -58,7 +59,7 @@ record KeyPlanner(
   private void initialize(KeyEdit edit) {
     String version = masterKey.versionsInFile().getFirst();
     edit.activateMasterKey(masterKey, version);
-    var clusterKey = wrapper.generate(edit.newKeyId(), WrappedKey.EXTERNAL, nowMillis);
+    var clusterKey = wrapper.generate(edit.newKeyId(), WrappedKey.EXTERNAL, time.nowMillis());
     edit.putClusterKey(KeyRing.of(Objects.requireNonNull(clusterKey)));
   }
 
@@ -66,7 +67,7 @@ record KeyPlanner(
     var refusal = census.majority(key.name(), KeyReport.Result.REFUSED);
     boolean revoked = key.access() == KeyAccess.REVOKING || key.access() == KeyAccess.REVOKED;
     if (!revoked && refusal != null) {
-      edit.put(key.revoking(nowMillis, refusal.problem()));
+      edit.put(key.revoking(time.nowMillis(), refusal.problem()));
       edit.warn(
           "The customer key %s is revoked and its tables are inaccessible: %s"
               .formatted(key.name(), refusal.problem()));
@@ -102,7 +103,7 @@ record KeyPlanner(
     }
     requestedKeys.retain(live);
     var streams =
-        image.readableStreams(nowMillis).stream()
+        image.readableStreams(time.earliestMillis()).stream()
             .map(stream -> stream.table().tableUuid())
             .collect(Collectors.toSet());
     for (var keys : state.tables().values()) {
@@ -132,7 +133,7 @@ record KeyPlanner(
     var customer = state.customerKeys().get(requested);
     int wrapperId =
         customer != null && customer.usable() ? customer.ring().currentId() : WrappedKey.EXTERNAL;
-    var key = wrapper.generate(edit.newKeyId(), wrapperId, nowMillis);
+    var key = wrapper.generate(edit.newKeyId(), wrapperId, time.nowMillis());
     if (key != null) {
       edit.put(
           new TableKeys(

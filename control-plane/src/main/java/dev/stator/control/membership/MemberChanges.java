@@ -14,6 +14,7 @@ import dev.stator.model.membership.ControlPlaneMember.State;
 import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.model.version.VersionRange;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.rpc.control.RefusedException;
 import dev.stator.rpc.membership.JoinRequest;
 import dev.stator.rpc.membership.MemberDescription;
@@ -69,7 +70,8 @@ public final class MemberChanges {
         status.voters(),
         status.serving(),
         group.inTouch(),
-        status.appliedIndex());
+        status.appliedIndex(),
+        MemberClock.UNKNOWN);
   }
 
   /** Records a new member. Returns false, and records nothing, if that member is unreachable. */

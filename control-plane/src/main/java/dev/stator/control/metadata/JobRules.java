@@ -41,7 +41,7 @@ final class JobRules {
     var job = JobRecord.of(jobId, spec, command.origin(), command.reason(), draft.millis());
     draft.put(job);
     if (job.spec() instanceof JobSpec.Undrain) {
-      draft.put(job.ended(State.DONE, "", draft.millis()));
+      draft.put(job.ended(State.DONE, "", draft.retentionStartMillis()));
     }
     return new MetadataResult.Job(Objects.requireNonNull(draft.jobs().get(jobId)));
   }
@@ -95,7 +95,7 @@ final class JobRules {
   private static void endDrain(MetadataDraft draft, String nodeId, String why) {
     var drain = runningDrain(draft, nodeId);
     if (drain != null) {
-      draft.put(drain.ended(State.FAILED, why, draft.millis()));
+      draft.put(drain.ended(State.FAILED, why, draft.retentionStartMillis()));
     }
   }
 
@@ -123,7 +123,7 @@ final class JobRules {
       return DONE;
     }
     boolean done = failure.isEmpty();
-    draft.put(job.ended(done ? State.DONE : State.FAILED, failure, draft.millis()));
+    draft.put(job.ended(done ? State.DONE : State.FAILED, failure, draft.retentionStartMillis()));
     if (done && job.spec() instanceof JobSpec.Transfer(var partitionId, var to)) {
       var partition = draft.partition(partitionId);
       // Else leadership would be given back as soon as leaders are spread.

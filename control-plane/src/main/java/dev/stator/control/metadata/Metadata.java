@@ -17,7 +17,8 @@ import org.pcollections.OrderedPMap;
  * Everything that the control plane's log has decided: immutable.
  *
  * @param image what nodes and routers see of it
- * @param millis the log's clock: the largest physical time that an applied entry was stamped with
+ * @param millis the log's clock: no recorded time is later. It goes back only after a clock that
+ *     was ahead has been corrected
  * @param members folder id of each member of the control plane that was ever up
  * @param nextNode number of the next storage node
  * @param nextPartition id of the next partition

@@ -1,5 +1,6 @@
 package dev.stator.control.metadata;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
@@ -38,7 +39,11 @@ final class MetadataDraft {
 
   private final Metadata before;
   private final long version;
+  private final ClusterTime time;
+
+  /** See {@link Metadata#millis}. */
   private final long millis;
+
   private final Map<String, NodeRecord> nodes = new TreeMap<>();
   private final TreeSet<String> removedNodes = new TreeSet<>();
   private final Map<Long, PartitionRecord> partitions = new TreeMap<>();
@@ -61,12 +66,20 @@ final class MetadataDraft {
 
   /**
    * @param version index of the entry
-   * @param stampedMillis physical time in the entry's stamp
+   * @param stampedMillis the time in a stamp from before cluster version 3
    */
   MetadataDraft(Metadata before, long version, long stampedMillis) {
+    this(before, version, ClusterTime.exact(Math.max(before.millis(), stampedMillis)));
+  }
+
+  MetadataDraft(Metadata before, long version, ClusterTime time) {
     this.before = before;
     this.version = version;
-    this.millis = Math.max(before.millis(), stampedMillis);
+    this.time = time;
+    this.millis =
+        time.isInFuture(before.millis())
+            ? time.latestMillis()
+            : Math.max(before.millis(), time.latestMillis());
     this.members = new HashMap<>(before.members());
     this.remembered = before.remembered();
     this.properties = before.image().propertySet();
@@ -86,6 +99,11 @@ final class MetadataDraft {
   }
 
   long millis() {
+    return time.nowMillis();
+  }
+
+  /** Returns the time at which a retention period starts. */
+  long retentionStartMillis() {
     return millis;
   }
 
@@ -302,7 +320,8 @@ final class MetadataDraft {
         millis,
         clusterVersion,
         List.copyOf(changedProperties.values()),
-        List.copyOf(removedNodes));
+        List.copyOf(removedNodes),
+        millis - time.earliestMillis());
   }
 
   /** The metadata after the entry. The image's version stays when nothing in the map changed. */
@@ -340,7 +359,7 @@ final class MetadataDraft {
   private void forgetOld() {
     for (var oldest : remembered.entrySet()) {
       if (remembered.size() <= REMEMBERED_MAX
-          && oldest.getValue().millis() + REMEMBERED_MILLIS >= millis) {
+          && oldest.getValue().millis() + REMEMBERED_MILLIS >= time.earliestMillis()) {
         return;
       }
       remembered = remembered.minus(oldest.getKey());
@@ -352,7 +371,8 @@ final class MetadataDraft {
     for (var all = jobs.values().iterator(); all.hasNext(); ) {
       var job = all.next();
       if (!job.runs()
-          && (ended > ENDED_JOBS_MAX || job.finishedMillis() + ENDED_JOB_MILLIS < millis)) {
+          && (ended > ENDED_JOBS_MAX
+              || job.finishedMillis() + ENDED_JOB_MILLIS < time.earliestMillis())) {
         all.remove();
         ended--;
       }

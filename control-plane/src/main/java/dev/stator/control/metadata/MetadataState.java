@@ -1,5 +1,6 @@
 package dev.stator.control.metadata;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -19,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -33,7 +34,7 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   private final MirroredFile file;
   private final Path fetched;
   private final boolean durable;
-  private final LongSupplier physicalMillis;
+  private final Supplier<ClusterTime> clock;
   private final StateSource source;
   private final MapHistory history;
   private final CompletableFuture<Void> rejected = new CompletableFuture<>();
@@ -43,18 +44,18 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   /**
    * @param folder where the state's file lies
    * @param durable false: nothing is forced to disk
-   * @param physicalMillis this member's wall clock
+   * @param clock the time for the entries that this member proposes
    */
   public MetadataState(
       Path folder,
       boolean durable,
-      LongSupplier physicalMillis,
+      Supplier<ClusterTime> clock,
       StateSource source,
       MapHistory history) {
     this.file = MirroredFile.of(folder.resolve("metadata"));
     this.fetched = folder.resolve("metadata.fetched");
     this.durable = durable;
-    this.physicalMillis = physicalMillis;
+    this.clock = clock;
     this.source = source;
     this.history = history;
   }
@@ -96,14 +97,13 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
 
   @Override
   public byte[] stamp() {
-    return ByteBuffer.allocate(Long.BYTES).putLong(physicalMillis.getAsLong()).array();
+    return MetadataStamp.encode(clock.get(), metadata().image().clusterVersion());
   }
 
   @Override
   public List<MetadataResult> apply(
       LogPosition position, ByteBuffer stamp, List<ByteBuffer> commands) {
-    var draft =
-        new MetadataDraft(current.metadata(), position.index(), stamp.getLong(stamp.position()));
+    var draft = MetadataStamp.draft(current.metadata(), position.index(), stamp);
     var results = new ArrayList<MetadataResult>(commands.size());
     for (var bytes : commands) {
       try {

@@ -37,9 +37,7 @@ public final class NodeReports {
    * obsolete.
    */
   public synchronized void registered(String nodeId) {
-    var known = contacts.get(nodeId);
-    var clock = known == null ? ClockSamples.NONE : known.clock();
-    contacts.put(nodeId, new LastContact(nanoTime.getAsLong(), clock, null));
+    contacts.put(nodeId, new LastContact(nanoTime.getAsLong(), ClockSamples.NONE, null));
   }
 
   /**
@@ -48,8 +46,8 @@ public final class NodeReports {
    */
   public synchronized long reported(NodeReport report) {
     var known = contacts.get(report.nodeId());
-    long ahead = report.physicalMillis() - physicalMillis.getAsLong();
-    var clock = (known == null ? ClockSamples.NONE : known.clock()).with(ahead);
+    long ahead = report.physicalMillis() - monotonicMillis();
+    var clock = (known == null || !isAlive(known) ? ClockSamples.NONE : known.clock()).with(ahead);
     contacts.put(report.nodeId(), new LastContact(nanoTime.getAsLong(), clock, report));
     return clock.aheadMillis() - medianAheadMillis();
   }
@@ -62,23 +60,37 @@ public final class NodeReports {
         offsets.put(nodeId, contact.clock().aheadMillis());
       }
     });
-    long medianMillis =
-        offsets.isEmpty() ? 0 : median(offsets.values().stream().mapToLong(Long::longValue));
+    long medianMillis = medianAheadMillis();
     offsets.replaceAll((_, millis) -> millis - medianMillis);
     return offsets;
   }
 
-  private long medianAheadMillis() {
-    return median(
-        contacts.values().stream()
-            .filter(each -> each.report() != null && isAlive(each))
-            .mapToLong(each -> each.clock().aheadMillis()));
+  /** Returns the current time of each live node, in milliseconds since 1970. */
+  public synchronized List<Long> clocksMillis() {
+    long monotonic = monotonicMillis();
+    return aheadMillis().mapToObj(ahead -> monotonic + ahead).toList();
   }
 
-  private static long median(LongStream values) {
-    var offsets = values.sorted().toArray();
-    int middle = offsets.length / 2;
-    return offsets.length % 2 == 1 ? offsets[middle] : (offsets[middle - 1] + offsets[middle]) / 2;
+  /** With an even number of nodes, this member's clock decides between the middle two. */
+  private long medianAheadMillis() {
+    long own = physicalMillis.getAsLong() - monotonicMillis();
+    long[] sorted = aheadMillis().sorted().toArray();
+    return sorted.length == 0
+        ? own
+        : Math.clamp(own, sorted[(sorted.length - 1) / 2], sorted[sorted.length / 2]);
+  }
+
+  private LongStream aheadMillis() {
+    return contacts.values().stream()
+        .filter(each -> each.report() != null && isAlive(each))
+        .mapToLong(each -> each.clock().aheadMillis());
+  }
+
+  /**
+   * Samples refer to this clock, so that a jump of the member's wall clock does not affect them.
+   */
+  private long monotonicMillis() {
+    return nanoTime.getAsLong() / 1_000_000;
   }
 
   public synchronized boolean alive(String nodeId) {

@@ -92,16 +92,16 @@ final class ArchiveCollector {
     // A cluster that has never published a window has never left an archive without a record.
     boolean used =
         cluster.image().properties().containsKey(PitrProperties.WATERMARK) || sweepAtMillis != 0;
-    if (used && cluster.nowMillis() >= sweepAtMillis) {
-      sweepAtMillis = cluster.nowMillis() + GRACE_MILLIS;
+    if (used && cluster.time().isConfirmed() && cluster.monotonicMillis() >= sweepAtMillis) {
+      sweepAtMillis = cluster.monotonicMillis() + GRACE_MILLIS;
       sweep();
-      sweepAtMillis = cluster.nowMillis() + SWEEP_INTERVAL_MILLIS;
+      sweepAtMillis = cluster.monotonicMillis() + SWEEP_INTERVAL_MILLIS;
     }
   }
 
   private void collect(PitrArchive archive, boolean evict)
       throws IOException, InterruptedException {
-    long now = cluster.nowMillis();
+    long now = cluster.time().earliestMillis();
     switch (archive.state()) {
       case ACTIVE -> prune(archive, now);
       case EXTERNAL -> {
@@ -138,7 +138,7 @@ final class ArchiveCollector {
     if (tip == null
         || (last != null
             && last.stateSequence() == tip.head().stateSequence()
-            && now - last.millis() < SWEEP_INTERVAL_MILLIS)
+            && Math.abs(now - last.millis()) < SWEEP_INTERVAL_MILLIS)
         || ArchiveRecords.inUse(cluster.image(), now).test(archive)) {
       return;
     }
@@ -149,7 +149,7 @@ final class ArchiveCollector {
   /** Returns false if a job reads the archive, or the record has changed. */
   private boolean removeRecord(PitrArchive archive) throws IOException, InterruptedException {
     var image = cluster.image();
-    if (ArchiveRecords.inUse(image, cluster.nowMillis()).test(archive)
+    if (ArchiveRecords.inUse(image, cluster.time().earliestMillis()).test(archive)
         || !records.all(image).contains(archive)) {
       return false;
     }
@@ -211,7 +211,7 @@ final class ArchiveCollector {
   private void purge(ArchiveLayout layout) throws IOException {
     long planned = sweepAtMillis;
     // If this fails, the next sweep finds the locator.
-    sweepAtMillis = cluster.nowMillis() + GRACE_MILLIS;
+    sweepAtMillis = cluster.monotonicMillis() + GRACE_MILLIS;
     ChainPruner.purge(cluster.store(), layout);
     sweepAtMillis = planned;
     LOG.info("Deleted the expired archive {} of table {}", layout.archiveId(), layout.tableKey());
@@ -247,13 +247,13 @@ final class ArchiveCollector {
   private void sweep(String name) throws IOException, InterruptedException {
     try {
       var locator = Locator.find(cluster.store(), name);
-      long now = cluster.nowMillis();
+      long now = cluster.time().earliestMillis();
       if (locator != null && locator.last() == null) {
         seal(
             locator.layout(),
             0,
             tip ->
-                now
+                cluster.time().latestMillis()
                     + Duration.ofDays(
                             tip == null
                                 ? PitrSettings.RECOVERY_DAYS_MAX

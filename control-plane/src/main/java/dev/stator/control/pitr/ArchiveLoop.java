@@ -102,8 +102,11 @@ final class ArchiveLoop {
     boolean reconciled = records.tryReconcile(failures);
     var active = records.active(cluster.image());
     dropWorkers(active);
-    long now = cluster.nowMillis();
-    noteDeletions(active, now);
+    var time = cluster.time();
+    long now = time.nowMillis();
+    if (time.isConfirmed()) {
+      noteDeletions(active, now);
+    }
     exportMillis = ArchiveRecords.exports(cluster.image());
     if (active.isEmpty()) {
       return reconciled && workers.isEmpty() ? IDLE_MILLIS : SECOND;
@@ -178,7 +181,7 @@ final class ArchiveLoop {
     for (var archive : active) {
       var table = ArchiveRecords.tableOf(cluster.image(), archive);
       if (table != null && table.status() == TableRecord.Status.DELETING) {
-        finalMillis.putIfAbsent(archive.id(), (nowMillis / SECOND + 1) * SECOND);
+        finalMillis.merge(archive.id(), (nowMillis / SECOND + 1) * SECOND, Math::min);
       }
     }
   }
@@ -232,7 +235,7 @@ final class ArchiveLoop {
   /** Returns the workers that have started a round. */
   private List<ArchiveWorker> start(List<PitrArchive> archives, HeadIndex index) {
     var image = cluster.image();
-    var inUse = ArchiveRecords.inUse(image, cluster.nowMillis());
+    var inUse = ArchiveRecords.inUse(image, cluster.time().earliestMillis());
     var copies = new AtomicLong(workers.values().stream().filter(ArchiveWorker::isCopying).count());
     var started = new ArrayList<ArchiveWorker>();
     for (var archive : archives) {
@@ -271,7 +274,7 @@ final class ArchiveLoop {
                 image,
                 archive.with(known.windows(), false),
                 new BackupRecord.Size(base.items(), base.bytes()),
-                cluster.nowMillis()));
+                cluster.time().latestMillis()));
         LOG.info("The archive of the deleted table {} is complete", archive.table().name());
         continue;
       }

@@ -92,7 +92,8 @@ final class ArchiveRecords {
       var table = tableOf(image, archive);
       var settings = table == null ? null : PitrSettings.of(image, table);
       if (table == null) {
-        changes.addAll(deletion(image, archive, BackupRecord.Size.NONE, cluster.nowMillis()));
+        changes.addAll(
+            deletion(image, archive, BackupRecord.Size.NONE, cluster.time().latestMillis()));
       } else if (settings == null || !settings.archiveId().equals(archive.id())) {
         changes.add(
             PitrProperties.put(

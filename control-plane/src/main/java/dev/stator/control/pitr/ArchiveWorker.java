@@ -111,8 +111,7 @@ final class ArchiveWorker {
     }
     var capture = current.isBroken() ? null : current.prepare(table, archive, inUse, mayCopy);
     if (capture != null) {
-      var round = cluster.capture(capture);
-      current.record(round);
+      var round = current.capture(capture);
       recorded = round.lost() ? null : round;
       var failure = round.failure();
       if (failure != null) {

@@ -1,6 +1,7 @@
 package dev.stator.control.pitr;
 
 import dev.stator.archive.file.ArchiveKey;
+import dev.stator.archive.file.FileKey;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.snapshot.Base;
 import dev.stator.control.capture.Capture;
@@ -8,7 +9,6 @@ import dev.stator.control.capture.Round;
 import dev.stator.control.pitr.chain.ArchiveLayout;
 import dev.stator.control.pitr.chain.ArchiveState;
 import dev.stator.control.pitr.chain.ChainHead;
-import dev.stator.control.pitr.chain.Cuts;
 import dev.stator.control.pitr.chain.Locator;
 import dev.stator.control.pitr.chain.ManifestChain;
 import dev.stator.control.pitr.chain.ManifestChain.Tip;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the archive of one table. Each round calls {@link #prepare} and then {@link #record}.
+ * Writes the archive of one table. Each round calls {@link #prepare} and then {@link #capture}.
  * Registering a consumer and copying a base run in the background, and share only the chain.
  *
  * <p>A consumer's name is never used twice, and a base is announced only after its registration. So
@@ -46,12 +46,16 @@ final class ArchiveWriter {
    */
   private static final long AHEAD_OF_MAP_MILLIS_MAX = Duration.ofMinutes(2).toMillis();
 
+  /** A round that advances the closed time by more follows an outage or a jump of the clocks. */
+  private static final long STEP_MILLIS_MAX = 15_000;
+
   private static final long RETRY_MILLIS = 2_000;
 
   private final PitrCluster cluster;
   private final ArchiveLayout layout;
   private final ManifestChain chain;
   private final ChangeMerger merger;
+  private final ArchiveClock clock;
   private volatile BackgroundWork background = BackgroundWork.NONE;
   private volatile boolean needsSpan;
   private volatile long retryAtMillis;
@@ -60,6 +64,7 @@ final class ArchiveWriter {
     this.cluster = cluster;
     this.layout = layout;
     this.chain = chain;
+    this.clock = new ArchiveClock(cluster, chain.tip().head());
     this.merger = new ChangeMerger(cluster, layout);
   }
 
@@ -88,7 +93,10 @@ final class ArchiveWriter {
     var writer = new ArchiveWriter(cluster, layout, chain);
     // Without an announced base, the registration may not have reached every partition.
     writer.needsSpan = state.latestBase() == null && state.copying() == 0;
-    if (!published.isEmpty()) {
+    // After a reset of the clock, the map's last window can be that of an earlier span.
+    if (!published.isEmpty()
+        && !(chain.tip().head().clockResets() > 0
+            && state.endsSpanAt(published.getLast().toMillis()))) {
       long publishedMillis = published.getLast().toMillis();
       if (known == null || !chain.tip().head().accountsFor(publishedMillis)) {
         writer.endSpan("The object store lacks a part of its archive.");
@@ -153,7 +161,10 @@ final class ArchiveWriter {
     if (!needsSpan && !openKey().encrypted() && !cluster.keys().isCurrent(openKey(), table)) {
       lose("The cluster was secured, so the archive needs a key.");
     }
-    boolean canStart = idle && now >= retryAtMillis;
+    if (!needsSpan && clock.needsReset(tip())) {
+      lose("The cluster's clocks have gone back.");
+    }
+    boolean canStart = idle && cluster.monotonicMillis() >= retryAtMillis;
     if (needsSpan) {
       if (canStart) {
         startInBackground(table, () -> beginSpan(table));
@@ -162,8 +173,7 @@ final class ArchiveWriter {
     }
     chain.update((state, next) -> {
       var latest = state.with(archive.table(), archive.recoveryDays());
-      // The closed time follows the nodes' clocks, so a wrong clock on the leader deletes nothing.
-      long present = Math.min(now, next.closedMillis());
+      long present = Math.min(cluster.time().earliestMillis(), next.closedMillis());
       return inUse
           ? latest
           : latest.trimmed(present - archive.recoveryMillis() - RETENTION_MARGIN_MILLIS);
@@ -189,19 +199,29 @@ final class ArchiveWriter {
   }
 
   /**
-   * Makes a round durable. Its cursors may be acknowledged once the head index has the new head.
+   * Runs a round and makes it durable. Its cursors may be acknowledged once the head index has the
+   * new head.
    */
-  void record(Round round) throws IOException {
+  Round capture(Capture capture) throws IOException, InterruptedException {
+    var round = clock.capture(capture);
     if (round.lost()) {
       lose(String.valueOf(Objects.requireNonNull(round.failure()).getMessage()));
-      return;
+      return round;
     }
-    long closedMillis = Cuts.closedMillis(round.closed());
-    if (round.files().isEmpty()) {
-      chain.closeAt(closedMillis);
+    long closedMillis = tip().head().closedMillis();
+    var key = round.files().isEmpty() ? FileKey.NONE : cluster.keys().open(openKey());
+    var progress = clock.progress(round, closedMillis);
+    if (progress.closedMillis() > closedMillis + STEP_MILLIS_MAX
+        && tip().state().wouldPassEarlierSpan(closedMillis, progress.closedMillis())) {
+      lose("The cluster's clocks have returned to a later time.");
+      progress = ArchiveClock.Progress.NONE;
+    }
+    if (round.files().isEmpty() && progress.mark() == null) {
+      chain.closeAt(progress.closedMillis());
     } else {
-      chain.appendFiles(round.files(), closedMillis, cluster.keys().open(openKey()));
+      chain.appendFiles(round.files(), progress.closedMillis(), progress.mark(), key);
     }
+    return round;
   }
 
   private void lose(String reason) {
@@ -254,7 +274,7 @@ final class ArchiveWriter {
           try {
             step.run();
           } catch (IOException | RuntimeException e) {
-            retryAtMillis = cluster.nowMillis() + RETRY_MILLIS;
+            retryAtMillis = cluster.monotonicMillis() + RETRY_MILLIS;
             LOG.warn("The base of table {} will be retried: {}", table.name(), e.toString());
           }
         });
@@ -273,6 +293,9 @@ final class ArchiveWriter {
             new ArchiveState.Consumer(
                 tableId, "pitr/" + layout.archiveId() + "/" + next.sequence(), 0),
             key));
+    if (clock.needsReset(tip())) {
+      chain.resetClock(cluster.nowMillis());
+    }
     String name = Objects.requireNonNull(tip().state().consumer()).name();
     var registered = new ArchiveState.Consumer(tableId, name, cluster.register(table, name));
     chain.update((state, next) -> state.with(registered).withCopying(next.sequence()));
@@ -288,10 +311,14 @@ final class ArchiveWriter {
     if (!ManifestFiles.writeIfAbsent(cluster.store(), layout.base(sequence), base, fileKey)) {
       base = ManifestFiles.read(cluster.store(), layout.base(sequence), Base.class, fileKey);
     }
-    var stored =
-        new StoredBase(
-            sequence, Cuts.firstMillisAfter(base.latestAsOf()), base.rows(), base.bytes());
-    chain.update((state, _) -> state.withBase(stored));
-    LOG.info("Table {} has a new PITR base with {} items", table.name(), stored.items());
+    var stored = base;
+    chain.update((state, next) ->
+        state.withBase(
+            new StoredBase(
+                sequence,
+                clock.baseMillis(stored.latestAsOf(), next.closedMillis()),
+                stored.rows(),
+                stored.bytes())));
+    LOG.info("Table {} has a new PITR base with {} items", table.name(), stored.rows());
   }
 }

@@ -60,9 +60,9 @@ final class ChangeMerger {
   /** Starts a merge if one is due. The open span must have an announced base. */
   void step(Tip tip, ArchiveKey key) {
     if (!background.isRunning()
-        && cluster.nowMillis() >= retryAtMillis
+        && cluster.monotonicMillis() >= retryAtMillis
         && isDue(progress(tip), tip.head())) {
-      startedMillis = cluster.nowMillis();
+      startedMillis = cluster.monotonicMillis();
       background = cluster.startMerge(() -> run(tip, key));
     }
   }
@@ -74,7 +74,7 @@ final class ChangeMerger {
   long files(Tip tip) {
     var known = progress(tip);
     boolean overdue =
-        background.isRunning() && cluster.nowMillis() - startedMillis > OVERDUE_MILLIS;
+        background.isRunning() && cluster.monotonicMillis() - startedMillis > OVERDUE_MILLIS;
     boolean merging = retryAtMillis == 0 && !overdue && isDue(known, tip.head());
     return known.mergedFiles() + (merging ? 0 : tip.head().logFiles() - known.replacedFiles());
   }
@@ -120,12 +120,14 @@ final class ChangeMerger {
                 tip.head().sequence(),
                 rounds());
         var merged = cluster.merge(MergeChanges.divide(draft.files(), key, draft.prefix()));
-        known = Progress.of(base, draft.write(merged, known.mergedFiles(), cluster.nowMillis()));
+        known =
+            Progress.of(
+                base, draft.write(merged, known.mergedFiles(), cluster.time().latestMillis()));
         progress = known;
       }
       retryAtMillis = 0;
     } catch (IOException | RuntimeException e) {
-      retryAtMillis = cluster.nowMillis() + RETRY_MILLIS;
+      retryAtMillis = cluster.monotonicMillis() + RETRY_MILLIS;
       LOG.warn(
           "Merging the change files of table {} will be retried: {}",
           tip.state().table().name(),

@@ -10,11 +10,13 @@ import dev.stator.control.capture.BaseCopier;
 import dev.stator.control.capture.Capture;
 import dev.stator.control.capture.FeedRounds;
 import dev.stator.control.capture.Round;
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.datajob.DataServices;
 import dev.stator.control.datajob.Workers;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.feed.FeedSubscription;
 import dev.stator.rpc.node.DataTaskClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +34,7 @@ final class LeaderPitrCluster implements PitrCluster {
 
   private final DataServices services;
   private final FeedRounds rounds;
+  private final long startNanos = System.nanoTime();
   private final Semaphore merges = new Semaphore(MERGES_MAX, /* fair= */ true);
 
   LeaderPitrCluster(DataServices services) {
@@ -60,8 +63,19 @@ final class LeaderPitrCluster implements PitrCluster {
   }
 
   @Override
-  public long nowMillis() {
-    return services.clock().millis();
+  public ClusterTime time() {
+    return services.clock().time();
+  }
+
+  @Override
+  public long monotonicMillis() {
+    return 1 + (System.nanoTime() - startNanos) / 1_000_000;
+  }
+
+  @Override
+  public long currentVersion(FeedSubscription subscription)
+      throws IOException, InterruptedException {
+    return rounds.consumers().currentVersion(subscription);
   }
 
   @Override

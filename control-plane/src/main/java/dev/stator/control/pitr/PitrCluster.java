@@ -8,9 +8,11 @@ import dev.stator.archive.snapshot.Base;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.control.capture.Capture;
 import dev.stator.control.capture.Round;
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.feed.FeedSubscription;
 import java.io.IOException;
 import java.util.List;
 
@@ -25,7 +27,17 @@ interface PitrCluster {
 
   ArchiveKeys keys();
 
-  long nowMillis();
+  ClusterTime time();
+
+  default long nowMillis() {
+    return time().nowMillis();
+  }
+
+  /** Returns a positive time that never jumps, for delays. */
+  long monotonicMillis();
+
+  /** See {@link dev.stator.rpc.feed.FeedConsumers#currentVersion}. */
+  long currentVersion(FeedSubscription subscription) throws IOException, InterruptedException;
 
   /**
    * Has every partition of the table record changes for a consumer, and returns the registration's

@@ -48,7 +48,10 @@ public final class PitrResolver {
     this.keys = keys;
   }
 
-  /** Returns the highest commit version of the changes before an instant. */
+  /**
+   * Returns the highest commit version of the changes before an instant, if no partition clock was
+   * ahead.
+   */
   public static long cut(long millis) {
     return Cuts.versionAt(millis);
   }
@@ -117,7 +120,9 @@ public final class PitrResolver {
     var snapshot =
         new ChainReader(store, layout, keys)
             .snapshot(
-                complete ? tip.closedAt(publishedMillis) : tip,
+                complete && !tip.state().endsSpanAt(publishedMillis)
+                    ? tip.closedAt(publishedMillis)
+                    : tip,
                 period.fromMillis(),
                 period.toMillis());
     if (snapshot == null) {

@@ -29,14 +29,17 @@ final class Publication {
     }
   }
 
-  /** Returns the watermark after a round of all archives. It never decreases. */
+  /**
+   * Returns the watermark after a round of all archives. It decreases only if the clocks have gone
+   * back.
+   */
   static long watermark(
       long previousMillis, long roundStartedMillis, Collection<Progress> progress) {
     long[] latest =
         progress.stream().filter(Progress::continuous).mapToLong(Progress::latestMillis).toArray();
     long leading = Math.min(roundStartedMillis, Arrays.stream(latest).max().orElse(0));
     return Math.max(
-        previousMillis,
+        previousMillis > roundStartedMillis + ArchiveClock.RESET_MILLIS_MIN ? 0 : previousMillis,
         Arrays.stream(latest)
             .filter(millis -> millis >= leading - SPREAD_MILLIS_MAX)
             .min()
@@ -57,7 +60,7 @@ final class Publication {
       long watermarkMillis,
       boolean urgent) {
     if (progress == null) {
-      return archive.current() && watermarkMillis > previousMillis
+      return archive.current() && watermarkMillis != previousMillis
           ? archive.with(archive.stored(previousMillis), false)
           : archive;
     }

@@ -48,4 +48,22 @@ record DueAction(ScheduledAction action, long runMillis, long nextMillis) {
         .map(each -> each.equals(action) ? action.dueAt(nextMillis) : each)
         .toList();
   }
+
+  /** Returns an action that is due no later than its first run after {@code nowMillis}. */
+  static ScheduledAction reschedule(ScheduledAction action, long nowMillis) {
+    long due = action.dueMillis();
+    try {
+      long anchor = due == ScheduledAction.NEVER ? action.createdMillis() : due;
+      due = Math.min(due, RunTimes.of(action.schedule(), anchor).after(nowMillis));
+    } catch (RuntimeException e) {
+      LOG.error("Scheduled action {} keeps its next run: {}", action.name(), e.toString());
+    }
+    return new ScheduledAction(
+        action.id(),
+        action.name(),
+        Math.min(action.createdMillis(), nowMillis),
+        action.schedule(),
+        action.bounds(),
+        due);
+  }
 }

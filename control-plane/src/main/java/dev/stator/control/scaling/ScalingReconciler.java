@@ -1,5 +1,6 @@
 package dev.stator.control.scaling;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.Metadata;
 import dev.stator.control.metadata.MetadataResult;
 import dev.stator.control.reconcile.ReconcileContext;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +43,7 @@ public final class ScalingReconciler implements Reconciler {
   private final ConsumptionMeter consumption;
   private final Predicate<CapacityKey> fullyReported;
   private final LongSupplier nanoTime;
-  private final LongSupplier currentMillis;
+  private final Supplier<ClusterTime> clock;
 
   private Map<String, TrackedResource> byTargetKey = Map.of();
   private Map<String, List<TrackedResource>> byActiveTable = Map.of();
@@ -57,12 +59,12 @@ public final class ScalingReconciler implements Reconciler {
       ConsumptionMeter consumption,
       Predicate<CapacityKey> fullyReported,
       LongSupplier nanoTime,
-      LongSupplier currentMillis) {
+      Supplier<ClusterTime> clock) {
     this.leads = leads;
     this.consumption = consumption;
     this.fullyReported = fullyReported;
     this.nanoTime = nanoTime;
-    this.currentMillis = currentMillis;
+    this.clock = clock;
     this.sampledAtNanos = nanoTime.getAsLong();
   }
 
@@ -142,7 +144,7 @@ public final class ScalingReconciler implements Reconciler {
             ACTIVITIES_MAX / Math.max(1, byTargetKey.size()),
             ACTIVITIES_PER_RESOURCE_MIN,
             ACTIVITIES_PER_RESOURCE_MAX);
-    var steps = new ScalingSteps(currentMillis.getAsLong(), activitiesMax);
+    var steps = new ScalingSteps(clock.get(), activitiesMax);
     var planned = new ArrayList<Work>();
     byActiveTable.forEach((tableKey, resources) -> {
       var step = steps.next(resources);

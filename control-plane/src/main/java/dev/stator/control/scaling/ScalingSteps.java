@@ -1,5 +1,6 @@
 package dev.stator.control.scaling;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MetadataCommand;
 import dev.stator.model.scaling.ScalableResource;
 import dev.stator.model.scaling.ScalableTarget;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param activitiesMax how many activities each resource may keep
  */
-record ScalingSteps(long nowMillis, int activitiesMax) {
+record ScalingSteps(ClusterTime time, int activitiesMax) {
   private static final Duration RETENTION = Duration.ofDays(42);
 
   /**
@@ -44,7 +45,11 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
     for (var resource : resources) {
       var state = resource.state();
       var target = state.target();
-      var due = DueAction.first(state.actions(), nowMillis);
+      if (target != null && hasFutureTimes(state)) {
+        return resetFutureTimes(state, target);
+      }
+      // A run cannot be undone, so it waits until its time is certain.
+      var due = DueAction.first(state.actions(), time.earliestMillis());
       var step =
           target != null && due != null ? run(state, target, due) : start(state, resource.usage());
       if (step != null) {
@@ -52,6 +57,26 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
       }
     }
     return null;
+  }
+
+  private boolean hasFutureTimes(TrackedResource.State state) {
+    return state.actions().stream().anyMatch(action -> time.isInFuture(action.createdMillis()))
+        || state.history().activities().stream()
+            .anyMatch(each -> time.isInFuture(Math.max(each.startMillis(), each.endMillis())));
+  }
+
+  /** A clock that was ahead has moved the next runs and the cooldown into the future. */
+  private Step resetFutureTimes(TrackedResource.State state, ScalableTarget target) {
+    long millis = time.latestMillis();
+    var history =
+        new ScalingHistory(
+            state.history().appliedRegistration(),
+            state.history().activities().stream().map(each -> each.notAfter(millis)).toList());
+    var actions = state.actions().stream().map(each -> DueAction.reschedule(each, millis)).toList();
+    return new Step(
+        new MetadataCommand.ChangeProperties(state.stored().replaceAll(target, history, actions)),
+        "%s scaling of %s had future dates, which were reset"
+            .formatted(state.resource().access().lowerCase(), state.resource().resourceId()));
   }
 
   private Step run(TrackedResource.State state, ScalableTarget target, DueAction due) {
@@ -71,8 +96,8 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
             state.capacity(),
             state.capacity(),
             resource.table().revision(),
-            nowMillis,
-            nowMillis,
+            time.nowMillis(),
+            time.nowMillis(),
             changed == null ? Status.FAILED : Status.SUCCESSFUL,
             bounds);
     var history = trimmed(state.history().with(activity));
@@ -94,7 +119,7 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
       return new Step(updateTable(resource, activity.toUnits()), null);
     }
     var status = state.capacity() == activity.toUnits() ? Status.SUCCESSFUL : Status.OVERRIDDEN;
-    var history = state.history().with(activity.ended(status, nowMillis));
+    var history = state.history().with(activity.ended(status, time.nowMillis()));
     return new Step(
         save(state, maintained(state, history)),
         "%s capacity of %s from %d to %d units is %s: %s"
@@ -109,7 +134,7 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
 
   private MetadataCommand updateTable(ScalableResource resource, long units) {
     var table = resource.table();
-    var next = resource.withCapacity(TableDefinitionCodec.current(table), units, nowMillis);
+    var next = resource.withCapacity(TableDefinitionCodec.current(table), units, time.nowMillis());
     return new MetadataCommand.UpdateTable(
         ClusterCodec.tableKey(table),
         table.schema().tableId(),
@@ -125,7 +150,8 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
     var decision =
         target == null || state.capacity() == 0
             ? null
-            : TargetTracking.decide(target, state.history(), state.capacity(), usage, nowMillis);
+            : TargetTracking.decide(
+                target, state.history(), state.capacity(), usage, time.nowMillis());
     var history =
         maintained(
             state,
@@ -142,8 +168,8 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
         state.capacity(),
         decision.units(),
         state.resource().table().revision(),
-        nowMillis,
-        changes ? 0 : nowMillis,
+        time.nowMillis(),
+        changes ? 0 : time.nowMillis(),
         changes ? Status.IN_PROGRESS : Status.NOT_SCALED,
         /* bounds= */ null);
   }
@@ -161,7 +187,7 @@ record ScalingSteps(long nowMillis, int activitiesMax) {
   }
 
   private ScalingHistory trimmed(ScalingHistory history) {
-    return history.trimmed(activitiesMax, nowMillis - RETENTION.toMillis());
+    return history.trimmed(activitiesMax, time.earliestMillis() - RETENTION.toMillis());
   }
 
   private static MetadataCommand save(TrackedResource.State state, ScalingHistory history) {

@@ -130,7 +130,8 @@ final class TargetTracking {
     if (last == null || last.kind() != decision.kind()) {
       return false;
     }
-    long elapsedMillis = Math.max(0, nowMillis - last.endMillis());
+    // A clock that has jumped back must not extend the cooldown by the length of the jump.
+    long elapsedMillis = Math.abs(nowMillis - last.endMillis());
     return decision.kind() == Kind.SCALE_IN
         ? elapsedMillis < policy.scaleInCooldownMillis()
         : elapsedMillis < policy.scaleOutCooldownMillis()

@@ -2,6 +2,7 @@ package dev.stator.control.service;
 
 import dev.stator.control.membership.MemberChanges;
 import dev.stator.control.membership.NodeRemover;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.proto.wire.DescribeMemberReply;
 import dev.stator.proto.wire.DescribeMemberRequest;
 import dev.stator.proto.wire.JoinMemberReply;
@@ -16,23 +17,27 @@ import dev.stator.rpc.membership.JoinRequest;
 import dev.stator.runtime.grpc.RpcCaller;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /** The gRPC service that adds and removes control plane members, and removes storage nodes. */
 public final class MembershipEndpoint extends MembershipServiceGrpc.MembershipServiceImplBase {
   private final Responder responder;
   private final MemberChanges changes;
+  private final Supplier<MemberClock> clock;
   private final NodeRemover nodes;
 
-  public MembershipEndpoint(Responder responder, MemberChanges changes, NodeRemover nodes) {
+  public MembershipEndpoint(
+      Responder responder, MemberChanges changes, Supplier<MemberClock> clock, NodeRemover nodes) {
     this.responder = responder;
     this.changes = changes;
+    this.clock = clock;
     this.nodes = nodes;
   }
 
   @Override
   public void describeMember(
       DescribeMemberRequest request, StreamObserver<DescribeMemberReply> observer) {
-    responder.onAnyMember(observer, () -> changes.describe().encode());
+    responder.onAnyMember(observer, () -> changes.describe().with(clock.get()).encode());
   }
 
   @Override

@@ -51,8 +51,8 @@ public final class BackupCatalog implements ControlService {
     while (true) {
       deleteMarked(services, objects);
       metrics.setUnlisted(discovery.run());
-      long now = services.clock().millis();
-      if (now - sweptMillis >= SWEEP_INTERVAL.toMillis()) {
+      long now = services.clock().time().earliestMillis();
+      if (Math.abs(now - sweptMillis) >= SWEEP_INTERVAL.toMillis()) {
         sweptMillis = now;
         sweep(services, objects);
       }
@@ -118,7 +118,7 @@ public final class BackupCatalog implements ControlService {
           .deleteAbandoned(
               services.image().clusterId(),
               id -> BackupRecords.find(services.image(), id) != null,
-              services.clock().millis() - ABANDONED_AFTER.toMillis())
+              services.clock().time().earliestMillis() - ABANDONED_AFTER.toMillis())
           .forEach(id -> LOG.info("Deleted the objects of backup {}, which has no manifest", id));
     } catch (IOException e) {
       LOG.warn("Objects of incomplete backups were not deleted: {}", TaskFailures.describe(e));

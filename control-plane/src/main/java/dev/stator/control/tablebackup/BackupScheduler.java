@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 public final class BackupScheduler implements ControlService {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
 
-  /** Retention by age and retries depend on the time alone. */
-  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+  /** Retention by age, retries and corrections of the clock do not change the map. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   /** Limits the planning that frequent changes of the map cause. */
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -41,9 +41,14 @@ public final class BackupScheduler implements ControlService {
           removeUnusedRuns(services, image);
           known = schedules;
         }
-        long now = services.clock().millis();
+        var time = services.clock().time();
+        if (!time.isConfirmed()) {
+          Thread.sleep(PAUSE);
+          continue;
+        }
+        long now = time.nowMillis();
         if (!schedules.isEmpty()) {
-          for (var step : SchedulePlanner.plan(image, now)) {
+          for (var step : SchedulePlanner.plan(image, time)) {
             if (services.change(step.changes())) {
               LOG.info("{}", step.description());
             }
@@ -52,13 +57,13 @@ public final class BackupScheduler implements ControlService {
         Thread.sleep(PAUSE);
         long next =
             schedules.stream()
-                .mapToLong(each -> each.runAfter(now))
+                .mapToLong(each -> each.asOf(now).runAfter(now))
                 .reduce(now + CHECK_INTERVAL.toMillis(), Math::min);
         services
             .map()
             .await(
                 later -> later.version() != image.version(),
-                Duration.ofMillis(next - services.clock().millis()));
+                Duration.ofMillis(Math.min(next - services.clock().millis(), next - now)));
       }
     } finally {
       metrics.stopLeading(services);

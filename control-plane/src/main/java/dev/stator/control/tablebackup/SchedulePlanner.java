@@ -1,5 +1,6 @@
 package dev.stator.control.tablebackup;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
@@ -33,16 +34,18 @@ final class SchedulePlanner {
   record Step(String description, List<PropertyChange> changes) {}
 
   private final ClusterImage image;
+  private final ClusterTime time;
   private final long nowMillis;
   private final List<Step> steps = new ArrayList<>();
 
-  private SchedulePlanner(ClusterImage image, long nowMillis) {
+  private SchedulePlanner(ClusterImage image, ClusterTime time) {
     this.image = image;
-    this.nowMillis = nowMillis;
+    this.time = time;
+    this.nowMillis = time.nowMillis();
   }
 
-  static List<Step> plan(ClusterImage image, long nowMillis) {
-    var planner = new SchedulePlanner(image, nowMillis);
+  static List<Step> plan(ClusterImage image, ClusterTime time) {
+    var planner = new SchedulePlanner(image, time);
     var backups = BackupRecords.withStatus(image, BackupRecord.Status.AVAILABLE);
     for (var schedule : BackupSchedules.all(image)) {
       planner.planRuns(schedule);
@@ -52,7 +55,7 @@ final class SchedulePlanner {
   }
 
   private void planRuns(BackupSchedule schedule) {
-    long dueMillis = schedule.runAtOrBefore(nowMillis);
+    long dueMillis = schedule.asOf(nowMillis).runAtOrBefore(nowMillis);
     var waiting = new ArrayList<Map.Entry<TableRecord, ScheduledRun>>();
     int running = 0;
     for (var table : BackupSchedules.tables(image, schedule)) {
@@ -60,7 +63,9 @@ final class SchedulePlanner {
       if (run.running()) {
         running++;
         finish(schedule, table, run);
-      } else if (run.needsBackup(dueMillis, nowMillis) && table.createdMillis() <= dueMillis) {
+      } else if (run.needsBackup(dueMillis, nowMillis)
+          && (run.isInFuture(nowMillis)
+              || BackupSchedules.createdMillis(table, nowMillis) <= dueMillis)) {
         waiting.add(Map.entry(table, run));
       }
     }
@@ -68,20 +73,28 @@ final class SchedulePlanner {
     waiting.stream()
         .sorted(Comparator.comparingLong(each -> each.getValue().startedMillis()))
         .limit(Math.max(0, RUNNING_MAX - running))
-        .forEach(each -> start(schedule, each.getKey(), each.getValue(), dueMillis));
+        .forEach(each ->
+            start(
+                schedule, each.getKey(), each.getValue(), dueMillis == 0 ? nowMillis : dueMillis));
   }
 
   private void start(
       BackupSchedule schedule, TableRecord table, ScheduledRun last, long dueMillis) {
     String name = schedule.name() + "-" + NAME_TIME.format(Instant.ofEpochMilli(dueMillis));
     try {
-      var submission = BackupRequests.create(image, table, name, schedule.name(), nowMillis);
+      var submission =
+          BackupRequests.create(
+              image, table, name, schedule.name(), nowMillis, time.latestMillis());
       var run = last.started(dueMillis, nowMillis, submission.job().id());
       var changes = new ArrayList<>(submission.changes());
       changes.add(BackupSchedules.putRun(image, schedule, table, run));
       add(
           schedule,
-          "started backup " + submission.job().id() + " of table " + table.name(),
+          "started backup "
+              + submission.job().id()
+              + " of table "
+              + table.name()
+              + (last.isInFuture(nowMillis) ? ", because its last run has a future date" : ""),
           changes);
     } catch (RequestException e) {
       fail(schedule, table, last.started(dueMillis, nowMillis, ""), String.valueOf(e.getMessage()));
@@ -111,8 +124,8 @@ final class SchedulePlanner {
   }
 
   private void planRetention(BackupSchedule schedule, List<BackupRecord> backups) {
-    for (var backup : schedule.expired(backups, image.clusterId(), nowMillis)) {
-      if (!BackupRequests.isBeingRead(image, backup, nowMillis)) {
+    for (var backup : schedule.expired(backups, image.clusterId(), time.earliestMillis())) {
+      if (!BackupRequests.isBeingRead(image, backup, time.earliestMillis())) {
         var changes = new ArrayList<>(List.of(BackupRequests.delete(image, backup, nowMillis)));
         // Someone may be deleting the newest backup, which would make this the last one.
         backups.stream()

@@ -3,6 +3,7 @@ package dev.stator.control.datajob;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.archive.store.ObjectStores;
+import dev.stator.control.clock.ClusterClock;
 import dev.stator.control.metadata.MetadataCommand;
 import dev.stator.control.metadata.MetadataResult;
 import dev.stator.control.metadata.PropertyRules;
@@ -10,9 +11,9 @@ import dev.stator.control.nodes.OrderClient;
 import dev.stator.control.reconcile.ReconcileContext;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.security.Security;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +34,10 @@ final class FakeLeader implements ReconcileContext {
         null,
         new ObjectStores(ObjectStoreConfig.directory(store)),
         new ArchiveKeys(Security.NONE, () -> image),
-        InstantSource.system());
+        new ClusterClock(
+            System::currentTimeMillis,
+            () -> List.of(System.currentTimeMillis()),
+            RetentionClock.inMemory(System::nanoTime)));
   }
 
   static DataJob job(long startedMillis) {

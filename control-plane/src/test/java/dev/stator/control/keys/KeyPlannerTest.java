@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.EndedStream;
@@ -101,7 +102,14 @@ class KeyPlannerTest {
     var destroyable = disposal.destroyable(state(), census, jobsRunning);
     commit(
         new KeyPlanner(
-                image(), state(), census, destroyable, masterKey, wrapper, new RequestedKeys(), 7)
+                image(),
+                state(),
+                census,
+                destroyable,
+                masterKey,
+                wrapper,
+                new RequestedKeys(),
+                ClusterTime.exact(7))
             .plan());
   }
 

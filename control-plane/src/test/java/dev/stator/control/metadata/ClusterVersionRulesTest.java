@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MetadataCommand.AdmitNode;
 import dev.stator.control.metadata.MetadataCommand.FormCluster;
 import dev.stator.control.metadata.MetadataCommand.RaiseClusterVersion;
@@ -37,7 +38,13 @@ class ClusterVersionRulesTest {
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
     this.directory = directory;
-    state = new MetadataState(directory, false, () -> 0, (_, out) -> writeNewerState(out), history);
+    state =
+        new MetadataState(
+            directory,
+            false,
+            () -> ClusterTime.exact(0),
+            (_, out) -> writeNewerState(out),
+            history);
     state.open();
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.control.metadata;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MetadataCommand.ActivatePartition;
 import dev.stator.control.metadata.MetadataCommand.ActivateTable;
 import dev.stator.control.metadata.MetadataCommand.AddTrigger;
@@ -93,6 +94,8 @@ class MetadataGoldenTest {
     tableCommands();
     jobCommands();
     triggerCommands();
+    golden.check("stamp", MetadataStamp.encode(new ClusterTime(2, 1, 3), 2));
+    golden.check("stamp at version 3", MetadataStamp.encode(new ClusterTime(2, 1, 3), 3));
     golden.requireEveryCaseOf(MetadataCommand.class, JobSpec.class, TriggerTarget.class);
     golden.verify();
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.cluster.ClusterCodec;
 import dev.stator.proto.cluster.ImageAssembler;
@@ -108,7 +109,11 @@ class MetadataStateTest {
       }
       var reopened =
           new MetadataState(
-              folder.resolve("whole" + seed), true, () -> 0, NOWHERE, new MapHistory());
+              folder.resolve("whole" + seed),
+              true,
+              () -> ClusterTime.exact(0),
+              NOWHERE,
+              new MapHistory());
       assertEquals(flushed, reopened.open(), "seed " + seed);
       for (var entry : log) {
         if (entry.position().compareTo(flushed) > 0) {
@@ -137,7 +142,8 @@ class MetadataStateTest {
     assertEquals(ahead.metadata().image(), history.latest());
 
     var reopened =
-        new MetadataState(folder.resolve("behind"), true, () -> 0, NOWHERE, new MapHistory());
+        new MetadataState(
+            folder.resolve("behind"), true, () -> ClusterTime.exact(0), NOWHERE, new MapHistory());
     assertEquals(fetched, reopened.open(), "a swapped copy is durable");
   }
 
@@ -195,7 +201,7 @@ class MetadataStateTest {
   private MetadataState state(String name, StateSource source, MapHistory history)
       throws IOException {
     var path = Files.createDirectory(folder.resolve(name));
-    var state = new MetadataState(path, false, () -> 0, source, history);
+    var state = new MetadataState(path, false, () -> ClusterTime.exact(0), source, history);
     assertEquals(LogPosition.NONE, state.open());
     return state;
   }

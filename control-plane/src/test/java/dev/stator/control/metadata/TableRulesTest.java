@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MetadataCommand.ActivateTable;
 import dev.stator.control.metadata.MetadataCommand.CompleteIndex;
 import dev.stator.control.metadata.MetadataCommand.CreateTable;
@@ -26,8 +27,10 @@ import dev.stator.model.table.Slices;
 import dev.stator.model.table.StreamSchema;
 import dev.stator.model.table.StreamView;
 import dev.stator.model.table.TableSchema;
+import dev.stator.proto.cluster.ClusterCodec;
 import dev.stator.proto.cluster.Registration;
 import dev.stator.proto.cluster.TableChange;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -51,6 +54,7 @@ class TableRulesTest {
   private static final List<IndexSchema> BEGUN =
       INDEXES.stream().map(index -> index.withBackfilling(true)).toList();
 
+  private long jumpMillis;
   private Metadata metadata = Metadata.EMPTY;
   private long millis = 1_000;
 
@@ -245,6 +249,49 @@ class TableRulesTest {
     assertEquals(List.of(), metadata.image().readableStreams(millis));
   }
 
+  @Test
+  void aJumpOfAllClocksShortensNoRetention() {
+    millis = 1_000 * DAY_MILLIS;
+    finalizeUpgrade();
+    apply(new KeepStreams(DAY_MILLIS));
+    createActive();
+    withStream("first");
+    jumpMillis = -365 * DAY_MILLIS;
+    var deleted = new EndedStream(delete(), millis);
+    assertEquals(millis, deleted.table().createdMillis());
+    var requestId = Bytes.wrap(new byte[] {1});
+    apply(requestId, new KeepStreams(DAY_MILLIS));
+
+    jumpMillis = 365 * DAY_MILLIS;
+    createActive();
+    assertEnded(deleted);
+    assertEquals(Set.of(requestId), metadata.remembered().keySet());
+  }
+
+  @Test
+  void futureTimesAreResetOnlyAfterFinalization() {
+    long now = 1_000 * DAY_MILLIS;
+    millis = now + 365 * DAY_MILLIS;
+    createActive();
+    withStream("first");
+    var deleted = delete();
+    millis = now;
+    createActive();
+    assertEquals(now + 365 * DAY_MILLIS, table().createdMillis());
+
+    finalizeUpgrade();
+    apply(new MetadataCommand.ChangeProperties(List.of()));
+    assertEquals(now, metadata.millis());
+    assertEquals(now, table().createdMillis());
+    assertEnded(new EndedStream(deleted, now));
+  }
+
+  private void finalizeUpgrade() {
+    var draft = new MetadataDraft(metadata, metadata.image().version() + 1, millis);
+    draft.raiseClusterVersion(3);
+    metadata = draft.finish();
+  }
+
   private void withStream(String label) {
     var derived = new Derived(List.of(), new StreamSchema(StreamView.KEYS_ONLY, label), null);
     accepted(change(new UpdateTable(KEY, ID, table().revision(), derived, "{old}", "{new}", 1)));
@@ -296,9 +343,22 @@ class TableRulesTest {
   }
 
   private MetadataResult apply(MetadataCommand command) {
-    var draft = new MetadataDraft(metadata, metadata.image().version() + 1, millis);
-    var result = MetadataRules.apply(draft, Bytes.EMPTY, command);
+    return apply(Bytes.EMPTY, command);
+  }
+
+  private MetadataResult apply(Bytes requestId, MetadataCommand command) {
+    long wrong = millis + jumpMillis;
+    var time = new ClusterTime(wrong, Math.min(millis, wrong), Math.max(millis, wrong));
+    var before = metadata.image();
+    var stamp = ByteBuffer.wrap(MetadataStamp.encode(time, before.clusterVersion()));
+    var draft = MetadataStamp.draft(metadata, before.version() + 1, stamp);
+    var result = MetadataRules.apply(draft, requestId, command);
     metadata = draft.finish();
+    var delta = draft.delta();
+    if (delta != null) {
+      var watched = before.apply(ClusterCodec.decode(ClusterCodec.encode(delta)));
+      assertEquals(metadata.image().endedStreams(), watched.endedStreams());
+    }
     return result;
   }
 

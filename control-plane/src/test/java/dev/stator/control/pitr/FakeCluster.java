@@ -11,6 +11,8 @@ import dev.stator.archive.snapshot.Base;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.control.capture.Capture;
 import dev.stator.control.capture.Round;
+import dev.stator.control.clock.ClusterClock;
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
@@ -18,19 +20,25 @@ import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.definition.TableDefinitionBuilder;
 import dev.stator.model.feed.FeedLostException;
+import dev.stator.model.feed.FeedReport;
 import dev.stator.model.feed.FeedRound;
+import dev.stator.model.feed.FeedSubscription;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.pitr.PitrSettings;
+import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.definition.TableDefinitionCodec;
+import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,6 +63,14 @@ final class FakeCluster implements PitrCluster {
   final List<String> changedKeys = new ArrayList<>();
   long nowMillis = START_MILLIS;
   long leaderAheadMillis;
+
+  /** The error of all clocks. */
+  long allAheadMillis;
+
+  /** Whether the tables also have an idle partition whose clock is correct. */
+  boolean hasSlowPartition;
+
+  int clusterVersion = ClusterVersion.LATEST;
   boolean mergesFail;
   boolean mergesHang;
 
@@ -74,6 +90,15 @@ final class FakeCluster implements PitrCluster {
   private ClusterProperties properties = ClusterProperties.EMPTY;
   private @Nullable ClusterImage image;
   private long clock;
+  private long tickedMillis = START_MILLIS;
+  private final ClusterClock clusterClock =
+      new ClusterClock(
+          () -> nowMillis + allAheadMillis + leaderAheadMillis,
+          () -> Collections.nCopies(3, nowMillis + allAheadMillis),
+          RetentionClock.inMemory(() -> nowMillis * 1_000_000));
+
+  /** The true time of each write, by version. */
+  private final Map<Long, Long> writtenMillis = new HashMap<>();
 
   static final class FakeConsumer {
     int acknowledged;
@@ -136,6 +161,7 @@ final class FakeCluster implements PitrCluster {
   /** A null value deletes the item. */
   void write(TableRecord table, String key, @Nullable String value) {
     long version = tick();
+    writtenMillis.put(version, nowMillis);
     history(table.schema().tableId())
         .add(new Change(bytes(key), version, version, null, value == null ? null : bytes(value)));
   }
@@ -144,7 +170,7 @@ final class FakeCluster implements PitrCluster {
   Map<Bytes, Bytes> itemsBefore(TableRecord table, long millis) {
     var items = new TreeMap<Bytes, Bytes>();
     for (var change : history(table.schema().tableId())) {
-      if (change.version() >>> 18 < millis) {
+      if (writtenMillis.getOrDefault(change.version(), 0L) < millis) {
         items.compute(change.key(), (_, _) -> change.after());
       }
     }
@@ -159,8 +185,16 @@ final class FakeCluster implements PitrCluster {
     return Objects.requireNonNull(histories.get(tableId));
   }
 
+  void movePartitionClockAhead(Duration lead) {
+    clock = tick() + (lead.toMillis() << 18);
+  }
+
+  /** A clock that is ahead runs at half speed. */
   private long tick() {
-    clock = Math.max(clock + 1, nowMillis << 18);
+    clock =
+        Math.max(
+            clock + 1 + ((nowMillis - tickedMillis) << 17), (nowMillis + allAheadMillis) << 18);
+    tickedMillis = nowMillis;
     return clock;
   }
 
@@ -169,7 +203,7 @@ final class FakeCluster implements PitrCluster {
     if (image == null) {
       image =
           new ClusterImage(clusterId, 1, Map.of(), new TreeMap<>(), tables)
-              .withClusterVersion(2)
+              .withClusterVersion(clusterVersion)
               .withProperties(properties);
     }
     return image;
@@ -208,8 +242,19 @@ final class FakeCluster implements PitrCluster {
   }
 
   @Override
-  public long nowMillis() {
-    return nowMillis + leaderAheadMillis;
+  public ClusterTime time() {
+    return clusterClock.time();
+  }
+
+  @Override
+  public long monotonicMillis() {
+    return nowMillis;
+  }
+
+  @Override
+  public long currentVersion(FeedSubscription subscription) {
+    hasSlowPartition = false;
+    return tick();
   }
 
   @Override
@@ -263,7 +308,11 @@ final class FakeCluster implements PitrCluster {
             upload(unread.subList(from, Math.min(unread.size(), from + changesPerFile)), capture));
       }
       roundEnds.put(feed, history.size());
-      return new Round(files, tick(), null, feed);
+      long closed = tick();
+      feed.add(
+          new FeedReport(
+              1, KeyRange.ALL, null, closed, SequenceNumber.FIRST, List.of(), List.of(), false));
+      return new Round(files, hasSlowPartition ? nowMillis << 18 : closed, null, feed);
     } catch (IOException e) {
       return new Round(List.of(), 0, e, feed);
     }

@@ -1,5 +1,6 @@
 package dev.stator.control.reconcile;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.job.ExtraVoterReconciler;
 import dev.stator.control.job.JobReconciler;
 import dev.stator.control.metadata.MapHistory;
@@ -58,7 +59,7 @@ public final class FakeControlPlane implements ReconcileContext {
         new MetadataState(
             folder,
             false,
-            () -> 0,
+            () -> ClusterTime.exact(0),
             (peer, out) -> {
               throw new IOException("nobody to fetch from");
             },

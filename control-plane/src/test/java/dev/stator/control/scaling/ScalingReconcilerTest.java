@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MetadataCommand;
 import dev.stator.control.reconcile.ControlPlaneFixture;
 import dev.stator.control.reconcile.IndexPropertyReconciler;
@@ -48,6 +49,7 @@ class ScalingReconcilerTest extends ControlPlaneFixture {
 
   private final ConsumptionMeter meter = new ConsumptionMeter();
   private long seconds = 1_700_000_000;
+  private long heldMillis;
   private boolean leads = true;
   private @Nullable CapacityKey unreported;
   private Reconciler reconciler = newLeader();
@@ -255,6 +257,29 @@ class ScalingReconcilerTest extends ControlPlaneFixture {
     assertEquals(List.of(), activities());
   }
 
+  @Test
+  void anActionDoesNotRunEarlyWhenTheClocksJump() throws InterruptedException {
+    register(10, 1_000);
+    schedule("rate(1 day)", 100, 20L, null);
+    heldMillis = Duration.ofDays(365).toMillis();
+    run(5, 0);
+    assertEquals(List.of(), activities());
+  }
+
+  @Test
+  void anActionThatLastRanInTheFutureIsRescheduled() throws InterruptedException {
+    register(10, 1_000);
+    schedule("rate(1 day)", 100, 20L, null);
+    seconds += Duration.ofDays(365).toSeconds();
+    run(5, 0);
+    seconds -= Duration.ofDays(365).toSeconds();
+    reconciler = newLeader();
+    run(90, 0);
+    assertEquals(1, activities().size());
+    run(10, 0);
+    assertEquals(2, activities().size());
+  }
+
   private void schedule(String expression, long inSeconds, @Nullable Long min, @Nullable Long max) {
     var actions = new ArrayList<>(stored().actions());
     var schedule = new Schedule(expression, null, null, null);
@@ -275,7 +300,9 @@ class ScalingReconcilerTest extends ControlPlaneFixture {
         meter,
         limit -> !limit.equals(unreported),
         () -> seconds * 1_000_000_000,
-        () -> seconds * 1_000);
+        () ->
+            new ClusterTime(
+                seconds * 1_000 + heldMillis, seconds * 1_000, seconds * 1_000 + heldMillis));
   }
 
   /** Runs one pass a second, while two routers report half of the rate each. */

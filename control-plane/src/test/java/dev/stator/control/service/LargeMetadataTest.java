@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MapHistory;
 import dev.stator.control.metadata.MetadataCodec;
 import dev.stator.control.metadata.MetadataCommand;
@@ -59,7 +60,8 @@ class LargeMetadataTest {
 
   @BeforeEach
   void open() throws IOException {
-    state = new MetadataState(folder, false, () -> 0, (peer, out) -> {}, history);
+    state =
+        new MetadataState(folder, false, () -> ClusterTime.exact(0), (peer, out) -> {}, history);
     state.open();
     limits = new MetadataLimits(state::metadata);
     apply(Bytes.EMPTY, new FormCluster("cluster"));
@@ -139,7 +141,9 @@ class LargeMetadataTest {
     try (var server = GrpcServer.start("127.0.0.1", 0, endpoint);
         var channels = new GrpcChannels()) {
       var source = new MemberClient("c2", channels::to);
-      var other = new MetadataState(otherFolder, false, () -> 0, source, new MapHistory());
+      var other =
+          new MetadataState(
+              otherFolder, false, () -> ClusterTime.exact(0), source, new MapHistory());
       other.fetch(new Peer("c1", "127.0.0.1:1", "127.0.0.1:" + server.port()));
       other.swap();
       assertEquals(new LogPosition(1, index), other.open());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.tablebackup.BackupRecord;
@@ -20,15 +21,16 @@ import org.junit.jupiter.api.Test;
 
 class SchedulePlannerTest {
   private static final long HOUR = 3_600_000;
+  private static final long YEAR = 365 * 24 * HOUR;
 
   private final FakeProperties cluster = new FakeProperties("cluster", "a", "b");
 
   @Test
   void twoLeadersStartARunOnce() {
     add(List.of(), 1, 0);
-    assertEquals(List.of(), SchedulePlanner.plan(cluster.image(), HOUR - 1));
+    assertEquals(List.of(), SchedulePlanner.plan(cluster.image(), ClusterTime.exact(HOUR - 1)));
 
-    var stale = SchedulePlanner.plan(cluster.image(), HOUR);
+    var stale = SchedulePlanner.plan(cluster.image(), ClusterTime.exact(HOUR));
     plan(HOUR + 5);
     stale.forEach(step -> assertFalse(cluster.change(step.changes())));
     plan(2 * HOUR - 1);
@@ -89,7 +91,7 @@ class SchedulePlannerTest {
     plan(2 * HOUR);
     cluster.endJobs(null);
 
-    var stale = SchedulePlanner.plan(cluster.image(), 2 * HOUR);
+    var stale = SchedulePlanner.plan(cluster.image(), ClusterTime.exact(2 * HOUR));
     assertTrue(
         cluster.change(
             List.of(
@@ -104,7 +106,7 @@ class SchedulePlannerTest {
     var schedule = add(List.of(), 1, 0);
     run(HOUR, null);
     assertEquals(List.of(), BackupSchedules.removeUnusedRuns(cluster.image()));
-    var stale = SchedulePlanner.plan(cluster.image(), 2 * HOUR);
+    var stale = SchedulePlanner.plan(cluster.image(), ClusterTime.exact(2 * HOUR));
 
     assertTrue(cluster.change(List.of(PropertyChange.remove(schedule.key()))));
 
@@ -116,6 +118,41 @@ class SchedulePlannerTest {
   void aDailyScheduleStartsAtTheNextTimeOfDay() {
     assertEquals(27 * HOUR, BackupSchedule.nextTimeOfDay(LocalTime.of(3, 0), 4 * HOUR));
     assertEquals(3 * HOUR, BackupSchedule.nextTimeOfDay(LocalTime.of(3, 0), HOUR));
+  }
+
+  @Test
+  void aForwardJumpDeletesNothingAndTheScheduleContinuesAfterIt() {
+    var schedule = add(List.of("a"), 2, 24 * HOUR);
+    run(HOUR, null);
+    run(2 * HOUR, null);
+    run(new ClusterTime(YEAR, 2 * HOUR, YEAR));
+    assertEquals(List.of(HOUR, 2 * HOUR, YEAR), times());
+    assertEquals(1, BackupSchedules.health(cluster.image(), schedule, 2 * HOUR).overdue().size());
+
+    run(3 * HOUR, null);
+    assertEquals(List.of(2 * HOUR, 3 * HOUR, YEAR), times());
+    assertEquals(List.of(), BackupSchedules.health(cluster.image(), schedule, 3 * HOUR).overdue());
+  }
+
+  @Test
+  void aBackupFromABackwardJumpIsKeptForItsWholePeriod() {
+    add(List.of("a"), 0, 2 * HOUR);
+    run(new ClusterTime(HOUR, HOUR, YEAR));
+    run(YEAR + HOUR, null);
+    assertEquals(List.of(HOUR, YEAR + HOUR), times());
+    run(YEAR + 3 * HOUR, null);
+    assertEquals(List.of(YEAR + HOUR, YEAR + 3 * HOUR), times());
+  }
+
+  @Test
+  void aScheduleThatWasAddedInTheFutureRuns() {
+    assertTrue(
+        cluster.change(
+            List.of(
+                BackupSchedules.add(new BackupSchedule("hourly", List.of(), YEAR, HOUR, 0, 0)))));
+    run(HOUR, null);
+    run(HOUR + 1, null);
+    assertEquals(List.of(HOUR, HOUR), times());
   }
 
   private BackupSchedule add(List<String> tables, int keepCount, long keepMillis) {
@@ -137,8 +174,18 @@ class SchedulePlannerTest {
     plan(nowMillis);
   }
 
+  private void run(ClusterTime time) {
+    plan(time);
+    cluster.endJobs(null);
+    plan(time);
+  }
+
   private void plan(long nowMillis) {
-    SchedulePlanner.plan(cluster.image(), nowMillis)
+    plan(ClusterTime.exact(nowMillis));
+  }
+
+  private void plan(ClusterTime time) {
+    SchedulePlanner.plan(cluster.image(), time)
         .forEach(step -> assertTrue(cluster.change(step.changes())));
   }
 

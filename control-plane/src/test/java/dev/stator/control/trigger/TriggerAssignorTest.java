@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MapHistory;
 import dev.stator.control.metadata.MetadataCodec;
 import dev.stator.control.metadata.MetadataCommand;
@@ -66,7 +67,7 @@ class TriggerAssignorTest {
         new MetadataState(
             folder,
             false,
-            () -> 0,
+            () -> ClusterTime.exact(0),
             (peer, out) -> {
               throw new IOException("nobody to fetch from");
             },

@@ -73,6 +73,7 @@ final class LocalSecurity {
     boolean wildcard = Hosts.isWildcard(host);
     var directory = choice.prepare(data, wildcard ? List.of() : List.of(host));
     if (directory != null) {
+      choice.keepValid(directory, process.closing);
       process.useSecurityDirectory(directory.path());
       var _ = process.security(ProcessRole.ROUTER);
     }

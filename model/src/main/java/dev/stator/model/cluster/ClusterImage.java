@@ -26,6 +26,9 @@ public final class ClusterImage {
   /** Beyond this number, the oldest ended streams are removed before their retention ends. */
   private static final int ENDED_STREAMS_MAX = 1_000;
 
+  /** From this cluster version, recorded times that are in the future can be moved back. */
+  public static final int CLOCK_RESET_SINCE_VERSION = 3;
+
   private final String clusterId;
   private final long version;
   private final Map<String, NodeRecord> nodes;
@@ -210,7 +213,7 @@ public final class ClusterImage {
         nextNodes,
         partitionsAfter(delta),
         nextTables,
-        endedStreamsAfter(changedKeys, nextTables, delta.millis()),
+        endedStreamsAfter(changedKeys, nextTables, delta),
         delta.streamRetentionMillis(),
         Math.max(clusterVersion, delta.clusterVersion()),
         nextProperties);
@@ -252,7 +255,9 @@ public final class ClusterImage {
   }
 
   private Map<String, EndedStream> endedStreamsAfter(
-      List<String> changedKeys, TableMap after, long millis) {
+      List<String> changedKeys, TableMap after, Delta delta) {
+    long millis = delta.millis();
+    long expiryMillis = millis - delta.heldMillis();
     var ended = new HashMap<String, EndedStream>();
     for (var key : changedKeys) {
       var table = tables.get(key);
@@ -265,12 +270,17 @@ public final class ClusterImage {
         ended.put(gone.key(), gone);
       }
     }
+    if (clusterVersion >= CLOCK_RESET_SINCE_VERSION) {
+      endedStreams.values().stream()
+          .filter(each -> each.endedMillis() > millis)
+          .forEach(each -> ended.putIfAbsent(each.key(), new EndedStream(each.table(), millis)));
+    }
     if (ended.isEmpty()
-        && endedStreams.values().stream().allMatch(each -> isReadable(each, millis))) {
+        && endedStreams.values().stream().allMatch(each -> isReadable(each, expiryMillis))) {
       return endedStreams;
     }
     endedStreams.forEach(ended::putIfAbsent);
-    ended.values().removeIf(each -> !isReadable(each, millis));
+    ended.values().removeIf(each -> !isReadable(each, expiryMillis));
     ended.values().stream()
         .sorted(
             Comparator.comparingLong(EndedStream::endedMillis)
@@ -347,6 +357,7 @@ public final class ClusterImage {
    * @param streamRetentionMillis that of the image of version {@code to}
    * @param millis when, since 1970
    * @param clusterVersion a lower bound of the cluster version, which never decreases
+   * @param heldMillis how far the time that expires ended streams is behind {@code millis}
    */
   public record Delta(
       long from,
@@ -360,8 +371,39 @@ public final class ClusterImage {
       long millis,
       int clusterVersion,
       List<PropertyChange> properties,
-      List<String> removedNodes) {
+      List<String> removedNodes,
+      long heldMillis) {
     private static final int RECORD_BYTES = 512;
+
+    /** A change whose time is certain. */
+    public Delta(
+        long from,
+        long to,
+        Collection<NodeRecord> nodes,
+        Collection<PartitionRecord> partitions,
+        Collection<Long> removedPartitions,
+        Collection<TableRecord> tables,
+        Collection<String> removedTables,
+        long streamRetentionMillis,
+        long millis,
+        int clusterVersion,
+        List<PropertyChange> properties,
+        List<String> removedNodes) {
+      this(
+          from,
+          to,
+          nodes,
+          partitions,
+          removedPartitions,
+          tables,
+          removedTables,
+          streamRetentionMillis,
+          millis,
+          clusterVersion,
+          properties,
+          removedNodes,
+          0);
+    }
 
     /** A change that keeps the properties. */
     public Delta(

@@ -146,4 +146,13 @@ public final class FeedRound {
   private boolean hasItems(KeyRange range) {
     return subscription.ranges().stream().anyMatch(range::overlaps);
   }
+
+  /** Returns the highest closed version that a partition of the table has reported, or 0. */
+  public long closedVersionMax() {
+    return reports.values().stream()
+        .filter(report -> hasItems(report.range()))
+        .mapToLong(FeedReport::closedVersion)
+        .max()
+        .orElse(0);
+  }
 }

@@ -92,7 +92,8 @@ public record PitrArchive(
       return List.of();
     }
     long earliest =
-        (state == State.ACTIVE ? nowMillis : windows.getLast().toMillis()) - recoveryMillis();
+        (state == State.ACTIVE ? nowMillis : Math.min(nowMillis, windows.getLast().toMillis()))
+            - recoveryMillis();
     return stored(watermarkMillis).stream()
         .map(window -> new Window(Math.max(earliest, window.fromMillis()), window.toMillis()))
         .filter(window -> !window.isEmpty())

@@ -56,4 +56,19 @@ public record ScalingActivity(
     return new ScalingActivity(
         id, kind, cause, fromUnits, toUnits, tableRevision, startMillis, endMillis, status, bounds);
   }
+
+  /** Returns the activity with its times limited to {@code millis}. */
+  public ScalingActivity notAfter(long millis) {
+    return new ScalingActivity(
+        id,
+        kind,
+        cause,
+        fromUnits,
+        toUnits,
+        tableRevision,
+        Math.min(startMillis, millis),
+        Math.min(endMillis, millis),
+        status,
+        bounds);
+  }
 }

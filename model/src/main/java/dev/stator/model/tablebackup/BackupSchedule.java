@@ -27,6 +27,12 @@ public record BackupSchedule(
   /** Starts the property key of every schedule. */
   public static final String PREFIX = "backup-schedule/";
 
+  /** A recorded time that is further in the future came from a wrong clock. */
+  public static final long CLOCK_TOLERANCE_MILLIS = 10_000;
+
+  /** A new schedule first runs within a day. */
+  private static final long FIRST_DELAY_MILLIS_MAX = Duration.ofHours(25).toMillis();
+
   private static final long GRACE_MILLIS_MAX = Duration.ofHours(6).toMillis();
 
   public BackupSchedule {
@@ -44,6 +50,18 @@ public record BackupSchedule(
 
   public String key() {
     return PREFIX + name;
+  }
+
+  /**
+   * Returns the schedule whose run times apply now. If this one was added by a clock that was far
+   * ahead, its runs are extended back to the present.
+   */
+  public BackupSchedule asOf(long nowMillis) {
+    if (firstMillis - nowMillis <= FIRST_DELAY_MILLIS_MAX) {
+      return this;
+    }
+    return new BackupSchedule(
+        name, tables, firstMillis % periodMillis, periodMillis, keepCount, keepMillis);
   }
 
   /** Returns the time of the first run after {@code millis}. */
@@ -65,7 +83,8 @@ public record BackupSchedule(
 
   /**
    * Returns the backups that retention removes. Only complete backups that this schedule made in
-   * this cluster count, and the newest one of each table always stays.
+   * this cluster count, and the newest one of each table always stays. A backup with a future date
+   * neither expires nor displaces another.
    */
   public List<BackupRecord> expired(List<BackupRecord> backups, String clusterId, long nowMillis) {
     var newestFirst =
@@ -73,6 +92,7 @@ public record BackupSchedule(
             .filter(
                 backup -> backup.schedule().equals(name) && backup.clusterId().equals(clusterId))
             .filter(backup -> backup.status() == BackupRecord.Status.AVAILABLE)
+            .filter(backup -> retentionStartMillis(backup) <= nowMillis + CLOCK_TOLERANCE_MILLIS)
             .sorted(Comparator.comparing(BackupRecord::id).reversed())
             .toList();
     var seenByTable = new HashMap<String, Integer>();
@@ -80,11 +100,16 @@ public record BackupSchedule(
     for (var backup : newestFirst) {
       int rank = seenByTable.merge(backup.table().tableUuid(), 1, Integer::sum);
       boolean tooMany = keepCount > 0 && rank > keepCount;
-      boolean tooOld = keepMillis > 0 && nowMillis - backup.createdMillis() > keepMillis;
+      boolean tooOld = keepMillis > 0 && nowMillis - retentionStartMillis(backup) > keepMillis;
       if (rank > 1 && (tooMany || tooOld)) {
         expired.add(backup);
       }
     }
     return expired;
+  }
+
+  /** The ID has the later time if the backup was made just after the clocks had jumped back. */
+  private static long retentionStartMillis(BackupRecord backup) {
+    return Math.max(backup.createdMillis(), BackupArn.createdMillis(backup.id()));
   }
 }

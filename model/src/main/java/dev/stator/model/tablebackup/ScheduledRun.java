@@ -27,7 +27,13 @@ public record ScheduledRun(
   public boolean needsBackup(long latestDueMillis, long nowMillis) {
     return !running
         && (latestDueMillis > dueMillis
+            || isInFuture(nowMillis)
             || (!failure.isEmpty() && nowMillis - startedMillis >= RETRY_MILLIS));
+  }
+
+  /** Whether the run was started by a clock that was ahead. */
+  public boolean isInFuture(long nowMillis) {
+    return startedMillis > nowMillis + BackupSchedule.CLOCK_TOLERANCE_MILLIS;
   }
 
   public ScheduledRun started(long due, long nowMillis, String id) {

@@ -29,6 +29,7 @@ public final class ClusterCodec {
         .addAllRemovedTables(delta.removedTables())
         .setStreamRetentionMillis(delta.streamRetentionMillis())
         .setMillis(delta.millis())
+        .setHeldMillis(delta.heldMillis())
         .setClusterVersion(VersionCodec.encode(delta.clusterVersion()))
         .build();
   }
@@ -47,7 +48,8 @@ public final class ClusterCodec {
         message.getMillis(),
         clusterVersion,
         PropertyCodec.decode(message.getPropertiesList()),
-        List.copyOf(message.getRemovedNodesList()));
+        List.copyOf(message.getRemovedNodesList()),
+        message.getHeldMillis());
   }
 
   public static NodeMessage encode(NodeRecord node) {

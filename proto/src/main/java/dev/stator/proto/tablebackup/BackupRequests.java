@@ -50,6 +50,19 @@ public final class BackupRequests {
    */
   public static Submission create(
       ClusterImage image, TableRecord table, String name, String schedule, long nowMillis) {
+    return create(image, table, name, schedule, nowMillis, nowMillis);
+  }
+
+  /**
+   * @param idMillis the time in the backup's ID, from which a schedule counts its age
+   */
+  public static Submission create(
+      ClusterImage image,
+      TableRecord table,
+      String name,
+      String schedule,
+      long nowMillis,
+      long idMillis) {
     checkCreation(image, table, name);
     var job =
         DataJob.start(
@@ -57,7 +70,7 @@ public final class BackupRequests {
             table.account(),
             table.region(),
             table.name(),
-            nowMillis,
+            idMillis,
             Map.of(
                 TABLE_UUID,
                 table.tableUuid(),

@@ -20,8 +20,8 @@ public final class BackupSchedules {
    * How a schedule is doing.
    *
    * @param failures why the last backup of a table failed, by table key
-   * @param overdue the keys of the tables whose backup is late, and of named tables that are
-   *     missing
+   * @param overdue the keys of the tables whose backup is late or has a future date, and of named
+   *     tables that are missing
    */
   public record Health(SortedMap<String, String> failures, List<String> overdue) {}
 
@@ -55,6 +55,13 @@ public final class BackupSchedules {
             table.status() == TableRecord.Status.ACTIVE
                 || table.status() == TableRecord.Status.UPDATING)
         .toList();
+  }
+
+  /** Returns when a table was created, or 0 if the recorded time is in the future. */
+  public static long createdMillis(TableRecord table, long nowMillis) {
+    return table.createdMillis() > nowMillis + BackupSchedule.CLOCK_TOLERANCE_MILLIS
+        ? 0
+        : table.createdMillis();
   }
 
   private static String runKey(TableRecord table, BackupSchedule schedule) {
@@ -118,7 +125,9 @@ public final class BackupSchedules {
       if (!run.failure().isEmpty()) {
         failures.put(key, run.failure());
       }
-      if (schedule.isOverdue(Math.max(run.lastSuccessMillis(), table.createdMillis()), nowMillis)) {
+      long sinceMillis = Math.max(run.lastSuccessMillis(), createdMillis(table, nowMillis));
+      if (sinceMillis > nowMillis + BackupSchedule.CLOCK_TOLERANCE_MILLIS
+          || schedule.asOf(nowMillis).isOverdue(sinceMillis, nowMillis)) {
         overdue.add(key);
       }
     }

@@ -1,6 +1,7 @@
 package dev.stator.rpc.membership;
 
 import dev.stator.model.membership.ControlPlaneMembers;
+import dev.stator.proto.cluster.MemberClock;
 import dev.stator.proto.wire.DescribeMemberReply;
 import java.util.List;
 
@@ -21,10 +22,16 @@ public record MemberDescription(
     List<String> voters,
     boolean leads,
     boolean inTouch,
-    long appliedIndex) {
+    long appliedIndex,
+    MemberClock clock) {
 
   public MemberDescription {
     voters = List.copyOf(voters);
+  }
+
+  public MemberDescription with(MemberClock measured) {
+    return new MemberDescription(
+        memberId, folderId, clusterId, members, voters, leads, inTouch, appliedIndex, measured);
   }
 
   public static MemberDescription decode(DescribeMemberReply reply) {
@@ -36,7 +43,12 @@ public record MemberDescription(
         reply.getVotersList(),
         reply.getLeads(),
         reply.getInTouch(),
-        reply.getAppliedIndex());
+        reply.getAppliedIndex(),
+        new MemberClock(
+            reply.getWallMillis(),
+            reply.getClockOffsetMillis(),
+            reply.getHeldJumpMillis(),
+            reply.getHoldRemainingMillis()));
   }
 
   public DescribeMemberReply encode() {
@@ -49,6 +61,10 @@ public record MemberDescription(
         .setLeads(leads)
         .setInTouch(inTouch)
         .setAppliedIndex(appliedIndex)
+        .setWallMillis(clock.wallMillis())
+        .setClockOffsetMillis(clock.offsetMillis())
+        .setHeldJumpMillis(clock.heldJumpMillis())
+        .setHoldRemainingMillis(clock.holdRemainingMillis())
         .build();
   }
 }

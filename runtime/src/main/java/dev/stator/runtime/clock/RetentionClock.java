@@ -181,4 +181,17 @@ public final class RetentionClock {
   public synchronized Hold hold() {
     return jumpMillis > 0 ? new Hold(jumpMillis, remainingMillis()) : Hold.NONE;
   }
+
+  /** Returns the time that the wall clock would show without a recent jump, or 0 if not known. */
+  public synchronized long expectedMillis() {
+    advance();
+    return expectedMillis;
+  }
+
+  /** Accepts a time at once. Call it when the times given earlier are known to have been wrong. */
+  public synchronized void reset(long nowMillis) {
+    advance();
+    accept(nowMillis, "the clock was corrected");
+    untilSaveMillis = 0;
+  }
 }

@@ -57,19 +57,17 @@ public final class CertificateAuthority {
     this.signer = signer;
   }
 
-  /** Creates a self-signed CA with a unique name, valid for ten years. */
+  /**
+   * Creates a self-signed CA with a unique name, valid for ten years. It is backdated by as much,
+   * because it cannot be renewed if the clock turns out to have been ahead.
+   */
   public static CertificateAuthority create() {
     var keys = generateKeys();
     var name = subject("Stator CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()), "");
     var now = Instant.now();
     try {
       var builder =
-          builder(
-                  name,
-                  name,
-                  keys.getPublic(),
-                  now.minus(CertificateRequest.BACKDATING),
-                  now.plus(VALIDITY))
+          builder(name, name, keys.getPublic(), now.minus(VALIDITY), now.plus(VALIDITY))
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
               .addExtension(
                   Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));

@@ -1,15 +1,19 @@
 package dev.stator.runtime.pki;
 
+import dev.stator.runtime.lifecycle.BackgroundLoop;
+import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.security.MasterKey;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.SecurityFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * What {@code --secure} and {@code --security-dir} ask of a cluster on one machine.
@@ -28,6 +32,7 @@ public record SecurityChoice(boolean secure, @Nullable Path directory) {
   /** The name of the generated directory within the data directory. */
   public static final String GENERATED_NAME = "security";
 
+  private static final Duration RENEWAL_CHECK_INTERVAL = Duration.ofSeconds(5);
   private static final Duration RENEW_BEFORE_EXPIRY = Duration.ofDays(90);
 
   public static SecurityChoice of(Path directory) {
@@ -62,7 +67,7 @@ public record SecurityChoice(boolean secure, @Nullable Path directory) {
 
   /**
    * Like {@link #select}, but also creates a generated directory, or renews its certificates if
-   * they expire soon or lack one of the host names.
+   * they expire soon, are not valid yet or lack one of the host names.
    */
   public @Nullable SecurityDirectory prepare(Path data, List<String> hosts) throws IOException {
     var selected = select(data);
@@ -76,6 +81,7 @@ public record SecurityChoice(boolean secure, @Nullable Path directory) {
     var certificate = selected.certificate(ProcessRole.ROUTER);
     boolean current =
         HostNames.of(certificate).containsAll(options.hosts())
+            && isValidNow(selected)
             && certificate
                 .getNotAfter()
                 .toInstant()
@@ -84,6 +90,51 @@ public record SecurityChoice(boolean secure, @Nullable Path directory) {
       selected.renew(options);
     }
     return selected;
+  }
+
+  /**
+   * Renews generated certificates whenever they are not valid at the current time, for example
+   * after a wrong clock has been corrected. The servers reload them.
+   *
+   * @param prepared the result of {@link #prepare}
+   * @param closing stops the renewals
+   */
+  public void keepValid(@Nullable SecurityDirectory prepared, Closing closing) {
+    if (prepared != null && directory == null && prepared.hasAuthority()) {
+      closing
+          .add(new BackgroundLoop("certificate-renewal", () -> renewIfInvalid(prepared)))
+          .start();
+    }
+  }
+
+  private static Duration renewIfInvalid(SecurityDirectory generated) {
+    try {
+      if (!isValidNow(generated)) {
+        generated.renew(IssueOptions.DEFAULTS);
+        LoggerFactory.getLogger(SecurityChoice.class)
+            .warn(
+                "Renewed the certificates in {}, which were not valid at the current time",
+                generated.path());
+      }
+    } catch (IOException e) {
+      LoggerFactory.getLogger(SecurityChoice.class)
+          .warn(
+              "Cannot check or renew the certificates in {}: {}", generated.path(), e.getMessage());
+    }
+    return RENEWAL_CHECK_INTERVAL;
+  }
+
+  private static boolean isValidNow(SecurityDirectory generated) throws IOException {
+    try {
+      for (var role : ProcessRole.values()) {
+        if (role != ProcessRole.MONITOR) {
+          generated.certificate(role).checkValidity();
+        }
+      }
+      return true;
+    } catch (CertificateException _) {
+      return false;
+    }
   }
 
   private static SecurityDirectory requireUsable(SecurityDirectory directory, List<Path> secured)

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
+import dev.stator.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +70,42 @@ class SecurityChoiceTest {
     Files.createFile(data.resolve("identity"));
     assertThrows(IOException.class, () -> SecuredData.start(data, security, failing));
     assertThrows(IOException.class, () -> SecuredData.require(data, Security.NONE));
+  }
+
+  @Test
+  void certificatesFromAClockThatWasAheadAreRenewedAtStartAndWhileRunning() throws IOException {
+    var generated = SecurityChoice.GENERATED.prepare(data, List.of());
+    issueInTheFuture(generated);
+    SecurityChoice.GENERATED.prepare(data, List.of());
+    assertTrue(hasStarted(generated));
+
+    issueInTheFuture(generated);
+    var monitor = generated.certificate(ProcessRole.MONITOR);
+    try (var closing = new Closing()) {
+      SecurityChoice.GENERATED.keepValid(generated, closing);
+      Await.until(
+          "all are renewed",
+          () ->
+              hasStarted(generated) && !generated.certificate(ProcessRole.MONITOR).equals(monitor));
+    }
+  }
+
+  private static boolean hasStarted(SecurityDirectory keys) throws IOException {
+    return keys.certificate(ProcessRole.ROUTER).getNotBefore().toInstant().isBefore(Instant.now());
+  }
+
+  private static void issueInTheFuture(SecurityDirectory keys) throws IOException {
+    var start = Instant.now().plus(Duration.ofDays(1_000));
+    var role = ProcessRole.ROUTER;
+    keys.authority()
+        .issue(
+            new CertificateRequest(
+                role.id(),
+                role.unit(),
+                HostNames.STANDARD,
+                start,
+                start.plus(Duration.ofDays(730))))
+        .writeTo(keys.of(role).resolve("tls.crt"), keys.of(role).resolve("tls.key"));
   }
 
   private void secure(SecurityDirectory keys) throws IOException {

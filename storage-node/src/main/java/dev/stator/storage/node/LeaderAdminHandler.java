@@ -129,12 +129,16 @@ final class LeaderAdminHandler {
     }
   }
 
+  /** Returns the version of the outcome or, if it has none, the partition's clock after it. */
   VersionedResult propose(long partitionId, Bytes command) {
+    var replica = replicas.get(partitionId);
     var proposal = proposal(partitionId, command);
-    long version =
-        proposal instanceof Proposal.Committed<Outcome>(var _, Outcome.Applied applied)
-            ? applied.version()
-            : 0;
+    long version = 0;
+    if (proposal instanceof Proposal.Committed<Outcome>(var _, Outcome.Applied applied)) {
+      version = applied.version();
+    } else if (proposal instanceof Proposal.Committed<Outcome> && replica != null) {
+      version = replica.partition().state().applied().clock();
+    }
     return new VersionedResult(OrderResults.of(proposal), version);
   }
 

@@ -5,9 +5,9 @@ import dev.stator.control.pitr.chain.Span.StoredBase;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.pitr.Window;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,11 +60,67 @@ public record ArchiveState(
     return copying != 0 || latest == null ? copying : latest.sequence();
   }
 
+  /**
+   * Returns the restorable periods, oldest first. Spans overlap if the clocks went back. The later
+   * span then has the shared instants, and the open span also hides all instants after its end.
+   */
   public List<Window> windows(long headClosedMillis) {
+    var windows = new ArrayList<Window>();
+    long previousEnd = 0;
+    for (var span : spans) {
+      var window = span.window(headClosedMillis);
+      if (window != null) {
+        // A gap between two spans must not reveal an earlier span that extends beyond the gap.
+        remove(
+            windows,
+            previousEnd,
+            window.fromMillis(),
+            span.open() ? Long.MAX_VALUE : window.toMillis());
+        windows.add(window);
+        previousEnd = window.toMillis();
+      }
+    }
+    windows.sort(Comparator.comparingLong(Window::fromMillis));
+    return List.copyOf(windows);
+  }
+
+  private static void remove(
+      List<Window> windows, long gapAfterMillis, long fromMillis, long toMillis) {
+    for (var window :
+        windows.stream()
+            .filter(each -> each.toMillis() >= fromMillis && each.fromMillis() <= toMillis)
+            .toList()) {
+      windows.remove(window);
+      var before =
+          new Window(
+              window.fromMillis(),
+              window.fromMillis() == gapAfterMillis + 1 ? gapAfterMillis : fromMillis - 1);
+      if (!before.isEmpty()) {
+        windows.add(before);
+      }
+      if (window.toMillis() > toMillis) {
+        windows.add(new Window(toMillis + 1, window.toMillis()));
+      }
+    }
+  }
+
+  /**
+   * Whether the open span would hide the rest of an earlier span if its closed time moved from one
+   * instant to another.
+   */
+  public boolean wouldPassEarlierSpan(long fromMillis, long toMillis) {
+    var open = openSpan();
+    if (open == null || open.bases().isEmpty()) {
+      return false;
+    }
+    long start = Math.max(fromMillis, open.bases().getFirst().fromMillis());
     return spans.stream()
-        .map(span -> span.window(headClosedMillis))
-        .filter(Objects::nonNull)
-        .toList();
+        .anyMatch(span -> span.closedMillis() > start && span.closedMillis() <= toMillis);
+  }
+
+  /** Whether a closed span ends at this instant. */
+  public boolean endsSpanAt(long millis) {
+    return spans.stream().anyMatch(span -> span.closedMillis() == millis);
   }
 
   public ArchiveState with(TableDescriptor latest, int days) {
@@ -119,9 +175,12 @@ public record ArchiveState(
 
   /** Drops the spans and bases that only instants before the horizon need. */
   public ArchiveState trimmed(long horizonMillis) {
+    var open = openSpan();
+    // This also ends a span whose closed time came from a clock that was ahead.
+    boolean openSuffices = open != null && open.window(horizonMillis) != null;
     var kept =
         spans.stream()
-            .filter(span -> span.open() || span.closedMillis() >= horizonMillis)
+            .filter(span -> span.open() || (!openSuffices && span.closedMillis() >= horizonMillis))
             .map(span -> span.with(span.basesFrom(horizonMillis)))
             .toList();
     return new ArchiveState(table, recoveryDays, consumer, copying, kept);

@@ -47,18 +47,21 @@ public final class ChainReader {
    */
   public @Nullable Snapshot snapshot(Tip tip, long fromMillis, long toMillis)
       throws IOException, InterruptedException {
-    for (var span : tip.state().spans()) {
+    for (var span : tip.state().spans().reversed()) {
       var window = span.window(tip.head().closedMillis());
       if (window != null && window.contains(fromMillis) && window.contains(toMillis)) {
         var key = keys.open(span.key());
         long sequence = span.basesFrom(fromMillis).getFirst().sequence();
         var base = ManifestFiles.read(store, layout.base(sequence), Base.class, key);
+        var changes = changes(sequence, tip.head(), toMillis, key);
+        long cut = Math.max(Cuts.versionAt(toMillis), base.latestAsOf());
+        var mark = changes.mark();
         return new Snapshot(
             tip.state().table(),
             span.key(),
             base,
-            changes(sequence, tip.head(), toMillis, key),
-            Cuts.versionAt(toMillis));
+            changes.files(),
+            mark == null ? cut : Math.max(cut, mark.versionAt(toMillis)));
       }
     }
     return null;
@@ -67,8 +70,11 @@ public final class ChainReader {
   /** A manifest, or a segment that stands for several. */
   private record Link(String name, String previousId, ChainHead last, String files) {}
 
+  /** The change files up to an instant, and the mark that applies to that instant. */
+  private record Changes(List<FileRef> files, @Nullable TimeMark mark) {}
+
   /** Reads until a closed time reaches the instant, or to the head. */
-  private List<FileRef> changes(long first, ChainHead head, long millis, FileKey key)
+  private Changes changes(long first, ChainHead head, long millis, FileKey key)
       throws IOException, InterruptedException {
     var segments = Segment.list(store, layout, first);
     var files = new ArrayList<FileRef>();
@@ -88,7 +94,7 @@ public final class ChainReader {
       files.addAll(Manifest.FileList.unseal(link.name(), link.files(), key));
       // A segment can be newer than the head that the caller has read.
       if (link.last().closedMillis() >= millis || link.last().sequence() > head.sequence()) {
-        return files;
+        return new Changes(files, markAt(millis, next, link.last()));
       }
       previous = link;
     }
@@ -97,7 +103,23 @@ public final class ChainReader {
           store.describe(layout.manifest(head.sequence())),
           "it is not the manifest that was written");
     }
-    return files;
+    return new Changes(files, previous.last().mark());
+  }
+
+  /** Returns the mark of the first manifest of a link whose closed time reaches an instant. */
+  private @Nullable TimeMark markAt(long millis, long first, ChainHead last) throws IOException {
+    var found = last;
+    long low = first;
+    while (found.mark() != null && low < found.sequence()) {
+      long middle = (low + found.sequence()) / 2;
+      var head = ManifestFiles.read(store, layout.manifest(middle), Manifest.class).head();
+      if (head.closedMillis() >= millis) {
+        found = head;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return found.mark();
   }
 
   /** Returns the numbers of the links that probably come next: either segments or manifests. */

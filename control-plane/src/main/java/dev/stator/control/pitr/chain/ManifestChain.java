@@ -78,7 +78,7 @@ public final class ManifestChain {
         break;
       }
       requireFollows(store, layout, next, head.id());
-      head = next.head().closedAt(head.closedMillis());
+      head = next.head().max(head);
     }
     String name = layout.manifest(head.stateSequence());
     var state = ManifestFiles.read(store, name, Manifest.class).state();
@@ -125,7 +125,8 @@ public final class ManifestChain {
   }
 
   /** Appends the files of a round, which complete the changes before {@code closedMillis}. */
-  public synchronized void appendFiles(List<FileRef> files, long closedMillis, FileKey key)
+  public synchronized void appendFiles(
+      List<FileRef> files, long closedMillis, @Nullable TimeMark mark, FileKey key)
       throws IOException {
     var head = tip.head().closedAt(closedMillis);
     var next =
@@ -135,9 +136,14 @@ public final class ManifestChain {
             head.stateSequence(),
             head.closedMillis(),
             head.logBytes() + files.stream().mapToLong(FileRef::bytes).sum(),
-            head.logFiles() + files.size());
+            head.logFiles() + files.size(),
+            head.clockResets(),
+            mark == null ? head.mark() : mark);
     String sealed =
-        ManifestFiles.seal(layout.manifest(next.sequence()), new Manifest.FileList(files), key);
+        files.isEmpty()
+            ? ""
+            : ManifestFiles.seal(
+                layout.manifest(next.sequence()), new Manifest.FileList(files), key);
     append(new Manifest(next, head.id(), sealed, null), tip.state());
   }
 
@@ -152,15 +158,42 @@ public final class ManifestChain {
             sequence,
             head.closedMillis(),
             head.logBytes(),
-            head.logFiles());
+            head.logFiles(),
+            head.clockResets(),
+            head.mark());
     var state = edit.apply(tip.state(), next);
     if (state.equals(tip.state())) {
       return;
     }
     if (state.copying() == sequence) {
-      next = new ChainHead(sequence, next.id(), sequence, next.closedMillis(), 0, 0);
+      next =
+          new ChainHead(
+              sequence,
+              next.id(),
+              sequence,
+              next.closedMillis(),
+              0,
+              0,
+              next.clockResets(),
+              next.mark());
     }
     append(new Manifest(next, head.id(), "", state), state);
+  }
+
+  /** Moves the closed time back. The open span must not have a base yet. */
+  public synchronized void resetClock(long closedMillis) throws IOException {
+    var head = tip.head();
+    var next =
+        new ChainHead(
+            head.sequence() + 1,
+            UUID.randomUUID().toString(),
+            head.stateSequence(),
+            closedMillis,
+            head.logBytes(),
+            head.logFiles(),
+            head.clockResets() + 1,
+            null);
+    append(new Manifest(next, head.id(), "", null), tip.state());
   }
 
   private void append(Manifest manifest, ArchiveState state) throws IOException {

@@ -61,6 +61,11 @@ class ChainGoldenTest {
         "file list",
         new Manifest.FileList(List.of(new FileRef("name", 1, "00", 1, Bytes.EMPTY, Bytes.EMPTY))),
         Manifest.FileList.class);
+    check(
+        golden,
+        "head after a wrong clock",
+        new ChainHead(7, "id", 7, 5_000, 100, 2, 1, new TimeMark(4_000, 8, 5_000, 9)),
+        ChainHead.class);
     check(golden, "locator", new Locator(layout, head, 9_000), Locator.class);
     check(
         golden,

@@ -207,7 +207,8 @@ public final class ProcessTls {
 
   /** Warns in the last tenth of a certificate's lifetime, but not before its last 30 days. */
   private void warnOfExpiry(Instant now) {
-    if (now.isBefore(nextWarning)) {
+    // A warning from a clock that was ahead must not suppress later ones.
+    if (now.isBefore(nextWarning) && !now.plus(WARNING_INTERVAL).isBefore(nextWarning)) {
       return;
     }
     for (var certificate : certificates().values()) {

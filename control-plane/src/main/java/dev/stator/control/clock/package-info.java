@@ -1,0 +1,8 @@
+/**
+ * The time that the control plane uses in place of a member's wall clock. Start at {@link
+ * ClusterClock}.
+ */
+@NullMarked
+package dev.stator.control.clock;
+
+import org.jspecify.annotations.NullMarked;
