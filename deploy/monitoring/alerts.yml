@@ -192,6 +192,35 @@ groups:
           description: A failure has stopped the replica of partition {{ $labels.partition }} on node {{ $labels.node }}, and it has not been rebuilt.
           runbook_url: docs/runbook.md#statorreplicastopped
 
+      - alert: StatorReplicaDisputed
+        expr: stator_node_replicas_disputed{job=~".*stator.*"} > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Replicas differ and no majority agrees
+          description: A replica on node {{ $labels.node }} serves nothing, because no majority has confirmed its digest.
+          runbook_url: docs/runbook.md#statorreplicadisputed
+
+      - alert: StatorScrubFoundDifference
+        expr: sum by (cluster, namespace) (increase(stator_control_plane_scrubs_total{job=~".*stator.*", result="different"}[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The scrub found different data
+          description: Replicas or control plane members held different data. The control plane's log names them.
+          runbook_url: docs/runbook.md#statorscrubfounddifference
+
+      - alert: StatorScrubOverdue
+        expr: max by (cluster, namespace) (stator_control_plane_scrubs_overdue{job=~".*stator.*"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The scrub is behind its schedule
+          description: Some data has not been verified for much longer than scrub.interval.
+          runbook_url: docs/runbook.md#statorscruboverdue
+
       - alert: StatorFrequentElections
         expr: max by (cluster, namespace, partition) (changes(stator_raft_term{job=~".*stator.*"}[15m])) > 5
         for: 5m

@@ -351,6 +351,51 @@ tests:
           - labels: ALERTS{alertname="StatorReplicaStopped", alertstate="firing", severity="warning", instance="db1:7202", node="n1", partition="3", job="stator"}
             value: 1
 
+  - name: StatorReplicaDisputed
+    interval: 1m
+    input_series:
+      - series: stator_node_replicas_disputed{job="stator", node="n1"}
+        values: 0x39 1x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorReplicaDisputed"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorReplicaDisputed"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorReplicaDisputed", alertstate="firing", severity="critical", node="n1", job="stator"}
+            value: 1
+
+  - name: StatorScrubFoundDifference
+    interval: 1m
+    input_series:
+      - series: stator_control_plane_scrubs_total{job="stator", member="c1", result="different"}
+        values: 0x39 1x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorScrubFoundDifference"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorScrubFoundDifference"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorScrubFoundDifference", alertstate="firing", severity="warning"}
+            value: 1
+
+  - name: StatorScrubOverdue
+    interval: 1m
+    input_series:
+      - series: stator_control_plane_scrubs_overdue{job="stator", member="c1"}
+        values: 0x39 1x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorScrubOverdue"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorScrubOverdue"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorScrubOverdue", alertstate="firing", severity="warning"}
+            value: 1
+
   - name: StatorFrequentElections
     interval: 1m
     input_series:

@@ -113,6 +113,8 @@ public final class ControlPlane implements AutoCloseable {
             member.probe(),
             restore::waiting));
     closing.add(new BackgroundLoop("generation-check", generationCheck::runRound)).start();
+    var scrubber = new MemberFileScrubber(member, versionFile);
+    closing.add(new BackgroundLoop("scrub-files", scrubber::runRound)).start();
     // A member from before a restore must not pass on its membership record.
     var poller =
         closing.add(

@@ -21,6 +21,9 @@ import dev.stator.control.reconcile.ReconcileContext;
 import dev.stator.control.reconcile.ReconcileLoop;
 import dev.stator.control.recovery.RecoveryCoordinator;
 import dev.stator.control.scaling.ConsumptionMeter;
+import dev.stator.control.scrub.ComparedState;
+import dev.stator.control.scrub.MemberComparison;
+import dev.stator.control.scrub.ScrubReconciler;
 import dev.stator.control.service.BalancerEndpoint;
 import dev.stator.control.service.BalancerLog;
 import dev.stator.control.service.CallerAddress;
@@ -33,6 +36,8 @@ import dev.stator.control.service.KeyEndpoint;
 import dev.stator.control.service.Leadership;
 import dev.stator.control.service.MembershipEndpoint;
 import dev.stator.control.service.RecoveryEndpoint;
+import dev.stator.control.service.ScrubEndpoint;
+import dev.stator.control.service.ScrubPeerClient;
 import dev.stator.control.service.TermContext;
 import dev.stator.control.trigger.TriggerAssignor;
 import dev.stator.control.upgrade.VersionSurvey;
@@ -69,6 +74,9 @@ final class LeaderServices {
   private final JobSubmitter submitter;
   private final RecoveryCoordinator recoveries;
   private final @Nullable KeyCoordinator keys;
+  private final ComparedState compared;
+  private final MemberComparison comparison;
+  private final ScrubReconciler scrub;
   private final ReconcileLoop reconcilers;
   private final ControlPlaneEndpoint endpoint;
 
@@ -96,6 +104,10 @@ final class LeaderServices {
     this.recoveries =
         new RecoveryCoordinator(leadership, member::metadata, reports, member::fencedChannel);
     this.keys = config.security().enabled() ? closing.add(keyCoordinator()) : null;
+    var peers = new ScrubPeerClient(member::members, member::fencedChannel);
+    this.compared = new ComparedState(config.memberId(), member.state(), peers, leadership::stop);
+    this.comparison = new MemberComparison(leadership, compared, peers);
+    this.scrub = new ScrubReconciler(reports, member::image, comparison, member.clock()::millis);
     this.reconcilers = closing.add(reconcileLoop());
     this.endpoint =
         closing.add(
@@ -114,6 +126,7 @@ final class LeaderServices {
                 config.security(),
                 config.splitNewTables()));
     member.history().listen(() -> reports.retain(member.image().nodes().keySet()));
+    member.history().listen(compared::mapChanged);
     capacity.listen(consumption);
     member.history().listen(reconcilers::wake);
   }
@@ -139,6 +152,7 @@ final class LeaderServices {
             capacity,
             consumption,
             recoveries,
+            scrub,
             keys,
             member.clock());
     return new ReconcileLoop(this::reconcileContext, member::metadata, list.create());
@@ -168,6 +182,7 @@ final class LeaderServices {
     var balancer =
         new Balancer(memberId, balancerLog, reports, heat::current, submitter, System::nanoTime);
     register(balancer.metrics());
+    register(scrub.metrics(memberId));
     register(new ClusterHealthMetrics(memberId, balancerLog, reports, member.clock()::millis));
     startClock();
     closing.add(new BackgroundLoop("balancer", balancer::runRound)).start();
@@ -183,6 +198,7 @@ final class LeaderServices {
             member.clock()::status,
             new NodeRemover(leadership, member::metadata, reports, reconcilers::wake)),
         new RecoveryEndpoint(responder, recoveries),
+        new ScrubEndpoint(responder, comparison, compared),
         new KeyEndpoint(responder, member::image, keys),
         new HeatEndpoint(responder, heat, member::image),
         new HistoryEndpoint(responder, history),

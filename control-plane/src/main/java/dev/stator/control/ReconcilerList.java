@@ -28,6 +28,7 @@ import dev.stator.control.reconcile.TableReconciler;
 import dev.stator.control.recovery.RecoveryCoordinator;
 import dev.stator.control.scaling.ConsumptionMeter;
 import dev.stator.control.scaling.ScalingReconciler;
+import dev.stator.control.scrub.ScrubReconciler;
 import dev.stator.control.service.Leadership;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.encryption.EncryptionState;
@@ -44,6 +45,7 @@ record ReconcilerList(
     CapacityCoordinator capacity,
     ConsumptionMeter consumption,
     RecoveryCoordinator recoveries,
+    ScrubReconciler scrub,
     @Nullable KeyCoordinator keys,
     ClusterClock clock) {
 
@@ -82,6 +84,7 @@ record ReconcilerList(
         new ReplicaRepairReconciler(leaders),
         new ReplicaRebuildReconciler(reports, leaders, System::nanoTime),
         new ExtraVoterReconciler(reports, leaders),
+        scrub,
         new StrayReplicaReconciler(reports, System::nanoTime),
         new LeaderSpreadReconciler(reports, System::nanoTime));
   }

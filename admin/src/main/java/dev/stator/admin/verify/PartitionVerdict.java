@@ -110,17 +110,14 @@ public record PartitionVerdict(
 
   /** One line: {@code partition 3 index 18234 digest 5f0c 5f0c 5f0c equal}. */
   public String line() {
+    return line("partition " + partitionId);
+  }
+
+  String line(String subject) {
     if (error != null) {
-      return "partition " + partitionId + " NOT VERIFIED: " + error;
+      return subject + " NOT VERIFIED: " + error;
     }
-    return "partition "
-        + partitionId
-        + " index "
-        + index
-        + " digest "
-        + String.join(" ", words())
-        + " "
-        + outcome();
+    return subject + " index " + index + " digest " + String.join(" ", words()) + " " + outcome();
   }
 
   private List<String> words() {

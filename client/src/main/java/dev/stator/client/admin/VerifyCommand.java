@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.verify.IndexVerdict;
 import dev.stator.admin.verify.IndexVerification;
+import dev.stator.admin.verify.MemberVerdict;
 import dev.stator.admin.verify.PartitionVerdict;
 import dev.stator.admin.verify.Verification;
 import dev.stator.client.CommandFailure;
@@ -22,13 +23,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    description = "Checks that all replicas of each partition hold the same data.",
+    description =
+        "Checks that all replicas of each partition, and all control plane members, hold the same data.",
     footer = {
       "",
       "Each replica computes a digest of its rows at the same log index, so writes can",
       "continue during the check. A replica that detects its own corruption is rebuilt",
       "automatically. A replica that only this command finds to be different keeps",
-      "serving until you run --repair.",
+      "serving until you run --repair or the background scrub reaches it.",
       "",
       "Large partitions take as long as they need. Progress goes to standard error.",
       "",
@@ -36,7 +38,7 @@ import picocli.CommandLine.Spec;
       "until --patience expires. Stop writes to the table for a conclusive result.",
       "",
       "Exits with 0 if everything is equal, and with 1 if a replica or index differs,",
-      "is unreadable or does not respond.",
+      "is unreadable or does not respond, or if a member differs.",
       "",
       "--regions compares the items of global tables in all of their regions, through",
       "the routers of one region. Writes can continue. It exits with 0 if all are equal,",
@@ -63,8 +65,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Option(
       names = "--repair",
-      description =
-          "Stop each replica that differs from the majority; the control plane then rebuilds it.")
+      description = "Rebuild each replica and member that differs from the majority.")
   private boolean repair;
 
   @Option(
@@ -103,13 +104,15 @@ final class VerifyCommand implements Callable<Integer> {
         var verification = new Verification(admin, Duration.ofSeconds(timeoutSeconds));
         var verdicts = verification.run(System.err::println);
         verdicts.forEach(verdict -> System.out.println(verdict.line()));
+        var members = MemberVerdict.compare(admin, repair);
+        System.out.println(members.line());
         if (repair) {
           verification.repair(verdicts).forEach(System.out::println);
         } else if (verdicts.stream().anyMatch(verdict -> !verdict.outvoted().isEmpty())) {
           System.out.println(
               "To rebuild the replicas that differ, run: stator cluster verify --repair");
         }
-        return PartitionVerdict.allEqual(verdicts) ? 0 : 1;
+        return PartitionVerdict.allEqual(verdicts) && !members.differs() ? 0 : 1;
       }
     });
   }

@@ -31,6 +31,12 @@ import java.util.zip.CheckedOutputStream;
  * holds its place in the log, so the two cannot disagree.
  */
 public final class MetadataState implements ReplicatedState<MetadataResult> {
+  /**
+   * The cluster property with the time at which the members were last equal. It is removed when
+   * they differ.
+   */
+  public static final String MEMBERS_EQUAL_KEY = "scrub/members";
+
   private final MirroredFile file;
   private final Path fetched;
   private final boolean durable;
@@ -40,6 +46,7 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   private final CompletableFuture<Void> rejected = new CompletableFuture<>();
   private volatile PlacedMetadata current = PlacedMetadata.NONE;
   private volatile long fetchedChecksum;
+  private boolean replaced;
 
   /**
    * @param folder where the state's file lies
@@ -63,6 +70,10 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   /** The metadata as this member has applied it. */
   public Metadata metadata() {
     return current.metadata();
+  }
+
+  public PlacedMetadata placed() {
+    return current;
   }
 
   /** Writes the whole state and its position in the log. */
@@ -121,7 +132,11 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
     current = new PlacedMetadata(position, after);
     if (after.image().version() != before.version()) {
       boolean sameCluster = after.image().clusterId().equals(before.clusterId());
-      history.publish(after.image(), sameCluster ? draft.delta() : null);
+      // A member that differed may have sent a wrong map, which no delta would correct.
+      boolean equalAgain =
+          !before.properties().containsKey(MEMBERS_EQUAL_KEY)
+              && after.image().properties().containsKey(MEMBERS_EQUAL_KEY);
+      history.publish(after.image(), sameCluster && !equalAgain ? draft.delta() : null);
     }
     return results;
   }
@@ -131,8 +146,28 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
     current = new PlacedMetadata(position, current.metadata());
   }
 
+  /** Decodes another member's state through a temporary file. It does not change this state. */
+  public PlacedMetadata download(DurableFile.Content content) throws IOException {
+    var temporary = fetched.resolveSibling("metadata.majority");
+    try {
+      DurableFile.replace(temporary, content, /* fsync= */ false);
+      return read(Files.newInputStream(temporary));
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  /** Stores another state for the member's next start. This state is not flushed again. */
+  public synchronized void replaceOnReopen(PlacedMetadata correct) throws IOException {
+    file.write(out -> MetadataStateCodec.write(correct, out), durable);
+    replaced = true;
+  }
+
   @Override
-  public LogPosition flush() throws IOException {
+  public synchronized LogPosition flush() throws IOException {
+    if (replaced) {
+      throw new IOException("The stored metadata was replaced with the majority's");
+    }
     var placed = current;
     file.write(out -> MetadataStateCodec.write(placed, out), durable);
     return placed.position();

@@ -47,6 +47,17 @@ public final class GrpcOrderClient implements OrderClient {
   }
 
   @Override
+  public OrderResult seedReplica(
+      NodeRecord node, PartitionRecord partition, List<PeerAddress> voters) {
+    return client(node, DEADLINE).seedReplica(token(node), partition, voters);
+  }
+
+  @Override
+  public OrderResult stopReplica(NodeRecord node, long partitionId, String why) {
+    return client(node, DEADLINE).stopReplica(partitionId, why);
+  }
+
+  @Override
   public OrderResult removeReplica(NodeRecord node, long partitionId) {
     return client(node, CREATE_DEADLINE).removeReplica(token(node), partitionId);
   }

@@ -27,6 +27,15 @@ public interface OrderClient {
   OrderResult createReplica(
       NodeRecord node, PartitionRecord partition, List<PeerAddress> peers, boolean campaign);
 
+  /**
+   * Creates a voter's first replica as a copy of the first of {@code voters}. Repeat while the
+   * answer is {@link OrderResult.Working}.
+   */
+  OrderResult seedReplica(NodeRecord node, PartitionRecord partition, List<PeerAddress> voters);
+
+  /** Stops a replica that differs from the majority, so that it is rebuilt. */
+  OrderResult stopReplica(NodeRecord node, long partitionId, String why);
+
   /** Deletes the node's replica. The node never bootstraps that group again. */
   OrderResult removeReplica(NodeRecord node, long partitionId);
 

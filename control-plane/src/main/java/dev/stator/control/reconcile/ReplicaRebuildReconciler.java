@@ -8,6 +8,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.encryption.KeyAccess;
 import dev.stator.model.encryption.KeyUnavailableException;
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.cluster.ReplicaReport;
 import java.time.Duration;
@@ -16,7 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,13 +33,13 @@ import org.slf4j.LoggerFactory;
  * deleted. It rejoins as a learner and becomes a voter once it has caught up.
  *
  * <p>Before that, a majority that includes the leader must be shown to hold the same rows ({@link
- * MajorityCheck}). If the leader is the one that diverged, the others stop themselves and no
- * majority answers. Nothing is rebuilt then: the operator must choose the correct copy.
+ * MajorityCheck}). A leader that has diverged stops like any other replica, so the check runs under
+ * its successor. A replica that reopens during the check is kept.
  *
  * <p>A replica may also never have existed. A voter creates its replica of a child partition when
- * it applies the split, so one that received a snapshot from after the split has none. Once created
- * empty, it is removed from the child's voters and joins as a new member. Otherwise it could find
- * itself outside the configuration and close before the leader contacts it.
+ * it applies the split, so one that received a snapshot from after the split has none. It copies
+ * another replica and keeps its vote, which needs no leader. Before cluster version 3 it is created
+ * empty, removed from the child's voters, and joins as a new member.
  *
  * <p>The control plane may fail after any step, so the remaining work is derived from the nodes'
  * reports: the replica is stopped, deleted, present without a vote, or unknown.
@@ -82,6 +85,8 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     CREATE,
     /** The node does not know of it. */
     JOIN,
+    /** The node does not know of it, but it is a voter and can copy another replica. */
+    SEED,
     /** It follows, or waits to, but has no vote. */
     VOTE
   }
@@ -131,17 +136,21 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   }
 
   private static Duration grace(Need need) {
-    return need == Need.JOIN ? MISSING_GRACE : STOPPED_GRACE;
+    return need == Need.JOIN || need == Need.SEED ? MISSING_GRACE : STOPPED_GRACE;
   }
 
   private Need need(ClusterImage image, PartitionRecord partition, NodeRecord node) {
     var replica = reports.replica(node.nodeId(), partition.partitionId());
     var leader = reports.servingLeader(partition.partitionId());
-    if (!partition.active()
-        || node.replacedBy() != null
-        || leader == null
-        || leader.equals(node.nodeId())
-        || !reports.alive(node.nodeId())) {
+    if (!partition.active() || node.replacedBy() != null || !reports.alive(node.nodeId())) {
+      return Need.NOTHING;
+    }
+    if (replica == null
+        && reports.lacks(node.nodeId(), partition.partitionId())
+        && seedSource(image, partition) != null) {
+      return Need.SEED;
+    }
+    if (leader == null || leader.equals(node.nodeId())) {
       return Need.NOTHING;
     }
     if (replica == null) {
@@ -155,6 +164,26 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     }
     var leading = reports.replica(leader, partition.partitionId());
     return leading == null || leading.voters().contains(node.nodeId()) ? Need.NOTHING : Need.VOTE;
+  }
+
+  /**
+   * Returns the leader, or any running replica if there is none, provided that it has the map's
+   * voters.
+   */
+  private @Nullable NodeRecord seedSource(ClusterImage image, PartitionRecord partition) {
+    var leader = reports.servingLeader(partition.partitionId());
+    for (var nodeId : leader == null ? partition.replicas() : List.of(leader)) {
+      var replica = reports.replica(nodeId, partition.partitionId());
+      if (reports.alive(nodeId)
+          && replica != null
+          && replica.alive()
+          && replica.appliedIndex() >= 0
+          && Set.copyOf(replica.voters()).equals(Set.copyOf(partition.replicas()))
+          && image.clusterVersion() >= ScrubSettings.SINCE_VERSION) {
+        return image.nodes().get(nodeId);
+      }
+    }
+    return null;
   }
 
   /** Whether a stopped replica only waits for a newer release or a key, and then needs its data. */
@@ -204,6 +233,9 @@ public final class ReplicaRebuildReconciler implements Reconciler {
       Need need)
       throws InterruptedException {
     long id = partition.partitionId();
+    if (need == Need.SEED) {
+      return seed(context, image, partition, node);
+    }
     if (need == Need.REPLACE) {
       var now = stoppedNow(context, image, node, id);
       if (now == null) {
@@ -235,11 +267,38 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     if (!done(changed, "added to the voters", id, node)) {
       return false;
     }
-    LOG.info("Rebuilt the replica of partition {} on {}", id, node.nodeId());
-    synchronized (this) {
-      doneAtNanos.put(new Replica(id, node.nodeId()), nanoTime.getAsLong());
-    }
+    rebuilt(id, node);
     return true;
+  }
+
+  private synchronized void rebuilt(long partitionId, NodeRecord node) {
+    LOG.info("Rebuilt the replica of partition {} on {}", partitionId, node.nodeId());
+    doneAtNanos.put(new Replica(partitionId, node.nodeId()), nanoTime.getAsLong());
+  }
+
+  private boolean seed(
+      ReconcileContext context, ClusterImage image, PartitionRecord partition, NodeRecord node) {
+    var source = seedSource(image, partition);
+    if (source == null) {
+      return false;
+    }
+    var voters =
+        Stream.concat(Stream.of(source), nodes(image, others(partition, source)).stream())
+            .map(Keys::peer)
+            .toList();
+    if (!done(
+        context.orders().seedReplica(node, partition, voters),
+        "copied",
+        partition.partitionId(),
+        node)) {
+      return false;
+    }
+    rebuilt(partition.partitionId(), node);
+    return true;
+  }
+
+  private static List<NodeRecord> nodes(ClusterImage image, List<String> nodeIds) {
+    return nodeIds.stream().map(image.nodes()::get).filter(Objects::nonNull).toList();
   }
 
   /** Asks the node itself: its last report may be that of a process that was being closed. */
@@ -260,7 +319,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
       throws InterruptedException {
     long id = partition.partitionId();
     var others = others(partition, node);
-    var otherNodes = others.stream().map(image.nodes()::get).filter(Objects::nonNull).toList();
+    var otherNodes = nodes(image, others);
     if (!MajorityCheck.holds(context.orders(), leader(image, id), otherNodes, partition)) {
       LOG.warn(
           "The replica of partition {} on {} stays stopped: the other replicas could not be verified as equal",
@@ -268,8 +327,11 @@ public final class ReplicaRebuildReconciler implements Reconciler {
           node.nodeId());
       return false;
     }
-    var changed = changeVoters(context, image, partition, others);
-    if (!done(changed, "removed from the voters", id, node)
+    // The check and the change of voters both take time, in which the node can reopen the replica.
+    if (stoppedNow(context, image, node, id) == null
+        || !done(
+            changeVoters(context, image, partition, others), "removed from the voters", id, node)
+        || stoppedNow(context, image, node, id) == null
         || !done(context.orders().removeReplica(node, id), "deleted", id, node)) {
       return false;
     }

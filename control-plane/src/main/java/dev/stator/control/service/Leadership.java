@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** This member's access to the control plane's Raft group: its role, and proposals. Thread-safe. */
@@ -51,6 +52,14 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     var joined = log;
     if (joined != null) {
       joined.stop(cause);
+    }
+  }
+
+  /** See {@link ReplicatedLog#scrub}. */
+  public void scrub(LongConsumer throttleBytes) {
+    var joined = log;
+    if (joined != null) {
+      joined.scrub(throttleBytes);
     }
   }
 

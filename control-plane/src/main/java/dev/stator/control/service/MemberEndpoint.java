@@ -54,7 +54,7 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
 
   @Override
   public void fetchState(FetchStateRequest request, StreamObserver<StateChunk> observer) {
-    StateSender.start(state, (ServerCallStreamObserver<StateChunk>) observer);
+    StateSender.start(state::writeTo, (ServerCallStreamObserver<StateChunk>) observer);
   }
 
   @Override

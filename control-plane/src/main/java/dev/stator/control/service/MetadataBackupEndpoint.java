@@ -59,7 +59,7 @@ public final class MetadataBackupEndpoint
   public void fetchMetadata(FetchMetadataRequest request, StreamObserver<StateChunk> observer) {
     try {
       if (leadership.confirm() >= 0 && !state.metadata().image().clusterId().isEmpty()) {
-        StateSender.start(state, (ServerCallStreamObserver<StateChunk>) observer);
+        StateSender.start(state::writeTo, (ServerCallStreamObserver<StateChunk>) observer);
         return;
       }
     } catch (InterruptedException e) {

@@ -39,6 +39,7 @@ final class PropertyAccess {
       List.of(
           ControlPlaneMembers.KEY,
           RestorePoint.KEY,
+          "scrub/",
           ClusterSetting.STARTUP_PREFIX,
           EncryptionState.PREFIX);
 

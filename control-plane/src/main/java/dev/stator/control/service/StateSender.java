@@ -1,8 +1,8 @@
 package dev.stator.control.service;
 
 import com.google.protobuf.ByteString;
-import dev.stator.control.metadata.MetadataState;
 import dev.stator.proto.wire.StateChunk;
+import dev.stator.runtime.file.DurableFile;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.BufferedOutputStream;
@@ -22,14 +22,14 @@ final class StateSender extends OutputStream {
   }
 
   /** Returns at once. The transfer ends when it is complete or the call's deadline cancels it. */
-  static void start(MetadataState state, ServerCallStreamObserver<StateChunk> call) {
+  static void start(DurableFile.Content state, ServerCallStreamObserver<StateChunk> call) {
     var sender = new StateSender(call);
     call.setOnReadyHandler(sender.callChanged::release);
     call.setOnCancelHandler(sender.callChanged::release);
     Thread.ofVirtual().name("state-sender").start(() -> sender.send(state));
   }
 
-  private void send(MetadataState state) {
+  private void send(DurableFile.Content state) {
     try {
       var out = new BufferedOutputStream(this, CHUNK_BYTES);
       state.writeTo(out);

@@ -72,7 +72,8 @@ class JobsTest extends ControlPlaneFixture {
     assertEquals(Set.of("n1", "n2"), nodes.holders(4));
     control.settle();
     assertWell(4, Set.of("n1", "n2", "n3"), "the child");
-    assertFalse(nodes.hasNothing("n3", 4), "it joined like a new member");
+    assertFalse(nodes.hasNothing("n3", 4), "it has a copy");
+    assertFalse(nodes.hasLeft("n3", 4), "the child never had only two voters");
     assertWell(1, Set.of("n1", "n2", "n4"), "the parent");
     assertEquals(List.of(), nodes.broken());
   }

@@ -194,6 +194,17 @@ public final class FakeControlPlane implements ReconcileContext {
       }
 
       @Override
+      public OrderResult seedReplica(
+          NodeRecord node, PartitionRecord partition, List<PeerAddress> voters) {
+        return effect(() -> nodes.seedReplica(node, partition, voters));
+      }
+
+      @Override
+      public OrderResult stopReplica(NodeRecord node, long partitionId, String why) {
+        return effect(() -> nodes.stopReplica(node, partitionId, why));
+      }
+
+      @Override
       public OrderResult removeReplica(NodeRecord node, long partitionId) {
         return effect(() -> nodes.removeReplica(node, partitionId));
       }

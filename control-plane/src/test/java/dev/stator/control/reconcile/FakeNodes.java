@@ -40,6 +40,8 @@ public final class FakeNodes implements OrderClient {
   private final Map<String, Set<Long>> removed = new HashMap<>();
 
   private final Set<String> left = new HashSet<>();
+  private final Map<String, Long> changedDigests = new HashMap<>();
+  private Runnable onVerify = () -> {};
   private int answersLate;
   private @Nullable OrderResult answerToChange;
   private boolean changesStall;
@@ -87,6 +89,24 @@ public final class FakeNodes implements OrderClient {
     if (group != null) {
       elect(group, nodeId);
     }
+  }
+
+  synchronized void reopen(String nodeId, long partitionId) {
+    stopped.getOrDefault(nodeId, new TreeSet<>()).remove(partitionId);
+  }
+
+  /** The voter has no record of the partition, as if it had missed the split that created it. */
+  synchronized void forget(String nodeId, long partitionId) {
+    replicas.getOrDefault(nodeId, new TreeSet<>()).remove(partitionId);
+  }
+
+  /** The replica has other rows until it is rebuilt. */
+  public synchronized void changeRows(String nodeId, long partitionId, long digest) {
+    changedDigests.put(nodeId + "/" + partitionId, digest);
+  }
+
+  synchronized void onVerify(Runnable action) {
+    onVerify = action;
   }
 
   public synchronized boolean isStopped(String nodeId, long partitionId) {
@@ -183,6 +203,22 @@ public final class FakeNodes implements OrderClient {
   }
 
   @Override
+  public synchronized OrderResult seedReplica(
+      NodeRecord node, PartitionRecord partition, List<PeerAddress> voters) {
+    long id = partition.partitionId();
+    String source = voters.getFirst().nodeId();
+    return up(source) && holds(source, id) && !isStopped(source, id)
+        ? createReplica(node, partition, voters, true)
+        : new OrderResult.Refused(source + " cannot be copied");
+  }
+
+  @Override
+  public synchronized OrderResult stopReplica(NodeRecord node, long partitionId, String why) {
+    damage(node.nodeId(), partitionId);
+    return new OrderResult.Done();
+  }
+
+  @Override
   public synchronized OrderResult removeReplica(NodeRecord node, long partitionId) {
     if (!up(node.nodeId())) {
       return new OrderResult.Unreachable("down");
@@ -193,12 +229,14 @@ public final class FakeNodes implements OrderClient {
     }
     replicas.getOrDefault(node.nodeId(), new TreeSet<>()).remove(partitionId);
     stopped.getOrDefault(node.nodeId(), new TreeSet<>()).remove(partitionId);
+    changedDigests.remove(node.nodeId() + "/" + partitionId);
     removed.computeIfAbsent(node.nodeId(), absent -> new TreeSet<>()).add(partitionId);
     return new OrderResult.Done();
   }
 
   @Override
   public synchronized Verification verify(NodeRecord node, long partitionId, long verifyId) {
+    onVerify.run();
     return new Verification(atLeader(node, partitionId, group -> new OrderResult.Done()), 1);
   }
 
@@ -209,7 +247,13 @@ public final class FakeNodes implements OrderClient {
       return null;
     }
     return holds(node.nodeId(), partitionId) && !isStopped(node.nodeId(), partitionId)
-        ? new ReplicaDigest(true, true, 1, partitionId, 1, "")
+        ? new ReplicaDigest(
+            true,
+            true,
+            1,
+            changedDigests.getOrDefault(node.nodeId() + "/" + partitionId, partitionId),
+            1,
+            "")
         : ReplicaDigest.pending(false, 0);
   }
 

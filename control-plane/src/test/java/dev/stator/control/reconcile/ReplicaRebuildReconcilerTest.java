@@ -83,6 +83,29 @@ class ReplicaRebuildReconcilerTest extends ControlPlaneFixture {
   }
 
   @Test
+  void aReplicaThatReopensDuringTheCheckIsKept() throws InterruptedException {
+    cluster(3);
+    nodes.damage("n2", 1);
+    nodes.onVerify(() -> nodes.reopen("n2", 1));
+    control.rounds(10);
+    assertFalse(nodes.isStopped("n2", 1));
+    assertFalse(nodes.hasLeft("n2", 1));
+  }
+
+  @Test
+  void aStoppedReplicaIsRebuiltWhenAnotherHasMissedASplit() throws InterruptedException {
+    cluster(3);
+    nodes.forget("n3", 1);
+    nodes.damage("n2", 1);
+    group(1).leader = null;
+    control.settle();
+    assertFalse(nodes.isStopped("n2", 1));
+    assertFalse(nodes.hasLeft("n3", 1), "the majority needs its vote");
+    assertWell(1, Set.of("n1", "n2", "n3"), "after the rebuild");
+    assertEquals(List.of(), nodes.broken());
+  }
+
+  @Test
   void aReplicaThatNeedsANewerReleaseIsNotRebuilt() throws InterruptedException {
     cluster(3);
     assertEquals(1, dueAfterStop("checksum mismatch"));

@@ -45,12 +45,14 @@ final class InternalCalls {
           RecoveryService/AbandonedReplicas RecoveryService/PlanRecovery
           RegionComparisonService/CheckDrained RegionComparisonService/SummarizeRange
           ReplicaRecoveryService/AbandonedReplicas ReplicaRecoveryService/InspectReplicas
+          ScrubService/FetchComparedState ScrubService/MemberDigest
           TailService/FollowTail
           """);
 
   /** The caller sends these once, and examines the state before it sends another. */
   static final Set<String> NEVER_RETRIED =
-      names("MetadataBackupService/RestoreMetadata NodeService/StopReplica");
+      names(
+          "MetadataBackupService/RestoreMetadata NodeService/StopReplica ScrubService/RepairMember");
 
   /** Only a partition's own leader proposes these commands, so no RPC carries them. */
   static final Set<String> NEVER_SENT =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.AdminClient;
 import dev.stator.control.ControlPlane;
+import dev.stator.control.reconcile.Keys;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PropertyChange;
@@ -25,6 +26,9 @@ import dev.stator.model.trigger.TriggerOptions;
 import dev.stator.model.trigger.TriggerSpec;
 import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.proto.cluster.FencingToken;
+import dev.stator.proto.cluster.OrderResult;
+import dev.stator.proto.cluster.RunningDigest;
 import dev.stator.proto.cluster.TableChange;
 import dev.stator.proto.cluster.TableChangeCodec;
 import dev.stator.proto.upgrade.UpgradeStatus;
@@ -37,6 +41,8 @@ import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.control.KeysClient;
 import dev.stator.rpc.control.MembershipClient;
 import dev.stator.rpc.control.PropertiesClient;
+import dev.stator.rpc.control.ScrubClient;
+import dev.stator.rpc.node.NodeUnreachableException;
 import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
@@ -104,6 +110,53 @@ class LostControlRepliesTest extends LostRepliesFixture {
     try (var admin = new AdminClient(List.of(leader.serviceAddress()))) {
       assertEquals(List.of(job), admin.jobs());
     }
+  }
+
+  @Test
+  @LosesReplies({
+    "ScrubService/CompareMembers",
+    "NodeService/CompareDigest",
+    "NodeService/SeedReplica"
+  })
+  void repeatedComparisonsAndSeedOrdersLeaveReplicasServing() throws Exception {
+    var cluster = start(CONFIG);
+    cluster.createTable();
+    assertTrue(new ScrubClient(cluster.client).compareMembers(true).getFirst().index() > 0);
+
+    var partition = cluster.member.image().partitionOf(cluster.rowKey("a"));
+    var node = cluster.admin.node(cluster.member.image().nodes().get("n1"), Await.TIMEOUT);
+    var token = new FencingToken(Long.MAX_VALUE, 0, "n1");
+    var voters = cluster.member.image().nodes().values().stream().map(Keys::peer).toList();
+    Await.until(
+        "the replica exists",
+        () -> node.seedReplica(token, partition, voters) instanceof OrderResult.Done);
+    Await.until(
+        "a wrong digest has reached the replica",
+        () -> {
+          try {
+            long id = partition.partitionId();
+            var own = node.compareDigest(id, new RunningDigest(Long.MAX_VALUE, 0), false);
+            var wrong = new RunningDigest(own.index(), own.digest() + 1);
+            return own.index() >= 0 && own.equals(node.compareDigest(id, wrong, true));
+          } catch (NodeUnreachableException lost) {
+            return false;
+          }
+        });
+    Await.until(
+        "the majority has confirmed the replica, so it can lead",
+        () -> {
+          cluster
+              .member
+              .image()
+              .nodes()
+              .values()
+              .forEach(each ->
+                  cluster
+                      .admin
+                      .node(each, Await.TIMEOUT)
+                      .transferLeadership(partition.partitionId(), "n1"));
+          return "n1".equals(cluster.admin.snapshot().servingLeader(partition.partitionId()));
+        });
   }
 
   /** The table stays empty, so the trigger sends nothing. */

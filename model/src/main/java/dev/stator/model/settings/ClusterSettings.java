@@ -20,6 +20,7 @@ public final class ClusterSettings {
               FeedSettings.ALL,
               ReplicationSettings.ALL,
               BackupSettings.ALL,
+              ScrubSettings.ALL,
               AuditSettings.ALL)
           .flatMap(List::stream)
           .toList();

@@ -13,13 +13,14 @@ import dev.stator.proto.wire.EndedStreamMessage;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * Encodes a cluster map as a sequence of small messages, one at a time. Protobuf merges
  * concatenated messages, so the chunks written back to back are also one valid message. {@link
- * ImageAssembler} decodes them.
+ * ImageAssembler} decodes them. Equal maps give equal bytes, which members compare.
  */
 public final class ImageChunks implements Iterator<ClusterImageMessage> {
   /** A chunk ends with the first record that reaches this size. */
@@ -36,11 +37,11 @@ public final class ImageChunks implements Iterator<ClusterImageMessage> {
 
   public ImageChunks(ClusterImage image) {
     this.image = image;
-    this.nodes = image.nodes().values().iterator();
+    this.nodes = new TreeMap<>(image.nodes()).values().iterator();
     this.partitions = image.partitions().values().iterator();
     this.properties = image.properties().entrySet().iterator();
     this.tables = image.tables().values().iterator();
-    this.endedStreams = image.endedStreams().values().iterator();
+    this.endedStreams = new TreeMap<>(image.endedStreams()).values().iterator();
   }
 
   @Override

@@ -165,7 +165,11 @@ public record LogCommand(
     }
   }
 
-  /** Makes every replica compute a digest of its rows at this entry. */
+  /**
+   * Makes every replica compute a digest of its rows at this entry.
+   *
+   * @param verifyId negative for a scrub, which reads at a limited rate
+   */
   public record Verify(long verifyId) implements Body {}
 
   /**

@@ -9,12 +9,14 @@ import dev.stator.proto.cluster.NodeCodec;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.cluster.PeerAddress;
+import dev.stator.proto.cluster.RunningDigest;
 import dev.stator.proto.cluster.VersionedResult;
 import dev.stator.proto.cluster.WireBytes;
 import dev.stator.proto.heat.HeatCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.MergeCodec;
 import dev.stator.proto.wire.ChangeVotersRequest;
+import dev.stator.proto.wire.CompareDigestRequest;
 import dev.stator.proto.wire.CopyPartitionReply;
 import dev.stator.proto.wire.CopyPartitionRequest;
 import dev.stator.proto.wire.CreateReplicaRequest;
@@ -29,6 +31,7 @@ import dev.stator.proto.wire.NodeStatusRequest;
 import dev.stator.proto.wire.OrderReply;
 import dev.stator.proto.wire.ProposeCommandRequest;
 import dev.stator.proto.wire.RemoveReplicaRequest;
+import dev.stator.proto.wire.SeedReplicaRequest;
 import dev.stator.proto.wire.SeesLeaderRequest;
 import dev.stator.proto.wire.SplitPartitionRequest;
 import dev.stator.proto.wire.StopReplicaRequest;
@@ -72,6 +75,18 @@ public final class NodeClient {
             .setCampaign(campaign)
             .build();
     return order(node -> node.createReplica(request));
+  }
+
+  /** Creates a voter's first replica as a copy of the first of {@code voters}. */
+  public OrderResult seedReplica(
+      FencingToken token, PartitionRecord partition, List<PeerAddress> voters) {
+    var request =
+        SeedReplicaRequest.newBuilder()
+            .setToken(NodeCodec.encode(token))
+            .setPartition(ClusterCodec.encode(partition))
+            .addAllVoters(voters.stream().map(NodeCodec::encode).toList())
+            .build();
+    return order(node -> node.seedReplica(request));
   }
 
   public OrderResult removeReplica(FencingToken token, long partitionId) {
@@ -309,6 +324,24 @@ public final class NodeClient {
           reply.getBroken(),
           reply.getReadBytes());
     });
+  }
+
+  /**
+   * Returns the replica's running digest at the index of {@code own}, or its newest if it is not
+   * that far.
+   *
+   * @param dispute whether a replica that differs must stop serving until a majority confirms it
+   */
+  public RunningDigest compareDigest(long partitionId, RunningDigest own, boolean dispute) {
+    var request =
+        CompareDigestRequest.newBuilder()
+            .setPartitionId(partitionId)
+            .setIndex(own.index())
+            .setDigest(own.digest())
+            .setDispute(dispute)
+            .build();
+    var reply = query(() -> withDeadline().compareDigest(request));
+    return new RunningDigest(reply.getIndex(), reply.getDigest());
   }
 
   public NodeReport status() {

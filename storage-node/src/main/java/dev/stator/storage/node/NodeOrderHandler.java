@@ -7,6 +7,7 @@ import dev.stator.proto.cluster.NodeIdentity;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.cluster.PeerAddress;
+import dev.stator.proto.cluster.RunningDigest;
 import dev.stator.proto.cluster.VersionedResult;
 import dev.stator.replication.RatisReplication;
 import dev.stator.rpc.node.NodeClient.Backfill;
@@ -44,6 +45,7 @@ final class NodeOrderHandler implements NodeOrders {
   private final ReplicaLifecycle lifecycle;
   private final ReplicaReports reports;
   private final LeaderAdminHandler leaders;
+  private final ReplicaSeeder seeder;
   private final SplitCoordinator splits;
   private final MergeCoordinator merges;
   private final GsiScheduler indexes;
@@ -57,6 +59,7 @@ final class NodeOrderHandler implements NodeOrders {
       ReplicaReports reports,
       List<FeatureService> services,
       LeaderAdminHandler leaders,
+      ReplicaSeeder seeder,
       Failpoints failpoints) {
     this.node = node;
     this.replicas = replicas;
@@ -64,6 +67,7 @@ final class NodeOrderHandler implements NodeOrders {
     this.lifecycle = new ReplicaLifecycle(node, replicas, resources, failpoints);
     this.reports = reports;
     this.leaders = leaders;
+    this.seeder = seeder;
     this.splits = find(services, SplitCoordinator.class);
     this.merges = find(services, MergeCoordinator.class);
     this.indexes = find(services, GsiScheduler.class);
@@ -82,6 +86,13 @@ final class NodeOrderHandler implements NodeOrders {
   public OrderResult createReplica(
       FencingToken token, PartitionRecord partition, List<PeerAddress> peers, boolean campaign) {
     return lifecycle.create(token, partition, peers, campaign);
+  }
+
+  @Override
+  public OrderResult seedReplica(
+      FencingToken token, PartitionRecord partition, List<PeerAddress> voters) {
+    var refused = lifecycle.checkToken(token, partition.partitionId());
+    return refused == null ? seeder.seed(token, partition, voters) : refused;
   }
 
   @Override
@@ -182,6 +193,18 @@ final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
+  public RunningDigest compareDigest(long partitionId, RunningDigest other, boolean dispute) {
+    var replica = replicas.get(partitionId);
+    if (replica == null) {
+      return RunningDigest.UNKNOWN;
+    }
+    if (dispute) {
+      replica.state().digests().dispute(other, "another replica's");
+    }
+    return replica.state().digests().upTo(other.index());
+  }
+
+  @Override
   public NodeReport report() {
     return reports.report();
   }
@@ -194,7 +217,10 @@ final class NodeOrderHandler implements NodeOrders {
   @Override
   public SnapshotSender.@Nullable Source copyable(long partitionId) {
     var replica = replicas.get(partitionId);
-    if (replica == null || replica.state().range() == null) {
+    // A copy of a disputed replica would count as a second opinion.
+    if (replica == null
+        || replica.state().range() == null
+        || replica.state().digests().isDisputed()) {
       return null;
     }
     // After a leader change, the fetcher catches up from another node's log.

@@ -82,7 +82,7 @@ final class ReplicaReports {
         partitionId,
         status.role(),
         status.leader(),
-        status.serving(),
+        status.serving() && !replica.state().digests().isDisputed(),
         status.term(),
         status.committedIndex(),
         status.appliedIndex(),

@@ -37,6 +37,8 @@ import dev.stator.storage.recovery.SurvivorPromoter;
 import dev.stator.storage.replica.Catalog;
 import dev.stator.storage.replica.PartialSnapshotSweeper;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.scrub.DisputeResolver;
+import dev.stator.storage.scrub.NodeScrubber;
 import dev.stator.storage.serving.CallResources;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.serving.WriteRefusal;
@@ -79,6 +81,8 @@ final class ServingNode implements AutoCloseable {
   private final TaskRunner tasks;
   private final TailPublisher tails;
   private final SnapshotFetcher fetcher;
+  private final NodeScrubber scrubber;
+  private final DisputeResolver disputes;
   private final DiskGuard disk;
   private final ClockGuard clock;
   private final ClockConfirmer confirmer;
@@ -189,10 +193,15 @@ final class ServingNode implements AutoCloseable {
             : null;
     var all = new ArrayList<>(featureServices);
     all.add(heat);
+    this.scrubber = new NodeScrubber(replicas, folder.versionFile());
+    this.disputes = new DisputeResolver(identity.nodeId(), replicas, channels);
+    all.add(scrubber);
+    all.add(disputes);
     if (encryption != null) {
       all.add(encryption);
     }
     this.services = List.copyOf(all);
+    var seeder = new ReplicaSeeder(replicas, fetcher, resources);
     this.orders =
         new NodeOrderHandler(
             identity,
@@ -202,11 +211,13 @@ final class ServingNode implements AutoCloseable {
             reports,
             services,
             new LeaderAdminHandler(replicas, snapshots),
+            seeder,
             failpoints);
     closing.add(verifier::shutdownNow);
     closing.add(calls);
     closing.add(replicas);
     closing.add(replication);
+    closing.add(seeder);
     var tailMemory = config.memory().account(MemoryUse.CHANGE_TAIL);
     this.tails = closing.add(new TailPublisher(this::tailReplicas, tailMemory));
     var stores = closing.add(new ObjectStores(config.objectStore()));
@@ -227,20 +238,24 @@ final class ServingNode implements AutoCloseable {
       boolean hasBase,
       StoreResources resources,
       ExecutorService verifier) {
-    return features.stateMachine(
-        new ReplicaEnvironment(
-            partitionId,
-            replica,
-            hasBase,
-            resources,
-            config.memory().account(MemoryUse.DEDUPLICATION),
-            new GuardedReplicaClock(clock),
-            fetcher,
-            verifier,
-            fault -> stop(partitionId, fault),
-            () -> services.forEach(FeatureService::replicaReshaped),
-            Limits.ITEM_COLLECTION_BYTES_MAX,
-            failpoints));
+    var state =
+        features.stateMachine(
+            new ReplicaEnvironment(
+                partitionId,
+                replica,
+                hasBase,
+                resources,
+                config.memory().account(MemoryUse.DEDUPLICATION),
+                new GuardedReplicaClock(clock),
+                fetcher,
+                verifier,
+                fault -> stop(partitionId, fault),
+                () -> services.forEach(FeatureService::replicaReshaped),
+                Limits.ITEM_COLLECTION_BYTES_MAX,
+                failpoints));
+    scrubber.attach(state);
+    disputes.attach(state);
+    return state;
   }
 
   /**

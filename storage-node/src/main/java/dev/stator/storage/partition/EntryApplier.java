@@ -25,12 +25,13 @@ final class EntryApplier {
   private final ReplicaEnvironment environment;
   private final PartitionCore core;
   private final CommandTable commands;
-  private final DigestHistory digests = new DigestHistory();
+  private final DigestHistory digests;
   private int semanticsVersion;
   private RowFamilies families;
   private long lastJumpMillis;
 
-  EntryApplier(ReplicaEnvironment environment, PartitionCore core) {
+  EntryApplier(ReplicaEnvironment environment, PartitionCore core, DigestHistory digests) {
+    this.digests = digests;
     this.environment = environment;
     this.core = core;
     this.commands = new CommandTable(() -> core.ownership().frozen());
@@ -38,10 +39,7 @@ final class EntryApplier {
     this.families = core.features().families().atVersion(semanticsVersion);
     this.lastJumpMillis =
         StoredLong.decode(core.store().get(Bytes.wrap(CoreFamilies.CLOCK_JUMP.key())), 0);
-    var position = core.store().position();
-    if (position.digestIndex() >= 0) {
-      digests.remember(position.digestIndex(), position.digest());
-    }
+    digests.reset(core.store().position());
   }
 
   /** Opens the features. Reads can start when this returns. */
@@ -88,7 +86,7 @@ final class EntryApplier {
       List<LogCommand> entryCommands,
       ApplyContext.Start start,
       Consumer<StoredPosition> onCommit) {
-    digests.compare(stamp.digestIndex(), stamp.digest());
+    digests.compare(stamp.digestIndex(), stamp.digest(), semanticsVersion);
     var entry =
         new ApplyContext(
             position,

@@ -19,6 +19,7 @@ import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.ReplicaFolder;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.table.TableAccess;
+import dev.stator.storage.verify.DigestHistory;
 import dev.stator.storage.verify.Verifications;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,6 +49,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   private final FeatureSet features;
   private final StoreOpener opener;
   private final Verifications verifications;
+  private final DigestHistory digests;
   private final ValueCodec codec;
   private final LogKeys logKeys;
   private final ApplyMeter meter = new ApplyMeter();
@@ -65,6 +67,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     this.codec = environment.resources().codec();
     this.logKeys = new LogKeys(environment.folder());
     this.opener = new StoreOpener(environment);
+    this.digests = new DigestHistory(environment.partitionId(), environment.folder());
     this.verifications =
         new Verifications(environment.background(), environment.onFault(), System::nanoTime);
   }
@@ -117,7 +120,8 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
         boolean unused = store.position().index() < 0 || store.isBase();
         logKeys.open(unused && !store.keys().hasPlainValues(), codec.clusterKeyId());
       }
-      var opened = new EntryApplier(environment, new PartitionCore(store, features, reader));
+      var opened =
+          new EntryApplier(environment, new PartitionCore(store, features, reader), digests);
       opened.open(parent, verifications);
       applier = opened;
       applied = store.position();
@@ -147,6 +151,9 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
 
   @Override
   public byte[] stamp() {
+    if (digests.isDisputed()) {
+      throw new IllegalStateException("a disputed replica proposes nothing");
+    }
     var now = applied;
     long millis = physicalMillis();
     boolean afterJump =
@@ -340,6 +347,14 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
    */
   public long pollVerification(long verifyId) {
     return verifications.poll(verifyId);
+  }
+
+  public Verifications verifications() {
+    return verifications;
+  }
+
+  public DigestHistory digests() {
+    return digests;
   }
 
   public StoredPosition applied() {

@@ -6,6 +6,7 @@ import dev.stator.proto.cluster.FencingToken;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.cluster.PeerAddress;
+import dev.stator.proto.cluster.RunningDigest;
 import dev.stator.proto.cluster.VersionedResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
@@ -65,6 +66,12 @@ public interface NodeOrders {
   Verification verify(long partitionId, long verifyId);
 
   ReplicaDigest digestAt(long partitionId, long verifyId);
+
+  /** See {@link dev.stator.rpc.node.NodeClient#compareDigest}. */
+  RunningDigest compareDigest(long partitionId, RunningDigest other, boolean dispute);
+
+  /** See {@link dev.stator.rpc.node.NodeClient#seedReplica}. */
+  OrderResult seedReplica(FencingToken token, PartitionRecord partition, List<PeerAddress> voters);
 
   NodeReport report();
 

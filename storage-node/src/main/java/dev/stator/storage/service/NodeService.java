@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.stator.model.Bytes;
 import dev.stator.proto.cluster.ClusterCodec;
 import dev.stator.proto.cluster.NodeCodec;
+import dev.stator.proto.cluster.RunningDigest;
 import dev.stator.proto.heat.HeatCodec;
 import dev.stator.proto.wire.ChangeVotersRequest;
+import dev.stator.proto.wire.CompareDigestReply;
+import dev.stator.proto.wire.CompareDigestRequest;
 import dev.stator.proto.wire.CopyPartitionReply;
 import dev.stator.proto.wire.CopyPartitionRequest;
 import dev.stator.proto.wire.CreateReplicaRequest;
@@ -24,6 +27,7 @@ import dev.stator.proto.wire.NodeStatusRequest;
 import dev.stator.proto.wire.OrderReply;
 import dev.stator.proto.wire.ProposeCommandRequest;
 import dev.stator.proto.wire.RemoveReplicaRequest;
+import dev.stator.proto.wire.SeedReplicaRequest;
 import dev.stator.proto.wire.SeesLeaderReply;
 import dev.stator.proto.wire.SeesLeaderRequest;
 import dev.stator.proto.wire.ShipIndexRowsReply;
@@ -75,6 +79,18 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                     ClusterCodec.decode(request.getPartition()),
                     NodeCodec.decodePeers(request.getPeersList()),
                     request.getCampaign())));
+  }
+
+  @Override
+  public void seedReplica(SeedReplicaRequest request, StreamObserver<OrderReply> reply) {
+    answer(
+        reply,
+        node ->
+            NodeCodec.encode(
+                node.seedReplica(
+                    NodeCodec.decode(request.getToken()),
+                    ClusterCodec.decode(request.getPartition()),
+                    NodeCodec.decodePeers(request.getVotersList()))));
   }
 
   @Override
@@ -249,6 +265,21 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
               .setRows(digest.rows())
               .setBroken(digest.broken())
               .setReadBytes(digest.readBytes())
+              .build();
+        });
+  }
+
+  @Override
+  public void compareDigest(
+      CompareDigestRequest request, StreamObserver<CompareDigestReply> reply) {
+    answer(
+        reply,
+        node -> {
+          var other = new RunningDigest(request.getIndex(), request.getDigest());
+          var own = node.compareDigest(request.getPartitionId(), other, request.getDispute());
+          return CompareDigestReply.newBuilder()
+              .setIndex(own.index())
+              .setDigest(own.digest())
               .build();
         });
   }

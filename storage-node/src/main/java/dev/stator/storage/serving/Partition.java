@@ -38,6 +38,11 @@ public final class Partition implements CallHandler {
 
   @Override
   public CompletableFuture<StorageReply> call(StorageCall call) {
+    if (state.digests().isDisputed()) { // INV-7
+      return CompletableFuture.completedFuture(
+          new StorageReply.Unavailable(
+              "the replicas of the partition differ, and no majority has confirmed this one yet"));
+    }
     return handler.call(call);
   }
 

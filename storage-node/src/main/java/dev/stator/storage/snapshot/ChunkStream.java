@@ -1,6 +1,7 @@
 package dev.stator.storage.snapshot;
 
 import dev.stator.proto.wire.SnapshotChunk;
+import dev.stator.runtime.concurrent.Throttle;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class ChunkStream {
       long bytesPerSecond,
       LongSupplier nanoTime) {
     this.observer = observer;
-    this.throttle = new Throttle(bytesPerSecond);
+    this.throttle = new Throttle(() -> bytesPerSecond);
     this.nanoTime = nanoTime;
     observer.setOnReadyHandler(changed::release);
     observer.setOnCancelHandler(() -> abort("the fetcher disconnected"));

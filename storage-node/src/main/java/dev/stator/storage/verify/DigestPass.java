@@ -32,6 +32,7 @@ final class DigestPass implements AutoCloseable {
   /** The first row of this phase that the previous step left out, or null at its start or end. */
   private @Nullable Bytes nextKey;
 
+  private long fileOffset;
   private long budgetBytes;
   private long digest;
   private long rows;
@@ -43,7 +44,7 @@ final class DigestPass implements AutoCloseable {
     this.range = range;
   }
 
-  /** Reads about {@code bytes}, or at least one row or file. Returns true when the pass is done. */
+  /** Reads about {@code bytes}, or at least one row. Returns true when the pass is done. */
   boolean step(long bytes) {
     budgetBytes = bytes;
     if (phase == Phase.METADATA) {
@@ -61,11 +62,21 @@ final class DigestPass implements AutoCloseable {
       }
     }
     while (budgetBytes > 0 && !files.isEmpty()) {
-      var file = files.remove();
-      file.verifyChecksums();
-      count(file.bytes());
+      readFile(files.element());
     }
     return phase == Phase.FILES && files.isEmpty();
+  }
+
+  private void readFile(SstFile file) {
+    long length = Math.min(budgetBytes, file.bytes() - fileOffset);
+    if (fileOffset + length < file.bytes()) {
+      file.prefetch(fileOffset, length);
+      fileOffset += length;
+    } else {
+      files.remove().verifyChecksums();
+      fileOffset = 0;
+    }
+    count(length);
   }
 
   private Bytes resumeAt(Bytes firstKey) {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each pass pins a snapshot, so a replica runs at most two: one for an operator and one for the
  * control plane. A pass is cancelled when its requester stops polling. None of this affects apply.
+ *
+ * <p>A replica also runs one scrub pass, which has a negative ID. It has its own thread and a
+ * limited rate, so it never delays the other two.
  */
 public final class Verifications {
   static final long STEP_BYTES = 8 << 20;
+  static final long SCRUB_STEP_BYTES = 1 << 20;
   static final int PASSES_MAX = 2;
 
   /** A pass that has not been polled for this long is cancelled. */
@@ -71,14 +76,31 @@ public final class Verifications {
   private final LongSupplier nanoTime;
   private final Map<Long, Verified> results = new LinkedHashMap<>();
   private final Map<Long, Task> tasks = new HashMap<>();
+  private volatile Executor scrubExecutor;
+  private volatile LongConsumer scrubThrottle = _ -> {};
 
   /**
    * @param onFault called when the store is corrupt
    */
   public Verifications(Executor executor, Consumer<Throwable> onFault, LongSupplier nanoTime) {
     this.executor = executor;
+    this.scrubExecutor = executor;
     this.onFault = onFault;
     this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Sets where scrub passes run.
+   *
+   * @param throttleBytes called after each step with the bytes that it read; may block
+   */
+  public void scrubWith(Executor executor, LongConsumer throttleBytes) {
+    scrubExecutor = executor;
+    scrubThrottle = throttleBytes;
+  }
+
+  private static boolean isScrub(long verifyId) {
+    return verifyId < 0;
   }
 
   /** Starts a pass, unless its ID is known or two others are being polled. Never blocks. */
@@ -91,7 +113,9 @@ public final class Verifications {
       long verifyId, long index, PartitionStore store, StoredRange range, Set<Integer> withoutKey) {
     Task task;
     synchronized (this) {
-      if (tasks.containsKey(verifyId) || results.containsKey(verifyId) || !makeRoom()) {
+      if (tasks.containsKey(verifyId)
+          || results.containsKey(verifyId)
+          || !makeRoom(isScrub(verifyId))) {
         return;
       }
       // A pass that was never polled, as after a log replay, can be replaced at once.
@@ -107,14 +131,17 @@ public final class Verifications {
     schedule(task);
   }
 
-  private boolean makeRoom() {
-    if (tasks.size() >= PASSES_MAX) {
-      tasks.values().stream()
+  private boolean makeRoom(boolean scrub) {
+    var sameKind = tasks.values().stream().filter(task -> isScrub(task.verifyId) == scrub).toList();
+    if (scrub) {
+      sameKind.forEach(this::cancel);
+    } else if (sameKind.size() >= PASSES_MAX) {
+      sameKind.stream()
           .filter(task -> unpolledFor(task, RECENTLY_POLLED))
           .min(Comparator.comparingLong(task -> task.index))
           .ifPresent(this::cancel);
     }
-    return tasks.size() < PASSES_MAX;
+    return sameKind.stream().filter(task -> !task.cancelled).count() < PASSES_MAX;
   }
 
   private boolean unpolledFor(Task task, Duration time) {
@@ -153,7 +180,7 @@ public final class Verifications {
 
   private void schedule(Task task) {
     try {
-      executor.execute(() -> step(task));
+      (isScrub(task.verifyId) ? scrubExecutor : executor).execute(() -> step(task));
     } catch (RejectedExecutionException closing) {
       cancel(task);
     }
@@ -163,10 +190,12 @@ public final class Verifications {
     if (!beginStep(task)) {
       return;
     }
+    boolean scrub = isScrub(task.verifyId);
+    long readBefore = task.pass.readBytes();
     boolean more = false;
     Verified result = null;
     try {
-      more = !task.pass.step(STEP_BYTES);
+      more = !task.pass.step(scrub ? SCRUB_STEP_BYTES : STEP_BYTES);
       result = more ? null : verified(task, "");
     } catch (StoreClosedException closing) {
       result = null;
@@ -177,6 +206,9 @@ public final class Verifications {
       onFault.accept(corruption);
     } finally {
       endStep(task, more, result);
+    }
+    if (scrub) {
+      scrubThrottle.accept(task.pass.readBytes() - readBefore);
     }
     if (more) {
       schedule(task);

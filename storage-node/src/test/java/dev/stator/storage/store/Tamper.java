@@ -2,6 +2,7 @@ package dev.stator.storage.store;
 
 import dev.stator.model.Bytes;
 import dev.stator.storage.row.CoreFamilies;
+import dev.stator.storage.row.StoredPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,17 @@ public final class Tamper {
     bytes[100 + (int) (behind * bytes.length)] ^= 1;
     Files.write(file, bytes);
     return file;
+  }
+
+  /** Changes the running digest, as if the replica had applied an entry differently. */
+  public static void changeDigest(Path store) throws IOException {
+    try (var resources = StoreResources.open(16 << 20, 8 << 20);
+        var opened = PartitionStore.open(store, resources)) {
+      var at = opened.position();
+      opened.pass(
+          new StoredPosition(at.term(), at.index(), at.clock(), at.digestIndex(), at.digest() + 1));
+      opened.flush();
+    }
   }
 
   /** Flips a bit of the first item's last byte; returns the item's row key. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -121,6 +122,30 @@ class VerificationsTest {
     assertNull(replica.passes.result(1));
     assertNotNull(replica.passes.result(2));
     assertEquals(0, replica.snapshots());
+  }
+
+  @Test
+  void aScrubReadsRowsAndFilesInThrottledStepsAndDelaysNoOtherPass() throws IOException {
+    var replica = replica(10);
+    replica.replica.current().flush();
+    var scrubSteps = new ArrayDeque<Runnable>();
+    var throttled = new LongSummaryStatistics();
+    replica.passes.scrubWith(scrubSteps::add, throttled);
+    for (long id : new long[] {-1, -2, 1, 2}) {
+      replica.verify(id);
+      assertEquals(0, replica.passes.poll(id));
+    }
+    assertEquals(-1, replica.passes.poll(-1), "a new scrub replaces the last");
+    runAll();
+    assertNotNull(replica.passes.result(2));
+    assertEquals(0, throttled.getCount());
+
+    while (!scrubSteps.isEmpty()) {
+      scrubSteps.remove().run();
+    }
+    assertNotNull(replica.passes.result(-2));
+    assertTrue(throttled.getSum() >= 2 * 10 * ROW_BYTES, throttled.toString());
+    assertTrue(throttled.getMax() < Verifications.SCRUB_STEP_BYTES + 2 * ROW_BYTES);
   }
 
   private void runAll() {

@@ -1,0 +1,116 @@
+package dev.stator.storage.node;
+
+import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.proto.cluster.FencingToken;
+import dev.stator.proto.cluster.OrderResult;
+import dev.stator.proto.cluster.PeerAddress;
+import dev.stator.replication.Faults;
+import dev.stator.runtime.file.DurableFile;
+import dev.stator.storage.replica.CatalogEntry;
+import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.snapshot.SnapshotFetcher;
+import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.store.StoreResources;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+/**
+ * Creates the replica of a voter that never had one, as a copy of another replica. Thread-safe.
+ *
+ * <p>A voter that missed a split cannot rely on the child's leader: if another replica stops, there
+ * is none until this voter votes. It may vote at once: without a catalog entry or a tombstone it
+ * has never voted or acknowledged an entry, and the copy holds only committed entries, like any
+ * snapshot (I2).
+ */
+final class ReplicaSeeder implements AutoCloseable {
+  private final Replicas replicas;
+  private final SnapshotFetcher fetcher;
+  private final StoreResources resources;
+  private final Map<Long, Future<OrderResult>> copies = new HashMap<>();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("seed-", 0).daemon().factory());
+
+  ReplicaSeeder(Replicas replicas, SnapshotFetcher fetcher, StoreResources resources) {
+    this.replicas = replicas;
+    this.fetcher = fetcher;
+    this.resources = resources;
+  }
+
+  /** Starts to copy the first voter's replica, or returns the state of the copy. */
+  synchronized OrderResult seed(
+      FencingToken token, PartitionRecord partition, List<PeerAddress> voters) {
+    long id = partition.partitionId();
+    var earlier = copies.get(id);
+    if (isKnown(id) && (earlier == null || earlier.isDone())) {
+      copies.remove(id);
+      return replicas.get(id) != null
+          ? new OrderResult.Done()
+          : new OrderResult.Refused(
+              "This node has had a replica of partition " + id + ", so it can only join");
+    }
+    var entry = new CatalogEntry(id, token.term(), token.step(), partition, voters, true);
+    var copy = copies.computeIfAbsent(id, _ -> threads.submit(() -> copy(entry)));
+    if (!copy.isDone()) {
+      return new OrderResult.Working("copying from " + voters.getFirst().nodeId());
+    }
+    copies.remove(id);
+    return copy.state() == Future.State.SUCCESS
+        ? copy.resultNow()
+        : new OrderResult.Refused(Faults.describe(copy.exceptionNow()));
+  }
+
+  private boolean isKnown(long partitionId) {
+    return replicas.catalog().get(partitionId) != null || replicas.hasBase(partitionId);
+  }
+
+  private OrderResult copy(CatalogEntry entry) throws IOException {
+    long id = entry.partitionId();
+    var folder = replicas.folderOf(id);
+    // Outside the replica's directory, which a split or another order may create meanwhile.
+    var copy = folder.root().resolveSibling(id + ".seed");
+    try {
+      fetcher.fetch(id, Replicas.peer(entry.peers().getFirst()), copy);
+      if (!hasVoters(copy, entry.peers())) {
+        return new OrderResult.Refused("The voters of partition " + id + " differ from the map's");
+      }
+      synchronized (replicas.lifecycleLock()) {
+        if (!isKnown(id)) {
+          replicas.remove(id); // left by an interrupted attempt
+          folder.removeLeftovers();
+          folder.importBases(copy);
+          folder.adopt(copy);
+          replicas.catalog().put(entry);
+          replicas.open(entry);
+        }
+      }
+      return new OrderResult.Done();
+    } finally {
+      DurableFile.delete(copy);
+    }
+  }
+
+  /** The new replica has no log, so the given voters must be those at the copy's position. */
+  private boolean hasVoters(Path copy, List<PeerAddress> expected) throws IOException {
+    try (var store = PartitionStore.open(copy, resources)) {
+      var voters = store.voters();
+      return voters != null
+          && !voters.changing()
+          && Set.copyOf(voters.nodeIds())
+              .equals(expected.stream().map(PeerAddress::nodeId).collect(Collectors.toSet()));
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    threads.close();
+  }
+}

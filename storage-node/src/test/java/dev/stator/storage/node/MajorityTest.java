@@ -1,0 +1,158 @@
+package dev.stator.storage.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.settings.ScrubSettings;
+import dev.stator.proto.cluster.OrderResult;
+import dev.stator.proto.cluster.PeerAddress;
+import dev.stator.proto.cluster.ReplicaReport;
+import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.log.LogCommand;
+import dev.stator.storage.fixture.Commands;
+import dev.stator.storage.store.ReplicaFolder;
+import dev.stator.storage.store.Tamper;
+import dev.stator.testing.Await;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/**
+ * INV-7: a majority decides which replica is correct, and a voter without a replica can complete
+ * one.
+ */
+@NullMarked
+class MajorityTest extends StorageNodesFixture {
+  @Test
+  void aDivergedLeaderStopsAndIsRebuiltFromItsFollowers() throws Exception {
+    divergeLeader();
+    put("after", 2);
+    Await.until("the leader has stopped", () -> !replica("na").alive());
+    assertTrue(replica("na").fault().contains("differs from the majority"), replica("na").fault());
+    assertEquals(Commands.item("after", 2), get("after"));
+
+    // The new replica replays the entry with the wrong digest.
+    changeVoters(peers().stream().filter(peer -> !peer.nodeId().equals("na")).toList());
+    assertEquals(new OrderResult.Done(), client("na").removeReplica(token("na"), 1));
+    assertInstanceOf(
+        OrderResult.Refused.class,
+        client("na").seedReplica(token("na"), partition(), peers()),
+        "it has voted before");
+    assertEquals(
+        new OrderResult.Done(),
+        client("na").createReplica(token("na"), partition(), List.of(), false));
+    changeVoters(peers());
+    lead("na");
+    assertEquals(Commands.item("after", 2), get("after"));
+    assertVerifiedEqual(1, 3);
+  }
+
+  @Test
+  void twoReplicasThatDifferServeNothingUntilTheThirdDecides() throws Exception {
+    divergeLeader();
+    stopNode("nc");
+    Await.until(
+        "both are disputed",
+        () -> {
+          nodes.keySet().forEach(id -> client(id).verify(1, 2));
+          return isDisputed("na") && isDisputed("nb");
+        });
+    stopNode("na");
+    startNode("A");
+    Await.until("the dispute has survived the restart", () -> isDisputed("na"));
+    assertNull(
+        call(
+            new StorageCall.Get(
+                1, Commands.TABLE.tableId(), Commands.row(Commands.TABLE, "before"), false)));
+    assertTrue(replica("na").alive() && replica("nb").alive());
+
+    startNode("C");
+    Await.until("the diverged replica has stopped", () -> !replica("na").alive());
+    put("after", 2);
+    assertEquals(Commands.item("before", 1), get("before"));
+  }
+
+  @Test
+  void aSeededVoterRestoresTheMajority() throws Exception {
+    for (String id : List.of("na", "nb")) {
+      client(id).createReplica(token(id), partition(), peers(), id.equals("nb"));
+    }
+    propose(new LogCommand.SetTable(Commands.TABLE));
+    put("before", 1);
+    client("nb").stopReplica(1, "damaged");
+
+    Await.until(
+        "nc has a copy",
+        () ->
+            client("nc").seedReplica(token("nc"), partition(), peers())
+                instanceof OrderResult.Done);
+    assertEquals(
+        new OrderResult.Done(), client("nc").seedReplica(token("nc"), partition(), peers()));
+    put("after", 2);
+    stopNode("nb");
+    restartAll();
+    assertEquals(Commands.item("before", 1), get("before"));
+    assertVerifiedEqual(1, 2);
+  }
+
+  @Test
+  void theScrubRepairsASmallFileOfARunningNode() throws Exception {
+    createPartition();
+    var catalog = root.resolve("A").resolve("catalog");
+    publishVersion(ScrubSettings.SINCE_VERSION);
+    Await.until(
+        "the catalog has a copy", () -> Files.exists(catalog.resolveSibling("catalog.copy")));
+    Files.delete(catalog);
+    var interval = ScrubSettings.INTERVAL.set("1s");
+    publish(ClusterProperties.EMPTY.with(interval.key(), interval.value()));
+    Await.until("the catalog is restored", () -> Files.exists(catalog));
+  }
+
+  /** Makes na the leader, with a digest that no entry has carried yet. */
+  private void divergeLeader() throws Exception {
+    createPartition();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.SINCE_VERSION));
+    propose(new LogCommand.SetTable(Commands.TABLE));
+    put("before", 1);
+    assertVerifiedEqual(100, 3);
+    stopNode("na");
+    Tamper.changeDigest(new ReplicaFolder(root.resolve("A/partitions/1")).current());
+    startNode("A");
+    lead("na");
+  }
+
+  private void lead(String id) {
+    Await.until(
+        id + " leads",
+        () -> {
+          client(leader()).transferLeadership(1, id);
+          return leader().equals(id);
+        });
+  }
+
+  private void changeVoters(List<PeerAddress> voters) {
+    Await.until(
+        "the voters have changed",
+        () -> {
+          String leader = leader();
+          return client(leader).changeVoters(token(leader), 1, voters) instanceof OrderResult.Done;
+        });
+  }
+
+  private ReplicaReport replica(String id) {
+    return client(id).status().replicas().getFirst();
+  }
+
+  private boolean isDisputed(String id) {
+    return Objects.equals(
+        1.0,
+        Objects.requireNonNull(metrics.get(id))
+            .getSampleValue(
+                "stator_node_replicas_disputed", new String[] {"node"}, new String[] {id}));
+  }
+}
