@@ -138,7 +138,7 @@ public final class Trial {
   }
 
   private void begin() throws IOException {
-    cluster.begin(PARTITION, SimulatedDisk.EVERYTHING);
+    cluster.begin(PARTITION, SimulatedDisk.EVERYTHING, world.semanticsVersion());
     var initialVoters = INITIAL_NODES.stream().map(SimulatedNode::peer).toList();
     for (var node : INITIAL_NODES) {
       var member = new SimulatedNode(node, world);

@@ -59,7 +59,7 @@ final class DedupTable implements AutoCloseable {
    * rows from expiring. It is removed, which is safe because leaders reject a deadline so far
    * ahead.
    */
-  private static final long LIFETIME_MILLIS_MAX = 3_600_000;
+  private static final long LIFETIME_MILLIS_MAX = 86_400_000;
 
   private record Id(long upper, long lower) {
     static Id of(Bytes requestId) {

@@ -72,8 +72,8 @@ public final class ClusterHistory {
   }
 
   /** Adds the initial partition. */
-  public void begin(long partitionId, StoredRange range) {
-    var model = new PartitionModel(range, other -> get(other).model());
+  public void begin(long partitionId, StoredRange range, int semanticsVersion) {
+    var model = new PartitionModel(range, semanticsVersion, other -> get(other).model());
     enter(new PartitionHistory(partitionId, null, -1, model, this, violations), -1);
   }
 

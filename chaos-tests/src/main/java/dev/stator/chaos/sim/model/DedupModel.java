@@ -28,11 +28,13 @@ public final class DedupModel {
   private final Deque<Segment> segments = new ArrayDeque<>();
   private final List<Result> ofCurrentEntry = new ArrayList<>();
   private final Set<Bytes> expired = new HashSet<>();
+  private long heldUntilMillis = -1;
 
   void copyFrom(DedupModel parent) {
     byRequest.putAll(parent.byRequest);
     segments.addAll(parent.segments);
     addExpiredOf(parent);
+    heldUntilMillis = parent.heldUntilMillis;
   }
 
   void addExpiredOf(DedupModel other) {
@@ -58,13 +60,20 @@ public final class DedupModel {
     return expired.contains(requestId);
   }
 
+  /** Lets nothing expire until this time. */
+  void holdUntil(long millis) {
+    heldUntilMillis = millis;
+  }
+
   void endEntry(long clockMillis) {
     if (!ofCurrentEntry.isEmpty()) {
       long until = ofCurrentEntry.stream().mapToLong(Result::untilMillis).max().orElseThrow();
       segments.add(new Segment(until, List.copyOf(ofCurrentEntry)));
       ofCurrentEntry.clear();
     }
-    while (!segments.isEmpty() && segments.getFirst().untilMillis < clockMillis) {
+    while (clockMillis > heldUntilMillis
+        && !segments.isEmpty()
+        && segments.getFirst().untilMillis < clockMillis) {
       for (var result : segments.remove().results) {
         byRequest.computeIfPresent(
             result.requestId, (_, last) -> last.index == result.index ? null : last);

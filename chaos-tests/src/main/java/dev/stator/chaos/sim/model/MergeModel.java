@@ -178,6 +178,7 @@ public final class MergeModel {
         model.remember(done.requestId(), done.untilMillis(), done.rowKey(), done.outcome());
       }
     }
+    model.holdRequests();
     now.outcomes = all.size();
     now.copies++;
     return true;

@@ -56,6 +56,7 @@ public final class PartitionModel {
 
   private static final long REMEMBERED_AFTER_MILLIS = 20_000;
   private static final long REMEMBERED_WITHOUT_LIMIT_MILLIS = 600_000;
+  private static final long HELD_AFTER_MERGE_MILLIS = 30_000;
 
   /** A split was prepared here. */
   private record Prepared(long index, Bytes at) {}
@@ -74,6 +75,7 @@ public final class PartitionModel {
   private final List<Change> changes = new ArrayList<>();
   private final LongFunction<PartitionModel> others;
   private final MergeModel merging = new MergeModel();
+  private final int semanticsVersion;
   private long index;
   private long clock;
   private long clockOfBase;
@@ -81,14 +83,16 @@ public final class PartitionModel {
   /**
    * @param others models of other partitions, by id
    */
-  public PartitionModel(StoredRange range, LongFunction<PartitionModel> others) {
+  public PartitionModel(
+      StoredRange range, int semanticsVersion, LongFunction<PartitionModel> others) {
+    this.semanticsVersion = semanticsVersion;
     this.range = range;
     this.others = others;
   }
 
   /** Creates a child: the parent's state before the split entry, limited to the child's range. */
   private PartitionModel(PartitionModel parent, StoredRange range) {
-    this(range, parent.others);
+    this(range, parent.semanticsVersion, parent.others);
     voters = parent.voters;
     parent.rows.forEach((key, row) -> {
       if (range.contains(key)) {
@@ -305,6 +309,13 @@ public final class PartitionModel {
     dedup.add(new DedupModel.Result(requestId, index, untilMillis, rowKey, outcome));
   }
 
+  /** From version 3, records that another clock has dated delay all expiry. */
+  void holdRequests() {
+    if (semanticsVersion >= 3) {
+      dedup.holdUntil((clock >> 18) + HELD_AFTER_MERGE_MILLIS);
+    }
+  }
+
   public MergeModel merging() {
     return merging;
   }
@@ -343,6 +354,7 @@ public final class PartitionModel {
     rows.keySet().removeIf(key -> dropped.contains(tableOf(key)));
     prepared = null;
     raiseClock(commit.facts().clock());
+    holdRequests();
   }
 
   private boolean hasKeysOf(Map.Entry<Integer, Long> table) {
