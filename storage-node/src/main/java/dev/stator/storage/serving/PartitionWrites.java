@@ -122,11 +122,9 @@ final class PartitionWrites {
       return null;
     }
     long nowMillis = state.physicalMillis();
-    if (nowMillis >= earliestMillis) {
+    // A node whose clock is not trusted refuses the write anyway.
+    if (nowMillis == 0 || nowMillis >= earliestMillis) {
       return null;
-    }
-    if (nowMillis == 0) {
-      return new StorageReply.NotLeader(null);
     }
     return log.servingTerm() == 0
         ? new StorageReply.NotLeader(log.status().leader())

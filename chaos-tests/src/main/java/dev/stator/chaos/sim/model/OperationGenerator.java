@@ -24,7 +24,9 @@ public final class OperationGenerator {
   private static final int NUMBERS = 8;
   private static final int RETRYABLE_MAX = 64;
   private static final long TIMEOUT_MILLIS = 60;
-  private static final long HOUR_MILLIS = 3_600_000;
+
+  /** Longer than a clock jump, but within the minute that a leader accepts. */
+  private static final long LONG_TIMEOUT_MILLIS = 55_000;
 
   /** A near TTL is at most this far from the client's clock. */
   public static final int NEAR_TTL_SECONDS_MAX = 3;
@@ -116,7 +118,8 @@ public final class OperationGenerator {
 
   private Invocation fresh(long nowMillis) {
     boolean longDeadline = random.nextInt(5) == 0;
-    long notAfter = nowMillis + (longDeadline ? HOUR_MILLIS : random.nextLong(TIMEOUT_MILLIS));
+    long notAfter =
+        nowMillis + (longDeadline ? LONG_TIMEOUT_MILLIS : random.nextLong(TIMEOUT_MILLIS));
     var id = ByteBuffer.allocate(16).putLong(random.nextLong()).putLong(++requests).array();
     var invocation = Invocation.of(write(nowMillis), Bytes.wrap(id), notAfter);
     if (retryable.size() < RETRYABLE_MAX) {
