@@ -134,12 +134,7 @@ class SnapshotTest {
 
   @Test
   void aDamagedSstFileIsNotSentAndStopsItsReplica() throws Exception {
-    source.current().store().prepareSplit(); // flushes, and pauses compactions
-    try (var files = Files.newDirectoryStream(source.folder().current(), "*.sst")) {
-      for (Path file : files) {
-        FileDamage.FLIP_BIT.applyAt(file, 10);
-      }
-    }
+    damageNextCheckpoint("*.sst", FileDamage.FLIP_BIT);
     assertThrows(IOException.class, transfer::fetch);
     assertEquals(0, transfer.sentDataBytes());
     assertEquals(1, source.faults.size());
@@ -148,17 +143,7 @@ class SnapshotTest {
   @ParameterizedTest
   @EnumSource
   void aDamagedOutgoingCheckpointIsReplaced(FileDamage damage) throws Exception {
-    transfer.wire =
-        chunk -> {
-          var checkpoint = source.folder().outgoing().resolve(chunk.getManifest().getSnapshot());
-          transfer.wire = later -> later;
-          try (var files = Files.newDirectoryStream(checkpoint, "MANIFEST-*")) {
-            damage.applyAt(files.iterator().next(), 100);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-          return chunk;
-        };
+    damageNextCheckpoint("MANIFEST-*", damage);
     assertThrows(IOException.class, transfer::fetch);
     target.crash();
     transfer.fetch();
@@ -211,6 +196,22 @@ class SnapshotTest {
     source.apply(command(new LogCommand.RaiseSemanticsVersion(2)));
     transfer.fetch();
     assertEquals(2, transfer.manifest().getSemanticsVersion());
+  }
+
+  private void damageNextCheckpoint(String glob, FileDamage damage) {
+    transfer.wire =
+        chunk -> {
+          var checkpoint = source.folder().outgoing().resolve(chunk.getManifest().getSnapshot());
+          transfer.wire = later -> later;
+          try (var files = Files.newDirectoryStream(checkpoint, glob)) {
+            for (Path file : files) {
+              damage.applyAt(file, 10);
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return chunk;
+        };
   }
 
   private void assertRows() {
