@@ -205,8 +205,9 @@ final class DedupTable implements AutoCloseable {
       return;
     }
     long nowMillis = entry.clockMillis();
+    // After an entry without a timestamp, the partition clock can be far behind a correct deadline.
     long latestMillis =
-        entry.semanticsVersion() >= HybridClock.JUMP_RULES_VERSION
+        entry.physicalMillis() != 0 && entry.semanticsVersion() >= HybridClock.JUMP_RULES_VERSION
             ? nowMillis + LIFETIME_MILLIS_MAX
             : Long.MAX_VALUE;
     for (long expired;
