@@ -83,7 +83,7 @@ final class MemberAdmission {
         if (!(rejoins && greeting.leads() && knows(greeting))) {
           refuseLost(greeting);
         }
-        if (greeting.leads()) {
+        if (greeting.leads() && (!folder.rejoining() || isLearner(greeting))) {
           folder.noteAdmitted(greeting.generation());
           return;
         }
@@ -131,6 +131,11 @@ final class MemberAdmission {
       }
     }
     Thread.sleep(POLL_INTERVAL);
+  }
+
+  /** A leader of an earlier release can record a new directory without taking the vote away. */
+  private boolean isLearner(Greeting greeting) {
+    return knows(greeting) && !greeting.votes();
   }
 
   private boolean knows(Greeting greeting) {

@@ -32,7 +32,7 @@ record MemberContext(
     Leadership leadership,
     NodeReports reports,
     ClusterClock clock) {
-  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(1_500);
+  static final Duration PROBE_TIMEOUT = Duration.ofMillis(1_500);
 
   /** Locks the data directory. It does not open the log. */
   static MemberContext open(ControlPlaneConfig config, Closing closing) throws IOException {
@@ -44,7 +44,8 @@ record MemberContext(
             config.memberId(), configuredMembers(config, folder), folder::noteMembers);
     var client = new MemberClient(config.memberId(), channels::to);
     var history = new MapHistory();
-    var reports = new NodeReports(System::nanoTime, System::currentTimeMillis);
+    var reports =
+        new NodeReports(System::nanoTime, System::currentTimeMillis, config.electionTimeout());
     var clock =
         new ClusterClock(
             System::currentTimeMillis,

@@ -10,13 +10,16 @@ import dev.stator.model.Bytes;
 import dev.stator.model.membership.ControlPlaneMember;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.replication.Peer;
+import dev.stator.rpc.control.ClusterHeader;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
+import dev.stator.rpc.control.GenerationHeader;
 import dev.stator.rpc.control.MembershipClient;
 import dev.stator.rpc.membership.JoinRequest;
 import dev.stator.rpc.membership.MemberDescription;
 import dev.stator.rpc.membership.MemberProbe;
 import dev.stator.runtime.grpc.GrpcChannels;
+import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -60,9 +63,17 @@ final class MemberStartup {
         new MemberAdmission(
             folder,
             directory,
-            new MemberClient(config.memberId(), channels::to),
+            new MemberClient(
+                config.memberId(),
+                address -> folder.rejoining() ? ownChannel(address) : channels.to(address)),
             config.rejoins() || !config.join().isEmpty(),
             awaitsRestore);
+  }
+
+  /** Returns a channel that members of another cluster, or from before a restore, do not answer. */
+  private Channel ownChannel(String address) {
+    return GenerationHeader.attach(
+        ClusterHeader.attach(channels.to(address), folder.clusterId()), folder.generation());
   }
 
   /** Whether the log may be opened without {@link #awaitAdmission}. */
@@ -85,9 +96,10 @@ final class MemberStartup {
   /** Waits until the other members have a leader, and so have every committed entry. */
   MemberDescription awaitOtherLeader() throws InterruptedException {
     String own = folder.clusterId();
+    var ownProbe = new MemberProbe(this::ownChannel, MemberContext.PROBE_TIMEOUT);
     while (true) {
       var leader =
-          probe.describeAny(
+          ownProbe.describeAny(
               directory.others().stream().map(Peer::serviceAddress).toList(),
               each -> each.leads() && (own.isEmpty() || own.equals(each.clusterId())));
       if (leader != null) {

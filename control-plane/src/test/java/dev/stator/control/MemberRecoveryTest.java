@@ -10,9 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.proto.cluster.Registration;
+import dev.stator.proto.wire.GreetReply;
+import dev.stator.proto.wire.GreetRequest;
 import dev.stator.proto.wire.JoinMemberRequest;
+import dev.stator.proto.wire.MemberServiceGrpc;
 import dev.stator.proto.wire.MembershipServiceGrpc;
 import dev.stator.replication.Peer;
+import dev.stator.rpc.control.ClusterHeader;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.membership.MemberProbe;
 import dev.stator.runtime.file.DamagedFileException;
@@ -24,10 +28,12 @@ import dev.stator.testing.Slow;
 import dev.stator.testing.TestPorts;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -97,6 +103,56 @@ class MemberRecoveryTest {
     try (var data = MemberFolder.open(config)) {
       assertTrue(data.started());
       assertEquals(attempt, data.folderId());
+    }
+  }
+
+  @Test
+  void theLogIsKeptUntilTheLeaderOfTheSameClusterHasTakenTheVote() throws Exception {
+    var cluster = new AtomicReference<>("other");
+    var votes = new AtomicBoolean();
+    var calls = new AtomicLong();
+    var leader =
+        new MemberServiceGrpc.MemberServiceImplBase() {
+          @Override
+          public void greet(GreetRequest request, StreamObserver<GreetReply> observer) {
+            observer.onNext(
+                GreetReply.newBuilder()
+                    .setLeads(true)
+                    .setKnownFolderId(request.getFolderId())
+                    .setVotes(votes.get())
+                    .build());
+            observer.onCompleted();
+          }
+        };
+    var services =
+        ClusterHeader.check(
+            () -> {
+              calls.incrementAndGet();
+              return cluster.get();
+            },
+            leader);
+    try (var server = GrpcServer.start("127.0.0.1", 0, services)) {
+      var c1 = TestControlPlane.newPeer("c1");
+      var c2 = new Peer("c2", "127.0.0.1:" + TestPorts.reserve(), "127.0.0.1:" + server.port());
+      var members = List.of(c1, c2, TestControlPlane.newPeer("c3"));
+      var config = TestControlPlane.config(c1, folder, members, List.of(), false);
+      try (var data = MemberFolder.open(config)) {
+        data.noteRejoining(new Rejoin("own", ControlPlaneMembers.NONE));
+      }
+      var log = Files.createDirectories(folder.resolve("raft/earlier"));
+      try (var _ = ControlPlane.start(config)) {
+        Await.until("greetings", () -> calls.get() > 4 || Files.notExists(log));
+        assertTrue(Files.exists(log), "the leader belongs to another cluster");
+
+        votes.set(true);
+        cluster.set("own");
+        calls.set(0);
+        Await.until("more greetings", () -> calls.get() > 4 || Files.notExists(log));
+        assertTrue(Files.exists(log), "the member still votes");
+
+        votes.set(false);
+        Await.until("the deletion of the log", () -> Files.notExists(log));
+      }
     }
   }
 

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /** An index of the live nodes' latest replica reports, for one round. */
 final class ReplicaHealth {
-  /** A follower hears from its leader several times a second. */
-  private static final long LEADER_CONTACT_MILLIS_MAX = 5_000;
-
   /** Several seconds of a saturated partition, because two nodes report at different times. */
   private static final long LAG_ENTRIES_MAX = 20_000;
 
   /** By partition, then by node. */
   private final Map<Long, Map<String, ReplicaReport>> replicas = new HashMap<>();
 
+  private final long leaderSilenceMillisMax;
+
   ReplicaHealth(NodeReports reports) {
+    this.leaderSilenceMillisMax = reports.leaderSilenceMillisMax();
     for (var report : reports.latest()) {
       if (reports.alive(report.nodeId())) {
         for (var replica : report.replicas()) {
@@ -58,12 +58,12 @@ final class ReplicaHealth {
         .toList();
   }
 
-  private static boolean follows(ReplicaReport replica, ReplicaReport leader) {
+  private boolean follows(ReplicaReport replica, ReplicaReport leader) {
     var snapshot = replica.snapshot();
     boolean receiving =
         snapshot.queued() || (!snapshot.snapshotId().isEmpty() && snapshot.failure().isEmpty());
     return !receiving
-        && replica.leaderContactMillis() <= LEADER_CONTACT_MILLIS_MAX
+        && replica.leaderContactMillis() <= leaderSilenceMillisMax
         && leader.committedIndex() - replica.appliedIndex() <= LAG_ENTRIES_MAX;
   }
 

@@ -21,13 +21,29 @@ public final class NodeReports {
   /** A node that is silent for longer counts as gone. */
   public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
+  private static final long LEADER_SILENCE_MILLIS_MIN = 5_000;
+
+  private final Duration electionTimeout;
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
   private final Map<String, LastContact> contacts = new HashMap<>();
 
   public NodeReports(LongSupplier nanoTime, LongSupplier physicalMillis) {
+    this(nanoTime, physicalMillis, Duration.ofSeconds(1));
+  }
+
+  public NodeReports(LongSupplier nanoTime, LongSupplier physicalMillis, Duration electionTimeout) {
+    this.electionTimeout = electionTimeout;
     this.nanoTime = nanoTime;
     this.physicalMillis = physicalMillis;
+  }
+
+  /**
+   * Returns the longest leader silence that a healthy follower reports. An idle leader sends two
+   * heartbeats per election timeout.
+   */
+  public long leaderSilenceMillisMax() {
+    return Math.max(LEADER_SILENCE_MILLIS_MIN, electionTimeout.toMillis());
   }
 
   private record LastContact(long atNanos, ClockSamples clock, @Nullable NodeReport report) {}

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.Bytes;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.proto.cluster.ReplicaReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,14 @@ import org.junit.jupiter.api.Test;
 class NodeReportsTest {
   private final AtomicLong nanos = new AtomicLong();
   private final NodeReports reports = new NodeReports(nanos::get, () -> 1_000_000);
+
+  @Test
+  void aLongElectionTimeoutExtendsTheAllowedLeaderSilence() {
+    assertEquals(5_000, reports.leaderSilenceMillisMax());
+    assertEquals(
+        60_000,
+        new NodeReports(nanos::get, () -> 0, Duration.ofMinutes(1)).leaderSilenceMillisMax());
+  }
 
   @Test
   void aNodeLivesUntilItIsSilentForTenSeconds() {

@@ -33,7 +33,7 @@ public final class ClusterHeader implements ServerInterceptor {
   }
 
   /** Returns a channel that sends the header, unless {@code clusterId} is empty. */
-  static Channel attach(Channel channel, String clusterId) {
+  public static Channel attach(Channel channel, String clusterId) {
     if (clusterId.isEmpty()) {
       return channel;
     }
