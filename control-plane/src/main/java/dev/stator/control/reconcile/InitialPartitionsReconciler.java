@@ -156,8 +156,9 @@ public final class InitialPartitionsReconciler implements Reconciler {
 
   /**
    * Gives a replaced voter's place to its successor, because the group has no majority to start
-   * with. That is safe only if no remaining voter has taken part in an election. Each step replaces
-   * one voter, so that the voters stop changing as soon as replicas can be created.
+   * with. No remaining voter may have a replica: it could hold entries, and would refuse the
+   * successor its vote. Each step replaces one voter, so that the voters stop changing as soon as
+   * replicas can be created.
    */
   private static boolean replaceLostVoter(
       ReconcileContext context,
@@ -167,7 +168,7 @@ public final class InitialPartitionsReconciler implements Reconciler {
       throws InterruptedException {
     long id = partition.partitionId();
     for (var node : voters) {
-      if (node.replacedBy() == null && !hasNeverVoted(status(context, node), id)) {
+      if (node.replacedBy() == null && !lacksReplica(status(context, node), id)) {
         LOG.warn(
             "Partition {} cannot start: most of its nodes {} were replaced, and {} is down or has an earlier log. Start that node. If it is running and the cluster has no data yet, restart it with an empty --data",
             id,
@@ -183,11 +184,9 @@ public final class InitialPartitionsReconciler implements Reconciler {
         instanceof MetadataResult.Done;
   }
 
-  private static boolean hasNeverVoted(@Nullable NodeReport report, long partitionId) {
+  private static boolean lacksReplica(@Nullable NodeReport report, long partitionId) {
     return report != null
-        && report.replicas().stream()
-            .filter(replica -> replica.partitionId() == partitionId)
-            .allMatch(replica -> replica.alive() && replica.term() == 0);
+        && report.replicas().stream().noneMatch(replica -> replica.partitionId() == partitionId);
   }
 
   private static boolean createReplicas(

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * tables in their logs. It keeps the rules that real nodes keep, and remembers whoever broke one.
  */
 public final class FakeNodes implements OrderClient {
+  /** The Raft term that every replica reports. */
+  long term = 1;
+
   private final Map<String, Set<Long>> replicas = new HashMap<>();
   private final Map<Long, FakeGroup> groups = new TreeMap<>();
   private boolean refusesBackfills;
@@ -485,7 +488,7 @@ public final class FakeNodes implements OrderClient {
               leads ? "LEADER" : "FOLLOWER",
               group == null ? null : group.leader,
               leads,
-              1,
+              term,
               1,
               hasNothing(nodeId, partitionId) ? -1 : 1,
               group == null ? List.of() : List.copyOf(group.voters),

@@ -42,6 +42,7 @@ class InitialPartitionsReconcilerTest extends ControlPlaneFixture {
     var voters = List.copyOf(image().nodes().values());
     var third = voters.stream().filter(node -> node.nodeId().equals("n3")).findAny().orElseThrow();
     nodes.createReplica(third, partition(1), voters.stream().map(Keys::peer).toList(), false);
+    nodes.term = 0; // no election yet, but n3 knows only the earlier voters
     List.of(1, 2).forEach(this::replace);
     for (boolean down : List.of(true, false)) {
       nodes.stop("n3", down);
