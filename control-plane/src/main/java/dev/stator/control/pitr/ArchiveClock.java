@@ -2,12 +2,14 @@ package dev.stator.control.pitr;
 
 import dev.stator.control.capture.Capture;
 import dev.stator.control.capture.Round;
+import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.pitr.chain.ChainHead;
 import dev.stator.control.pitr.chain.Cuts;
 import dev.stator.control.pitr.chain.ManifestChain.Tip;
 import dev.stator.control.pitr.chain.TimeMark;
 import dev.stator.model.cluster.ClusterImage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +30,24 @@ final class ArchiveClock {
   /** Versions from correct clocks are less far ahead. */
   private static final long LEAD_MILLIS_MAX = 2_000;
 
+  /** After a sleep, versions can appear to be ahead until the next heartbeats arrive. */
+  private static final long LEAD_CONFIRMATION_MILLIS = 3_000;
+
+  /** Versions are not estimated between rounds that are further apart. */
+  private static final long ESTIMATE_MILLIS_MAX = 15_000;
+
+  /** Nodes keep the old time in versions for a while after a jump of over 30 days. */
+  private static final long LAG_MILLIS_MAX = Duration.ofDays(29).toMillis();
+
   /**
    * What a round adds to the chain, apart from its files.
    *
    * @param closedMillis 0 if the closed time does not advance
+   * @param hasGap whether the versions of the instants since the previous closed time are unknown
    */
-  record Progress(long closedMillis, @Nullable TimeMark mark) {
-    static final Progress NONE = new Progress(0, null);
+  record Progress(long closedMillis, @Nullable TimeMark mark, boolean hasGap) {
+    static final Progress NONE = new Progress(0, null, false);
+    static final Progress GAP = new Progress(0, null, true);
   }
 
   private record Barrier(long millis, long version) {}
@@ -51,6 +64,12 @@ final class ArchiveClock {
 
   private long reachedVersion;
 
+  /** The monotonic time since which all rounds have seen a lead, or 0. */
+  private long leadSeenMillis;
+
+  /** The time at which the latest confirmed lead ends, or 0. */
+  private long leadEndMillis;
+
   /** Whether the chain may have changes after its last mark. An idle table stores no marks. */
   private boolean hasUnmarkedChanges = true;
 
@@ -60,6 +79,7 @@ final class ArchiveClock {
     if (mark != null) {
       reachedVersion = mark.version();
       aheadUntilMillis.set(Cuts.closedMillis(mark.version()));
+      leadEndMillis = leadEnd(mark.version(), mark.millis());
     }
   }
 
@@ -69,6 +89,31 @@ final class ArchiveClock {
     long latest = Math.max(tip.head().closedMillis(), base == null ? 0 : base.fromMillis());
     var time = cluster.time();
     return supportsMarks() && time.isConfirmed() && latest > time.nowMillis() + RESET_MILLIS_MIN;
+  }
+
+  /** Whether the open span must end. Before version 3, that happens without a reset. */
+  boolean hasGoneBack(Tip tip) {
+    var time = cluster.time();
+    long closedMillis = tip.head().closedMillis();
+    return needsReset(tip)
+        || (time.isConfirmed()
+            && closedMillis > time.nowMillis() + RESET_MILLIS_MIN
+            && tip.state().openGapMillis(closedMillis) == 0);
+  }
+
+  /** A clock that is ahead runs at half speed. */
+  private static long leadEnd(long version, long nowMillis) {
+    return nowMillis + 2 * (Cuts.closedMillis(version) - nowMillis);
+  }
+
+  private void trackLead(long version, ClusterTime time) {
+    if (!observe(version, time.nowMillis()) || !time.isConfirmed()) {
+      leadSeenMillis = 0;
+    } else if (leadSeenMillis == 0) {
+      leadSeenMillis = cluster.monotonicMillis();
+    } else if (cluster.monotonicMillis() - leadSeenMillis >= LEAD_CONFIRMATION_MILLIS) {
+      leadEndMillis = leadEnd(version, time.nowMillis());
+    }
   }
 
   private boolean supportsMarks() {
@@ -113,19 +158,31 @@ final class ArchiveClock {
     }
     if (!supportsMarks()) {
       throw new IOException(
-          "A partition's clock is ahead, so new changes cannot be restored yet. Run `stator upgrade finalize`.");
+          "A partition's clock is ahead, so the table cannot be restored to the current time. Run `stator upgrade finalize`.");
     }
     return new Barrier(time.nowMillis(), cluster.currentVersion(capture.subscription()));
   }
 
   /** Returns the progress of the round that {@link #capture} has just returned. */
   Progress progress(Round round, long closedMillis) {
-    long now = cluster.nowMillis();
-    observe(Math.max(round.closed(), round.feed().closedVersionMax()), now);
+    var time = cluster.time();
+    long now = time.nowMillis();
+    trackLead(Math.max(round.closed(), round.feed().closedVersionMax()), time);
     hasUnmarkedChanges |= !round.files().isEmpty();
+    long roundMillis = Cuts.closedMillis(round.closed());
+    if (roundMillis > 0 && time.isConfirmed() && now - roundMillis > LAG_MILLIS_MAX) {
+      return Progress.GAP;
+    }
+    boolean wasAhead = leadEndMillis > closedMillis;
     if (now >= aheadUntilMillis.get()) {
       pending = null;
-      return new Progress(Cuts.closedMillis(round.closed()), null);
+      if (roundMillis > closedMillis) {
+        leadEndMillis = 0;
+      }
+      return new Progress(roundMillis, null, wasAhead && isInexact(closedMillis, roundMillis));
+    }
+    if (wasAhead && !supportsMarks()) {
+      return Progress.GAP;
     }
     boolean complete = isReached(current, round);
     var reached = complete ? current : isReached(pending, round) ? pending : null;
@@ -139,9 +196,14 @@ final class ArchiveClock {
         hasUnmarkedChanges
             ? new TimeMark(closedMillis, reachedVersion, reached.millis(), reached.version())
             : null;
+    boolean hasGap = isInexact(closedMillis, reached.millis());
     reachedVersion = reached.version();
     hasUnmarkedChanges = !complete || !round.files().isEmpty();
-    return new Progress(reached.millis(), mark);
+    return new Progress(reached.millis(), mark, hasGap);
+  }
+
+  private boolean isInexact(long fromMillis, long toMillis) {
+    return hasUnmarkedChanges && toMillis - fromMillis > ESTIMATE_MILLIS_MAX;
   }
 
   private static boolean isReached(@Nullable Barrier barrier, Round round) {

@@ -17,6 +17,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.feed.FeedSubscription;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.pitr.PitrArchive;
+import dev.stator.model.pitr.Window;
 import dev.stator.proto.pitr.PitrProperties;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class ArchiveWriter {
    */
   private static final long AHEAD_OF_MAP_MILLIS_MAX = Duration.ofMinutes(2).toMillis();
 
-  /** A round that advances the closed time by more follows an outage or a jump of the clocks. */
+  /** A time that gains more than this on the monotonic time has jumped. */
   private static final long STEP_MILLIS_MAX = 15_000;
 
   private static final long RETRY_MILLIS = 2_000;
@@ -60,12 +61,29 @@ final class ArchiveWriter {
   private volatile boolean needsSpan;
   private volatile long retryAtMillis;
 
+  /** The cluster's time at the latest round. */
+  private Reading lastRound;
+
+  /** The closed time when it last advanced. */
+  private Reading lastAdvance;
+
+  private record Reading(long millis, long monotonicMillis) {
+    boolean jumpedSince(Reading earlier) {
+      return millis - earlier.millis > monotonicMillis - earlier.monotonicMillis + STEP_MILLIS_MAX;
+    }
+  }
+
   private ArchiveWriter(PitrCluster cluster, ArchiveLayout layout, ManifestChain chain) {
     this.cluster = cluster;
     this.layout = layout;
     this.chain = chain;
     this.clock = new ArchiveClock(cluster, chain.tip().head());
     this.merger = new ChangeMerger(cluster, layout);
+    long closedMillis = chain.tip().head().closedMillis();
+    long gapMillis = chain.tip().state().openGapMillis(closedMillis);
+    this.lastAdvance = new Reading(closedMillis, cluster.monotonicMillis());
+    this.lastRound =
+        gapMillis == 0 ? lastAdvance : new Reading(gapMillis, cluster.monotonicMillis());
   }
 
   /**
@@ -122,6 +140,36 @@ final class ArchiveWriter {
     }
   }
 
+  /** Ends the span, and excludes the times that the clocks may have shown since their jump. */
+  private void endSpanAfterJump(boolean back) throws IOException {
+    lose(
+        back
+            ? "The cluster's clocks have gone back."
+            : "The cluster's clocks have returned to a later time.");
+    lastRound = new Reading(cluster.nowMillis(), cluster.monotonicMillis());
+    long elapsedMillis = lastRound.monotonicMillis() - lastAdvance.monotonicMillis();
+    var shown = new Window(lastRound.millis() - elapsedMillis, lastRound.millis());
+    long gapMillis =
+        back && hasGapAt(shown.fromMillis()) ? openGapMillis() : shown.fromMillis() + 1;
+    var consumer = Objects.requireNonNull(tip().state().consumer());
+    var key = openKey();
+    chain.update((state, next) ->
+        state
+            .withoutSkipped(shown)
+            .withNewSpan(next.closedMillis(), consumer, key)
+            .withGapFrom(gapMillis));
+  }
+
+  private long openGapMillis() {
+    var tip = tip();
+    return tip.state().openGapMillis(tip.head().closedMillis());
+  }
+
+  private boolean hasGapAt(long millis) {
+    long gapMillis = openGapMillis();
+    return gapMillis != 0 && gapMillis <= millis;
+  }
+
   Tip tip() {
     return chain.tip();
   }
@@ -161,8 +209,8 @@ final class ArchiveWriter {
     if (!needsSpan && !openKey().encrypted() && !cluster.keys().isCurrent(openKey(), table)) {
       lose("The cluster was secured, so the archive needs a key.");
     }
-    if (!needsSpan && clock.needsReset(tip())) {
-      lose("The cluster's clocks have gone back.");
+    if (clock.hasGoneBack(tip()) && (!needsSpan || (idle && !hasGapAt(now)))) {
+      endSpanAfterJump(/* back= */ true);
     }
     boolean canStart = idle && cluster.monotonicMillis() >= retryAtMillis;
     if (needsSpan) {
@@ -211,17 +259,46 @@ final class ArchiveWriter {
     long closedMillis = tip().head().closedMillis();
     var key = round.files().isEmpty() ? FileKey.NONE : cluster.keys().open(openKey());
     var progress = clock.progress(round, closedMillis);
-    if (progress.closedMillis() > closedMillis + STEP_MILLIS_MAX
-        && tip().state().wouldPassEarlierSpan(closedMillis, progress.closedMillis())) {
-      lose("The cluster's clocks have returned to a later time.");
-      progress = ArchiveClock.Progress.NONE;
+    var previous = lastRound;
+    lastRound = new Reading(cluster.nowMillis(), cluster.monotonicMillis());
+    if (lastRound.jumpedSince(previous)
+        && tip()
+            .state()
+            .wouldReplaceEarlierSpan(new Window(previous.millis(), lastRound.millis()))) {
+      endSpanAfterJump(/* back= */ false);
+      return round;
     }
+    recordGaps(progress, closedMillis);
     if (round.files().isEmpty() && progress.mark() == null) {
       chain.closeAt(progress.closedMillis());
     } else {
       chain.appendFiles(round.files(), progress.closedMillis(), progress.mark(), key);
     }
     return round;
+  }
+
+  /** Stores which instants a round cannot restore. It must precede the new closed time. */
+  private void recordGaps(ArchiveClock.Progress progress, long closedMillis) throws IOException {
+    if (progress.hasGap() && openGapMillis() == 0) {
+      LOG.warn(
+          "The restorable times of table {} have a gap after {}, because a partition's clock differs from the cluster's time",
+          tip().state().table().name(),
+          Instant.ofEpochMilli(closedMillis));
+      chain.update((state, _) -> state.withGap(closedMillis));
+    }
+    long millis = progress.closedMillis();
+    if (millis <= closedMillis) {
+      return;
+    }
+    var previous = lastAdvance;
+    lastAdvance = new Reading(millis, cluster.monotonicMillis());
+    if (openGapMillis() != 0) {
+      chain.update((state, _) -> state.withGapUntil(millis));
+    } else if (closedMillis > 0
+        && millis - closedMillis > STEP_MILLIS_MAX
+        && lastAdvance.jumpedSince(previous)) {
+      chain.update((state, _) -> state.withSkipped(new Window(closedMillis + 1, millis - 1)));
+    }
   }
 
   private void lose(String reason) {
@@ -312,13 +389,17 @@ final class ArchiveWriter {
       base = ManifestFiles.read(cluster.store(), layout.base(sequence), Base.class, fileKey);
     }
     var stored = base;
-    chain.update((state, next) ->
-        state.withBase(
-            new StoredBase(
-                sequence,
-                clock.baseMillis(stored.latestAsOf(), next.closedMillis()),
-                stored.rows(),
-                stored.bytes())));
+    chain.update((state, next) -> {
+      if (state.copying() != sequence) {
+        // The span has ended during the copy.
+        return state;
+      }
+      long closedMillis = next.closedMillis();
+      long fromMillis = clock.baseMillis(stored.latestAsOf(), closedMillis);
+      var added =
+          state.withBase(new StoredBase(sequence, fromMillis, stored.rows(), stored.bytes()));
+      return state.openGapMillis(closedMillis) == 0 ? added : added.withGapUntil(closedMillis + 1);
+    });
     LOG.info("Table {} has a new PITR base with {} items", table.name(), stored.rows());
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archives under wrong clocks. Restores are compared with the true times of the writes. */
@@ -113,6 +114,106 @@ class ArchiveClockTest {
     cluster.clusterVersion = 3;
     cluster.store(table);
     pitr.rounds(1);
+    assertRefused(table, instants);
+    assertRestores(table, write(table, 2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 60", "3, 60", "3, 200000"})
+  void historySurvivesAReturnInTwoSteps(int version, long minutesBehind)
+      throws IOException, InterruptedException {
+    cluster.clusterVersion = version;
+    var table = pitr.archivedTable("live", 1);
+    var instants = write(table, 3);
+    pitr.advance(Duration.ofHours(2));
+    instants.addAll(write(table, 3));
+    for (long error : List.of(-YEAR, -minutesBehind * MINUTE, 0L)) {
+      cluster.allAheadMillis = error;
+      write(table, 5);
+    }
+    instants.addAll(write(table, 2));
+    assertRestores(table, instants);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 3", "3, 3", "2, 40", "3, 40"})
+  void noRestoreOmitsWritesAfterACorrection(int version, int wrongRounds)
+      throws IOException, InterruptedException {
+    cluster.clusterVersion = version;
+    var table = pitr.archivedTable("live", 1);
+    var before = write(table, 2);
+    cluster.allAheadMillis = 2 * MINUTE;
+    var during = write(table, wrongRounds);
+    cluster.allAheadMillis = 0;
+    var refused = write(table, 1);
+    if (wrongRounds * ArchiveLoop.ROUND_INTERVAL_MILLIS < 2 * MINUTE) {
+      refused.addAll(during);
+    }
+    assertRefused(table, refused);
+
+    var after = write(table, 40);
+    pitr.rounds(20);
+    assertRefused(table, refused);
+    assertRestores(table, after.stream().filter(millis -> isOffered(table, millis)).toList());
+    assertRestores(table, before);
+    assertRestores(table, write(table, 2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 30, false", "2, 30, true", "3, 30, false", "3, 30, true", "3, 5, false"})
+  void anOutageDuringALeadIsAGap(int version, int rounds, boolean newLeader)
+      throws IOException, InterruptedException {
+    cluster.clusterVersion = version;
+    var table = pitr.archivedTable("live", 1);
+    var before = write(table, 2);
+    cluster.movePartitionClockAhead(Duration.ofMinutes(1));
+    write(table, 3);
+    cluster.unavailable.add("live");
+    var during = write(table, rounds);
+    cluster.unavailable.clear();
+    if (newLeader) {
+      pitr.failOver();
+    }
+    pitr.rounds(2);
+
+    assertRefused(table, during);
+    assertRestores(table, before);
+    assertRestores(table, write(table, 2));
+  }
+
+  @Test
+  void timesWithLaggingVersionsAreAGap() throws IOException, InterruptedException {
+    var table = pitr.archivedTable("live", 35);
+    var before = write(table, 2);
+    long asleep = cluster.nowMillis + 10_000;
+    long sleep = Duration.ofDays(31).toMillis();
+    cluster.allAheadMillis = sleep;
+    cluster.ignoredMillis = sleep;
+    var during = write(table, 4).stream().map(millis -> millis + sleep).toList();
+    cluster.ignoredMillis = 0;
+    pitr.failOver();
+    write(table, 2);
+
+    assertRefused(table, during);
+    assertRefused(table, List.of(asleep));
+    assertRestores(table, before);
+    assertEquals(
+        cluster.itemsBefore(table, Long.MAX_VALUE), pitr.restore(table, cluster.nowMillis + sleep));
+  }
+
+  @Test
+  void outagesDowntimeAndSleepLeaveNoGap() throws IOException, InterruptedException {
+    var table = pitr.archivedTable("live", 35);
+    cluster.unavailable.add("live");
+    var instants = write(table, 10);
+    cluster.unavailable.clear();
+    cluster.nowMillis += Duration.ofDays(2).toMillis();
+    pitr.failOver();
+    instants.addAll(write(table, 2));
+    cluster.allAheadMillis = Duration.ofDays(2).toMillis();
+    write(table, 2);
+
+    assertEquals(1, pitr.windows(table).size());
     assertRestores(table, instants);
   }
 
@@ -145,12 +246,18 @@ class ArchiveClockTest {
     return pitr.leader.loop().published(pitr.archives(table).getFirst().id()).head().sequence();
   }
 
+  private boolean isOffered(TableRecord table, long millis) {
+    return pitr.windows(table).stream().anyMatch(window -> window.contains(millis));
+  }
+
+  private void assertRefused(TableRecord table, List<Long> instants) {
+    assertEquals(List.of(), instants.stream().filter(millis -> isOffered(table, millis)).toList());
+  }
+
   private void assertRestores(TableRecord table, List<Long> instants)
       throws IOException, InterruptedException {
     for (long millis : instants) {
-      assertTrue(
-          pitr.windows(table).stream().anyMatch(window -> window.contains(millis)),
-          millis + " in " + pitr.windows(table));
+      assertTrue(isOffered(table, millis), millis + " in " + pitr.windows(table));
       pitr.assertRestores(table, millis);
     }
   }

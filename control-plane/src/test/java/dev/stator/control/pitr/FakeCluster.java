@@ -67,6 +67,9 @@ final class FakeCluster implements PitrCluster {
   /** The error of all clocks. */
   long allAheadMillis;
 
+  /** The part of a jump that versions ignore. */
+  long ignoredMillis;
+
   /** Whether the tables also have an idle partition whose clock is correct. */
   boolean hasSlowPartition;
 
@@ -193,7 +196,8 @@ final class FakeCluster implements PitrCluster {
   private long tick() {
     clock =
         Math.max(
-            clock + 1 + ((nowMillis - tickedMillis) << 17), (nowMillis + allAheadMillis) << 18);
+            clock + 1 + ((nowMillis - tickedMillis) << 17),
+            (nowMillis + allAheadMillis - ignoredMillis) << 18);
     tickedMillis = nowMillis;
     return clock;
   }

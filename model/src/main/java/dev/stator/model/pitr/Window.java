@@ -13,6 +13,10 @@ public record Window(long fromMillis, long toMillis) {
     return fromMillis <= millis && millis <= toMillis;
   }
 
+  public boolean overlaps(Window other) {
+    return fromMillis <= other.toMillis && other.fromMillis <= toMillis;
+  }
+
   public boolean isEmpty() {
     return toMillis < fromMillis;
   }

@@ -4,6 +4,7 @@ import dev.stator.archive.file.ArchiveKey;
 import dev.stator.control.pitr.chain.Span.StoredBase;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.pitr.Window;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,8 @@ public record ArchiveState(
     List<Span> spans) {
   /** Bounds the size of the state and of the archive's record, however often the feed overflows. */
   private static final int SPANS_MAX = 200;
+
+  private static final long RECOVERY_MILLIS_MIN = Duration.ofDays(1).toMillis();
 
   /**
    * A change feed consumer. Its name is stored before it is registered, so that it can always be
@@ -66,35 +69,31 @@ public record ArchiveState(
    */
   public List<Window> windows(long headClosedMillis) {
     var windows = new ArrayList<Window>();
-    long previousEnd = 0;
     for (var span : spans) {
       var window = span.window(headClosedMillis);
+      long gap = span.gapFromMillis();
       if (window != null) {
-        // A gap between two spans must not reveal an earlier span that extends beyond the gap.
         remove(
             windows,
-            previousEnd,
-            window.fromMillis(),
+            gap == 0 ? window.fromMillis() : Math.min(gap, window.fromMillis()),
             span.open() ? Long.MAX_VALUE : window.toMillis());
         windows.add(window);
-        previousEnd = window.toMillis();
+      } else if (span.open() && windows.stream().anyMatch(each -> each.fromMillis() < gap)) {
+        // One window must remain, because a deleted table's archive is discarded without any.
+        remove(windows, gap, Long.MAX_VALUE);
       }
     }
     windows.sort(Comparator.comparingLong(Window::fromMillis));
     return List.copyOf(windows);
   }
 
-  private static void remove(
-      List<Window> windows, long gapAfterMillis, long fromMillis, long toMillis) {
+  private static void remove(List<Window> windows, long fromMillis, long toMillis) {
     for (var window :
         windows.stream()
             .filter(each -> each.toMillis() >= fromMillis && each.fromMillis() <= toMillis)
             .toList()) {
       windows.remove(window);
-      var before =
-          new Window(
-              window.fromMillis(),
-              window.fromMillis() == gapAfterMillis + 1 ? gapAfterMillis : fromMillis - 1);
+      var before = new Window(window.fromMillis(), fromMillis - 1);
       if (!before.isEmpty()) {
         windows.add(before);
       }
@@ -105,17 +104,65 @@ public record ArchiveState(
   }
 
   /**
-   * Whether the open span would hide the rest of an earlier span if its closed time moved from one
-   * instant to another.
+   * Whether an earlier span would be hidden or expire early if the open span included a period that
+   * the clocks have skipped.
    */
-  public boolean wouldPassEarlierSpan(long fromMillis, long toMillis) {
-    var open = openSpan();
-    if (open == null || open.bases().isEmpty()) {
-      return false;
-    }
-    long start = Math.max(fromMillis, open.bases().getFirst().fromMillis());
+  public boolean wouldReplaceEarlierSpan(Window skipped) {
+    boolean isLong = skipped.toMillis() - skipped.fromMillis() > RECOVERY_MILLIS_MIN;
     return spans.stream()
-        .anyMatch(span -> span.closedMillis() > start && span.closedMillis() <= toMillis);
+        .filter(span -> span.closedMillis() > skipped.fromMillis())
+        .map(span -> span.window(0))
+        .anyMatch(window -> window != null && (isLong || window.overlaps(skipped)));
+  }
+
+  /** Returns the start of a gap that a wrong clock has caused and that has not ended, or 0. */
+  public long openGapMillis(long closedMillis) {
+    var open = openSpan();
+    return open == null || open.window(closedMillis) != null ? 0 : open.gapFromMillis();
+  }
+
+  /** Starts a gap after the closed time. The consumer and the bases stay in use. */
+  public ArchiveState withGap(long closedMillis) {
+    if (openGapMillis(closedMillis) != 0) {
+      return this;
+    }
+    var all = closedSpans(closedMillis);
+    all.add(spans.getLast().from(closedMillis + 1).withGapFrom(closedMillis + 1));
+    return withSpans(all);
+  }
+
+  /** Lets the open span's window start no earlier than an instant. */
+  public ArchiveState withGapUntil(long millis) {
+    return withOpenSpan(spans.getLast().from(millis));
+  }
+
+  /** Sets the start of the gap before the open span. */
+  public ArchiveState withGapFrom(long millis) {
+    return withOpenSpan(spans.getLast().withGapFrom(millis));
+  }
+
+  public ArchiveState withSkipped(Window period) {
+    return withOpenSpan(spans.getLast().withSkipped(period));
+  }
+
+  /** Removes the skipped periods that the clocks have returned to. */
+  public ArchiveState withoutSkipped(Window shown) {
+    return withSpans(spans.stream().flatMap(span -> span.withoutSkipped(shown).stream()).toList());
+  }
+
+  private ArchiveState withOpenSpan(Span open) {
+    var all = new ArrayList<>(spans);
+    all.set(all.size() - 1, open);
+    return withSpans(all);
+  }
+
+  private ArchiveState withSpans(List<Span> all) {
+    return new ArchiveState(
+        table,
+        recoveryDays,
+        consumer,
+        copying,
+        all.subList(Math.max(0, all.size() - SPANS_MAX), all.size()));
   }
 
   /** Whether a closed span ends at this instant. */
@@ -129,20 +176,24 @@ public record ArchiveState(
 
   /** Closes the open span, and opens one for a consumer that is about to be registered. */
   public ArchiveState withNewSpan(long closedMillis, Consumer newConsumer, ArchiveKey key) {
+    var all = closedSpans(closedMillis);
+    long gap = openGapMillis(closedMillis);
+    if (gap == 0 && all.stream().anyMatch(span -> span.closedMillis() > closedMillis)) {
+      gap = closedMillis + 1;
+    }
+    all.add(new Span(key, List.of(), true, 0).withGapFrom(gap));
+    return withSpans(all).with(newConsumer).withCopying(0);
+  }
+
+  private List<Span> closedSpans(long closedMillis) {
     var all = new ArrayList<Span>();
     for (var span : spans) {
       var window = span.window(closedMillis);
       if (window != null) {
-        all.add(new Span(span.key(), span.bases(), false, window.toMillis()));
+        all.add(span.until(window.toMillis()));
       }
     }
-    all.add(new Span(key, List.of(), true, 0));
-    return new ArchiveState(
-        table,
-        recoveryDays,
-        newConsumer,
-        0,
-        all.subList(Math.max(0, all.size() - SPANS_MAX), all.size()));
+    return all;
   }
 
   public ArchiveState with(Consumer registered) {
@@ -164,12 +215,7 @@ public record ArchiveState(
   /** Replaces one wrapped form of a data key by another. */
   public ArchiveState withKey(ArchiveKey before, ArchiveKey after) {
     var all =
-        spans.stream()
-            .map(span ->
-                span.key().equals(before)
-                    ? new Span(after, span.bases(), span.open(), span.closedMillis())
-                    : span)
-            .toList();
+        spans.stream().map(span -> span.key().equals(before) ? span.with(after) : span).toList();
     return new ArchiveState(table, recoveryDays, consumer, copying, all);
   }
 

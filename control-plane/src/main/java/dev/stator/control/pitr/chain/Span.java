@@ -1,7 +1,10 @@
 package dev.stator.control.pitr.chain;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.model.pitr.Window;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +14,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bases the complete ones, oldest first
  * @param closedMillis 0 while the span is open, when the head has the closed time
+ * @param gapFromMillis 0 unless the span follows a wrong clock. No span may restore the instants
+ *     from this one until this span's window.
+ * @param skipped the latest periods that the clocks may have skipped. They count as sleep or
+ *     downtime unless the clocks return to them.
  */
-public record Span(ArchiveKey key, List<StoredBase> bases, boolean open, long closedMillis) {
+public record Span(
+    ArchiveKey key,
+    List<StoredBase> bases,
+    boolean open,
+    long closedMillis,
+    @JsonInclude(Include.NON_DEFAULT) long gapFromMillis,
+    @JsonInclude(Include.NON_EMPTY) List<Window> skipped) {
+  private static final int SKIPPED_MAX = 16;
+
   /**
    * A complete copy of the table.
    *
@@ -23,6 +38,11 @@ public record Span(ArchiveKey key, List<StoredBase> bases, boolean open, long cl
 
   public Span {
     bases = List.copyOf(bases);
+    skipped = skipped == null ? List.of() : List.copyOf(skipped);
+  }
+
+  public Span(ArchiveKey key, List<StoredBase> bases, boolean open, long closedMillis) {
+    this(key, bases, open, closedMillis, 0, List.of());
   }
 
   /** Returns null if the span cannot restore anything. */
@@ -43,6 +63,58 @@ public record Span(ArchiveKey key, List<StoredBase> bases, boolean open, long cl
   }
 
   Span with(List<StoredBase> changed) {
-    return new Span(key, changed, open, closedMillis);
+    return new Span(key, changed, open, closedMillis, gapFromMillis, skipped);
+  }
+
+  Span with(ArchiveKey changed) {
+    return new Span(changed, bases, open, closedMillis, gapFromMillis, skipped);
+  }
+
+  Span withSkipped(Window period) {
+    var all = new ArrayList<>(skipped);
+    all.add(period);
+    if (all.size() > SKIPPED_MAX) {
+      all.removeFirst();
+    }
+    return new Span(key, bases, open, closedMillis, gapFromMillis, all);
+  }
+
+  Span withGapFrom(long millis) {
+    return new Span(key, bases, open, closedMillis, millis, skipped);
+  }
+
+  /** Returns the closed part of the span that ends at an instant. */
+  Span until(long millis) {
+    var earlier = skipped.stream().filter(period -> period.toMillis() < millis).toList();
+    return new Span(key, bases, false, millis, gapFromMillis, earlier);
+  }
+
+  /** Returns the part of the span that starts at an instant. It needs no new base. */
+  Span from(long millis) {
+    var needed =
+        basesFrom(millis).stream()
+            .map(base ->
+                new StoredBase(
+                    base.sequence(),
+                    Math.max(base.fromMillis(), millis),
+                    base.items(),
+                    base.bytes()))
+            .toList();
+    var later = skipped.stream().filter(period -> period.fromMillis() > millis).toList();
+    return new Span(key, needed, open, closedMillis, gapFromMillis, later);
+  }
+
+  /** Splits the span to exclude the skipped periods that overlap a period. */
+  List<Span> withoutSkipped(Window shown) {
+    var parts = new ArrayList<Span>();
+    var rest = this;
+    for (var period : skipped) {
+      if (period.overlaps(shown)) {
+        parts.add(rest.until(period.fromMillis() - 1));
+        rest = rest.from(period.toMillis() + 1).withGapFrom(0);
+      }
+    }
+    parts.add(rest);
+    return parts;
   }
 }

@@ -66,6 +66,11 @@ class ChainGoldenTest {
         "head after a wrong clock",
         new ChainHead(7, "id", 7, 5_000, 100, 2, 1, new TimeMark(4_000, 8, 5_000, 9)),
         ChainHead.class);
+    check(
+        golden,
+        "span after a wrong clock",
+        span.withGapFrom(500).withSkipped(new Window(2_000, 3_000)),
+        Span.class);
     check(golden, "locator", new Locator(layout, head, 9_000), Locator.class);
     check(
         golden,
