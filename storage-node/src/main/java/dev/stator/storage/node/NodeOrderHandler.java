@@ -23,8 +23,8 @@ import dev.stator.storage.gsi.propagation.GsiScheduler;
 import dev.stator.storage.merge.leader.FreezeOrder;
 import dev.stator.storage.merge.leader.MergeCoordinator;
 import dev.stator.storage.merge.leader.MergeOrder;
-import dev.stator.storage.replica.ReplicaStoppedException;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.scrub.DisputeResolver;
 import dev.stator.storage.service.NodeOrders;
 import dev.stator.storage.snapshot.SnapshotSender;
 import dev.stator.storage.split.SplitCoordinator;
@@ -49,6 +49,7 @@ final class NodeOrderHandler implements NodeOrders {
   private final SplitCoordinator splits;
   private final MergeCoordinator merges;
   private final GsiScheduler indexes;
+  private final DisputeResolver disputes;
   private final Failpoints failpoints;
 
   NodeOrderHandler(
@@ -71,6 +72,7 @@ final class NodeOrderHandler implements NodeOrders {
     this.splits = find(services, SplitCoordinator.class);
     this.merges = find(services, MergeCoordinator.class);
     this.indexes = find(services, GsiScheduler.class);
+    this.disputes = find(services, DisputeResolver.class);
     this.failpoints = failpoints;
   }
 
@@ -130,7 +132,7 @@ final class NodeOrderHandler implements NodeOrders {
 
   @Override
   public OrderResult stopReplica(long partitionId, String why) {
-    return replicas.stop(partitionId, new ReplicaStoppedException(why))
+    return replicas.stopOutvoted(partitionId, why)
         ? new OrderResult.Done()
         : new OrderResult.Refused(
             node.nodeId() + " has no open replica of partition " + partitionId);
@@ -228,6 +230,7 @@ final class NodeOrderHandler implements NodeOrders {
     return new SnapshotSender.Source(
         replica.state(),
         replica.folder(),
-        index -> log.firstIndex() <= index + 1 || log.servingTerm() == 0);
+        index -> log.firstIndex() <= index + 1 || log.servingTerm() == 0,
+        () -> disputes.checkBeforeCopy(replica.partition()));
   }
 }

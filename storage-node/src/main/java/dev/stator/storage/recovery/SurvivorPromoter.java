@@ -139,6 +139,11 @@ public final class SurvivorPromoter {
         || self == null) {
       return new OrderResult.Refused(nodeId + " has no cluster map with this recovery yet.");
     }
+    try {
+      replicas.clearOutvoted(partitionId);
+    } catch (IOException e) {
+      return failed(e);
+    }
     var replica = replicas.get(partitionId);
     if (replicas.reopened() && (replica == null || !replica.partition().log().status().alive())) {
       replicas.restart(partitionId);
@@ -153,6 +158,9 @@ public final class SurvivorPromoter {
               .strip());
     }
     try {
+      // The operator's choice ends a dispute: the survivor is now the majority.
+      var digests = replica.state().digests();
+      digests.confirm(digests.upTo(Long.MAX_VALUE));
       groups.forceSoleVoter(
           replicas.groupId(partitionId),
           Replicas.peer(self),
@@ -162,8 +170,7 @@ public final class SurvivorPromoter {
     } catch (IOException | RuntimeException e) {
       LOG.warn("Promoting the replica of partition {} failed", partitionId, e);
       replicas.restart(partitionId); // ends a snapshot installation whose leader is lost
-      return new OrderResult.Refused(
-          "Promoting the replica on " + nodeId + " failed: " + Faults.describe(e));
+      return failed(e);
     }
     LOG.warn(
         "Recovered partition {} from this node's replica in term {}, abandoning {}",
@@ -171,6 +178,11 @@ public final class SurvivorPromoter {
         term,
         recovery.abandoned());
     return new OrderResult.Done();
+  }
+
+  private OrderResult failed(Exception cause) {
+    return new OrderResult.Refused(
+        "Promoting the replica on " + nodeId + " failed: " + Faults.describe(cause));
   }
 
   /** The gap grows with each recovery, because a survivor may have missed the previous one. */

@@ -2,6 +2,7 @@ package dev.stator.storage.replica;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.cluster.NodeIdentity;
 import dev.stator.proto.cluster.PeerAddress;
@@ -14,6 +15,7 @@ import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ratis.LogMarker;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.file.DamagedFileException;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.store.ReplicaFolder;
@@ -256,6 +258,9 @@ public final class Replicas implements ItemExchange, AutoCloseable {
       throw new IOException("the node is closing");
     }
     String reason = blocked.get(partitionId);
+    if (reason == null && Files.exists(folderOf(partitionId).outvoted())) {
+      reason = "its rows differ from the majority's, so the control plane rebuilds it";
+    }
     if (reason != null) {
       unopenable.put(partitionId, reason);
       throw new IOException(reason);
@@ -293,6 +298,33 @@ public final class Replicas implements ItemExchange, AutoCloseable {
       replica.partition().log().stop(cause);
     }
     return replica != null;
+  }
+
+  /**
+   * Stops a replica whose rows differ from a majority's, and keeps it from opening again: its
+   * running digest may not show the difference. Returns false if it is not open.
+   */
+  public synchronized boolean stopOutvoted(long partitionId, String why) {
+    var replica = open.get(partitionId);
+    if (replica != null && replica.state().semanticsVersion() >= ScrubSettings.SINCE_VERSION) {
+      try {
+        DurableFile.replace(replica.folder().outvoted(), new byte[0]);
+      } catch (IOException e) {
+        LOG.error(
+            "Partition {} could not be marked as outvoted. Do not restart this node until the replica is rebuilt",
+            partitionId,
+            e);
+      }
+    }
+    return stop(partitionId, new ReplicaStoppedException(why));
+  }
+
+  /** Lets an outvoted replica open again. */
+  public synchronized void clearOutvoted(long partitionId) throws IOException {
+    var folder = folderOf(partitionId);
+    if (Files.deleteIfExists(folder.outvoted())) {
+      DurableFile.fsync(folder.root());
+    }
   }
 
   /**

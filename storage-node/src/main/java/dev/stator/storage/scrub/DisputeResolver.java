@@ -1,5 +1,6 @@
 package dev.stator.storage.scrub;
 
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.proto.cluster.RunningDigest;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeUnreachableException;
@@ -14,6 +15,7 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -89,18 +91,42 @@ public final class DisputeResolver implements FeatureService {
       return;
     }
     differing.forEach(each -> call(partition, each.voter, each.own, /* dispute= */ true));
-    var confirmed =
-        comparisons.stream()
-            .filter(Comparison::agrees)
-            .map(Comparison::own)
-            .sorted(Comparator.comparingLong(RunningDigest::index).reversed())
-            .skip(majority - 1L)
-            .findFirst();
+    var confirmed = newestAgreed(comparisons, majority);
     if (confirmed.isPresent() && partition.state().digests().confirm(confirmed.get())) {
       LOG.info(
           "Partition {}: a majority has confirmed this replica's digest", partition.partitionId());
       partition.log().renew(); // A leader that was elected meanwhile has no lease yet.
     }
+  }
+
+  /**
+   * Returns whether a replica may be copied, and disputes it if a voter differs at an entry where
+   * no majority agrees with it. Otherwise the replica and its copy would outvote that voter.
+   */
+  public boolean checkBeforeCopy(Partition partition) {
+    var history = partition.state().digests();
+    if (partition.state().semanticsVersion() >= ScrubSettings.SINCE_VERSION) {
+      var voters = partition.log().status().voters();
+      var comparisons =
+          voters.stream().flatMap(voter -> compare(partition, voter).stream()).toList();
+      var agreed = newestAgreed(comparisons, voters.size() / 2 + 1).orElse(RunningDigest.UNKNOWN);
+      for (var each : comparisons) {
+        if (!each.agrees() && each.own.index() > agreed.index()) {
+          history.dispute(new RunningDigest(each.own.index(), each.other), each.voter + "'s");
+        }
+      }
+    }
+    return !history.isDisputed();
+  }
+
+  /** Returns the newest digest that this replica shares with a majority. */
+  private static Optional<RunningDigest> newestAgreed(List<Comparison> comparisons, int majority) {
+    return comparisons.stream()
+        .filter(Comparison::agrees)
+        .map(Comparison::own)
+        .sorted(Comparator.comparingLong(RunningDigest::index).reversed())
+        .skip(majority - 1L)
+        .findFirst();
   }
 
   /** Returns nothing if the voter is unreachable, or no entry is in both histories. */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,13 @@ public final class SnapshotSender {
    * A replica that can be copied.
    *
    * @param logContinuesAfter whether a snapshot at a given index can still catch up from the log
+   * @param agreesWithVoters compares digests with the other replicas, after the checkpoint is made
    */
   public record Source(
-      PartitionStateMachine state, ReplicaFolder folder, LongPredicate logContinuesAfter) {}
+      PartitionStateMachine state,
+      ReplicaFolder folder,
+      LongPredicate logContinuesAfter,
+      BooleanSupplier agreesWithVoters) {}
 
   /** How much of a checkpoint the fetcher has, including what it held already. */
   public record Progress(long sentBytes, long bytes) {
@@ -123,6 +128,9 @@ public final class SnapshotSender {
         throws InterruptedException {
       try (var _ = slots.acquire(() -> stream.send(SnapshotChunk.newBuilder().setQueued(true)))) {
         var usable = usableSnapshot(source);
+        if (!source.agreesWithVoters.getAsBoolean()) {
+          throw new IOException("the replicas differ, and no majority has confirmed this one yet");
+        }
         LOG.info(
             "sending snapshot {} of partition {} to {}", usable.id(), key.partitionId, key.fetcher);
         usable.send(request.getHeldList(), source.logContinuesAfter, stream);

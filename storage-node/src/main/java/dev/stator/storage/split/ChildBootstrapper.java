@@ -1,6 +1,7 @@
 package dev.stator.storage.split;
 
 import dev.stator.proto.cluster.PeerAddress;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.range.StoredChild;
@@ -74,6 +75,9 @@ final class ChildBootstrapper implements ChildReplicas {
     var folder = replicas.folderOf(child.childId());
     folder.delete();
     SplitCheckpoint.copy(parent.folder().base(child.childId()), folder.current());
+    if (parent.state().digests().isDisputed()) {
+      DurableFile.replace(folder.disputed(), new byte[0]); // the child inherits the digest
+    }
     var store = PartitionStore.openChild(folder.current(), node.resources());
     try {
       SplitCheckpoint.begin(store, child, parent.state().features());

@@ -54,6 +54,18 @@ public final class ReplicaFolder {
     DurableFile.delete(root);
   }
 
+  /** Returns the marker of a replica whose digest awaits a majority's confirmation. */
+  public Path disputed() {
+    return root.resolve("disputed");
+  }
+
+  /**
+   * Returns the marker of a replica that must not open, because its rows differ from a majority's.
+   */
+  public Path outvoted() {
+    return root.resolve("outvoted");
+  }
+
   public Path incoming() {
     return root.resolve("incoming");
   }

@@ -43,7 +43,7 @@ public final class DigestHistory {
 
   public DigestHistory(long partitionId, ReplicaFolder folder) {
     this.partitionId = partitionId;
-    this.marker = folder.root().resolve("disputed");
+    this.marker = folder.disputed();
   }
 
   /** Enables disputes. Without a listener that resolves them, any difference stops the replica. */

@@ -1,21 +1,28 @@
 package dev.stator.storage.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.recovery.PartitionRecovery;
+import dev.stator.model.recovery.PartitionRecovery.Phase;
+import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.settings.ScrubSettings;
 import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.cluster.PeerAddress;
 import dev.stator.proto.cluster.ReplicaReport;
+import dev.stator.proto.cluster.RunningDigest;
 import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.store.ReplicaFolder;
 import dev.stator.storage.store.Tamper;
 import dev.stator.testing.Await;
+import dev.stator.testing.TestPorts;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
@@ -54,14 +61,7 @@ class MajorityTest extends StorageNodesFixture {
 
   @Test
   void twoReplicasThatDifferServeNothingUntilTheThirdDecides() throws Exception {
-    divergeLeader();
-    stopNode("nc");
-    Await.until(
-        "both are disputed",
-        () -> {
-          nodes.keySet().forEach(id -> client(id).verify(1, 2));
-          return isDisputed("na") && isDisputed("nb");
-        });
+    createTie();
     stopNode("na");
     startNode("A");
     Await.until("the dispute has survived the restart", () -> isDisputed("na"));
@@ -78,10 +78,85 @@ class MajorityTest extends StorageNodesFixture {
   }
 
   @Test
+  void aRecoveryEndsATie() throws Exception {
+    createTie();
+    stopNode("na");
+    recoverFromNb();
+    put("after", 2);
+    assertEquals(Commands.item("before", 1), get("before"));
+  }
+
+  @Test
+  void anOutvotedReplicaStaysStoppedUntilARecoveryChoosesIt() throws Exception {
+    createPartition();
+    writeAndVerify();
+    assertEquals(new OrderResult.Done(), client("nb").stopReplica(1, "its rows differ"));
+    stopNode("nb");
+    startNode("B");
+    Await.until("nb reports its replica", () -> !client("nb").status().replicas().isEmpty());
+    assertEquals(ReplicaReport.NOT_OPEN, replica("nb").role());
+    publish(partition());
+    assertEquals(
+        ReplicaState.Condition.STOPPED,
+        await(() -> recoveryClient("nb").inspect("nb")).getFirst().condition());
+
+    stopNode("na");
+    stopNode("nc");
+    recoverFromNb();
+    assertEquals(Commands.item("before", 1), get("before"));
+  }
+
+  @Test
+  void theChildOfADisputedReplicaServesNothingUntilItIsConfirmed() throws Exception {
+    // nc cannot compare digests until a map gives it the real addresses.
+    String closed = "127.0.0.1:" + TestPorts.reserve();
+    var unreachable =
+        peers().stream()
+            .map(peer -> new PeerAddress(peer.nodeId(), peer.raftAddress(), closed))
+            .toList();
+    createWithoutNc();
+    leader();
+    client("nc").createReplica(token("nc"), partition(), unreachable, false);
+    writeAndVerify();
+    lead("na");
+    var own = client("nc").compareDigest(1, new RunningDigest(Long.MAX_VALUE, 0), false);
+    client("nc").compareDigest(1, new RunningDigest(own.index(), own.digest() + 1), true);
+
+    var row = split(1, 1, Commands.row(Commands.TABLE, "before"), 2);
+    Await.until(
+        "nc has the child",
+        () -> client("nc").status().replicas().stream().filter(ReplicaReport::alive).count() == 2);
+    var read = new StorageCall.Get(2, Commands.TABLE.tableId(), row, false);
+    var nc = Objects.requireNonNull(nodes.get("nc")).exchange();
+    assertInstanceOf(StorageReply.Unavailable.class, nc.call(read).join());
+    publish();
+    Await.until("the child serves", () -> nc.call(read).join() instanceof StorageReply.Found);
+  }
+
+  @Test
+  void aDivergedReplicaCannotGainAMajorityByBeingCopied() throws Exception {
+    var voters = peers();
+    createWithoutNc();
+    stopNode("nc");
+    writeAndVerify();
+    divergeNa();
+    startNode("C");
+    leader();
+    Await.until("na is open", () -> !client("na").status().replicas().isEmpty());
+    var result =
+        await(() -> {
+          var seeded = client("nc").seedReplica(token("nc"), partition(), voters);
+          return seeded instanceof OrderResult.Working ? null : seeded;
+        });
+    assertInstanceOf(OrderResult.Refused.class, result);
+    Await.until("both are disputed", () -> isDisputed("na") && isDisputed("nb"));
+    assertTrue(replica("nb").alive());
+  }
+
+  @Test
   void aSeededVoterRestoresTheMajority() throws Exception {
-    for (String id : List.of("na", "nb")) {
-      client(id).createReplica(token(id), partition(), peers(), id.equals("nb"));
-    }
+    createWithoutNc();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.SINCE_VERSION));
     propose(new LogCommand.SetTable(Commands.TABLE));
     put("before", 1);
     client("nb").stopReplica(1, "damaged");
@@ -116,14 +191,60 @@ class MajorityTest extends StorageNodesFixture {
   /** Makes na the leader, with a digest that no entry has carried yet. */
   private void divergeLeader() throws Exception {
     createPartition();
+    writeAndVerify();
+    divergeNa();
+    lead("na");
+  }
+
+  private void createWithoutNc() {
+    for (String id : List.of("na", "nb")) {
+      client(id).createReplica(token(id), partition(), peers(), id.equals("nb"));
+    }
+  }
+
+  private void writeAndVerify() {
     propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.SINCE_VERSION));
     propose(new LogCommand.SetTable(Commands.TABLE));
     put("before", 1);
-    assertVerifiedEqual(100, 3);
+    assertVerifiedEqual(100, nodes.size());
+  }
+
+  private void divergeNa() throws Exception {
     stopNode("na");
     Tamper.changeDigest(new ReplicaFolder(root.resolve("A/partitions/1")).current());
     startNode("A");
-    lead("na");
+  }
+
+  private void createTie() throws Exception {
+    divergeLeader();
+    stopNode("nc");
+    Await.until(
+        "both are disputed",
+        () -> {
+          nodes.keySet().forEach(id -> client(id).verify(1, 2));
+          return isDisputed("na") && isDisputed("nb");
+        });
+  }
+
+  private void recoverFromNb() {
+    var recovery =
+        new PartitionRecovery(
+            1, Phase.PROMOTING, PartitionRecovery.TERM_GAP, "nb", 3, List.of("na", "nc"));
+    publish(recovery);
+    Await.until(
+        "nb is promoted",
+        () -> {
+          var result = recoveryClient("nb").promoteSurvivor(1, recovery.term());
+          assertFalse(result.toString().contains("disputed"), result.toString());
+          return result instanceof OrderResult.Done;
+        });
+    publish(recovery.withPhase(Phase.REPLICATING));
+  }
+
+  private void publish(PartitionRecovery recovery) {
+    publish(
+        ClusterProperties.EMPTY.with(PartitionRecovery.key(1), recovery.encode()),
+        partition().withReplicas(List.of(recovery.survivor())));
   }
 
   private void lead(String id) {

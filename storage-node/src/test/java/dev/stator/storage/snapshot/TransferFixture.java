@@ -130,7 +130,7 @@ final class TransferFixture implements AutoCloseable {
       sender.send(
           request,
           new SnapshotSender.Source(
-              source.current(), source.folder(), index -> index + 1 >= firstLogIndex),
+              source.current(), source.folder(), index -> index + 1 >= firstLogIndex, () -> true),
           (ServerCallStreamObserver<SnapshotChunk>) reply);
     }
   }
