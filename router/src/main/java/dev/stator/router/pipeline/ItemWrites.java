@@ -11,6 +11,7 @@ import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.item.Items;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
+import dev.stator.model.write.SdkAttempt;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.router.memory.RequestMemory;
@@ -36,6 +37,9 @@ final class ItemWrites {
   WriteResult write(WritePlan plan, WriteId id, RequestMemory memory) {
     LongFunction<Bytes> command =
         notAfterMillis -> {
+          if (id.attempt() instanceof SdkAttempt.Retry) {
+            storage.requireRetryIsSafe(plan.rowKey());
+          }
           var encoded = encode(plan, id, notAfterMillis);
           memory.use(encoded.length());
           return encoded;

@@ -148,11 +148,14 @@ final class TransactionWriter {
 
   private TransactionResult attempt(Bytes ledgerKey, Bytes fingerprint) {
     var id = new TransactionId(ledgerKey, ThreadLocalRandom.current().nextLong());
+    long notAfterMillis = client.notAfterMillis(ledgerKey, writes);
+    if (request.writeId(RequestContext.NOT_IN_BATCH).attempt() instanceof SdkAttempt.Retry) {
+      client.requireRetryIsSafe(ledgerKey);
+      // The notAfter can also come from a participant that has passed its lead on to the ledger.
+      writes.forEach(write -> client.requireRetryIsSafe(write.rowKey()));
+    }
     var end =
-        new WriteCoordinator(
-                new WriteTransaction(
-                    id, fingerprint, client.notAfterMillis(ledgerKey, writes), writes),
-                client)
+        new WriteCoordinator(new WriteTransaction(id, fingerprint, notAfterMillis, writes), client)
             .run(this::send);
     end.followUp().forEach(client::sendOnce);
     return end.result();

@@ -15,11 +15,20 @@ final class PartitionClocks {
    */
   private static final long READING_MILLIS_MAX = 60_000;
 
+  /** A smaller step of a partition's clock is within a write's deadline. */
+  private static final long STEP_MILLIS_MAX = 10_000;
+
+  /** How long a partition normally remembers the outcome of a write. */
+  private static final long RETRY_WINDOW_MILLIS = 30_000;
+
   private final LongSupplier wallMillis;
   private final LongSupplier nanoTime;
   private final Map<Long, Reading> readings = new ConcurrentHashMap<>();
 
-  private record Reading(long clockMillis, long nanos) {}
+  /**
+   * @param steadySinceNanos the first reading since which the clock has not jumped forward
+   */
+  private record Reading(long clockMillis, long nanos, long steadySinceNanos) {}
 
   PartitionClocks(LongSupplier wallMillis, LongSupplier nanoTime) {
     this.wallMillis = wallMillis;
@@ -38,14 +47,32 @@ final class PartitionClocks {
       if (ageMillis <= READING_MILLIS_MAX) {
         return reading.clockMillis + ageMillis;
       }
-      // This also removes the readings of partitions that no longer exist.
-      readings.values().removeIf(each -> ageMillis(each) > READING_MILLIS_MAX);
+      // An outdated reading is kept for a while, to compare the next one with it.
+      if (ageMillis > 2 * READING_MILLIS_MAX) {
+        // This also removes the readings of partitions that no longer exist.
+        readings.values().removeIf(each -> ageMillis(each) > 2 * READING_MILLIS_MAX);
+      }
     }
     return wallMillis.getAsLong();
   }
 
   void learn(long partitionId, long clockMillis) {
-    readings.put(partitionId, new Reading(clockMillis, nanoTime.getAsLong()));
+    long nanos = nanoTime.getAsLong();
+    readings.merge(
+        partitionId,
+        new Reading(clockMillis, nanos, nanos),
+        (last, next) ->
+            clockMillis > last.clockMillis + ageMillis(last) + STEP_MILLIS_MAX
+                ? next
+                : new Reading(clockMillis, nanos, last.steadySinceNanos));
+  }
+
+  /** Whether the partition's clock leads, and may have jumped since a retry's first attempt. */
+  boolean hasNewLead(long partitionId) {
+    var reading = readings.get(partitionId);
+    return reading != null
+        && (nanoTime.getAsLong() - reading.steadySinceNanos) / 1_000_000 < RETRY_WINDOW_MILLIS
+        && millis(partitionId) > wallMillis.getAsLong() + STEP_MILLIS_MAX;
   }
 
   private long ageMillis(Reading reading) {

@@ -57,6 +57,9 @@ public final class StorageClient implements AutoCloseable {
   /** How many deadlines a write tries. A split or a clock jump can invalidate the second. */
   private static final int DEADLINES_MAX = 3;
 
+  /** From this cluster version, partitions keep outcomes and tokens across a clock jump. */
+  private static final int JUMP_RULES_VERSION = 3;
+
   final Supplier<ClusterImage> map;
   final PartitionLocationCache locations;
   final ItemExchanges exchanges;
@@ -140,6 +143,22 @@ public final class StorageClient implements AutoCloseable {
     var partition = clocks.isEmpty() ? null : locations.image().partitionOf(key);
     return (partition == null ? System.currentTimeMillis() : clocks.millis(partition.partitionId()))
         + limits.deadlineMillis();
+  }
+
+  /**
+   * Fails an SDK's retry if the key's partition may have forgotten the earlier attempts. Call it
+   * after choosing the notAfter.
+   */
+  public void requireRetryIsSafe(Bytes key) {
+    if (clocks.isEmpty() || map.get().clusterVersion() >= JUMP_RULES_VERSION) {
+      return;
+    }
+    var partition = locations.image().partitionOf(key);
+    if (partition != null && clocks.hasNewLead(partition.partitionId())) {
+      throw new RequestException(
+          ErrorCode.INTERNAL_SERVER_ERROR,
+          "Whether the write took effect is unknown, because the partition's clock may have jumped since the first attempt. If this repeats, run 'stator doctor'.");
+    }
   }
 
   /** Records the partition's time if the outcome reports it, and returns whether it does. */

@@ -84,6 +84,11 @@ public final class TransactionClient implements Partitioner {
     return notAfterMillis;
   }
 
+  /** See {@link StorageClient#requireRetryIsSafe}. */
+  public void requireRetryIsSafe(Bytes key) {
+    client.requireRetryIsSafe(key);
+  }
+
   /** Learns the time of a ledger's partition, from its answer to an empty, expired Prepare. */
   public void readLedgerClock(TransactionId id, long deadlineNanos, RequestMemory memory) {
     var expired = new TransactionCommand.Prepare(id, 1, List.of());

@@ -16,6 +16,7 @@ import dev.stator.router.operation.TestRouter;
 import dev.stator.testing.Await;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -283,6 +284,33 @@ class TransactionFailuresTest {
     assertEquals("{}", router.call("PutItem", PUT_ITEM));
     assertEquals("{}", router.call("PutItem", PUT_ITEM));
     assertEquals(3, commands.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PutItem", "TransactWriteItems"})
+  void anSdkRetryAdoptsANewLeadOnlyFromVersion3(String operation) {
+    var expired =
+        new StorageReply.Written(new Outcome.Expired(System.currentTimeMillis() + 86_400_000));
+    var applied = new StorageReply.Written(new Outcome.Applied(null, null, 0, 5, 7));
+    var later = operation.equals("PutItem") ? applied : null;
+    script(_ -> commands.size() == 1 ? expired : later);
+    var retry =
+        Map.of(
+            "authorization",
+            TestRouter.AUTHORIZATION,
+            "x-amz-date",
+            "20260101T000000Z",
+            "amz-sdk-invocation-id",
+            "6f1c0b52-7d0e-4c57-9d1b-2f6a3c8e4a10",
+            "amz-sdk-request",
+            "attempt=2; max=3");
+    var body = operation.equals("PutItem") ? PUT_ITEM : WRITE;
+    router.cluster.clusterVersion(2);
+    assertContains("may have jumped", router.call(operation, body, retry));
+    assertContains("may have jumped", router.call(operation, body, retry));
+    assertEquals("{}", router.call(operation, body));
+    router.cluster.clusterVersion(3);
+    assertEquals("{}", router.call(operation, body, retry));
   }
 
   @Test
