@@ -102,13 +102,13 @@ final class PartitionWrites {
    * Returns the deadline until which the command's result may be stored, or 0 to skip the check.
    */
   private long storedDeadlineMillis(LogCommand command) {
+    // Older routers cannot adopt the partition's time, and a transaction has only one deadline.
+    if (state.semanticsVersion() < HybridClock.JUMP_RULES_VERSION) {
+      return 0;
+    }
     return switch (command.body()) {
       case LogCommand.WriteItem _ -> command.notAfterMillis();
-      // In earlier versions, the deadline must also suit the clocks of all participants.
-      case TransactionCommand.Decide decide
-          when decide.commit() != null
-              && state.semanticsVersion() >= HybridClock.JUMP_RULES_VERSION ->
-          decide.notAfterMillis();
+      case TransactionCommand.Decide decide when decide.commit() != null -> decide.notAfterMillis();
       default -> 0;
     };
   }

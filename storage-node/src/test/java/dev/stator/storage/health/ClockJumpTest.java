@@ -177,13 +177,6 @@ class ClockJumpTest {
 
   @Test
   void aDistantDeadlineIsRejectedAndItsStoredOutcomeIsRemovedFromVersion3() {
-    increment(START + YEAR);
-    applyEntryAfter(MINUTE);
-    assertFalse(replica.store().isEmpty(DedupFeature.OUTCOMES));
-    upgrade(3);
-    applyEntryAfter(0);
-    assertTrue(replica.store().isEmpty(DedupFeature.OUTCOMES));
-
     var partition =
         Features.STANDARD.partition(
             TestReplica.ID,
@@ -191,16 +184,24 @@ class ClockJumpTest {
             replica.current(),
             CallResources.on(Runnable::run, new MemoryAccount(1 << 20)),
             _ -> null);
-    var duplicate =
+    var command =
         CommandCodec.encode(
             new LogCommand(
                 Commands.requestId(1),
                 START + YEAR,
                 0,
                 new LogCommand.WriteItem(Commands.add("x", 1))));
+    var write = new StorageCall.Write(TestReplica.ID, command);
+    var reply = assertInstanceOf(StorageReply.Written.class, partition.call(write).join());
+    assertInstanceOf(Outcome.Applied.class, reply.outcome());
+    applyEntryAfter(MINUTE);
+    assertFalse(replica.store().isEmpty(DedupFeature.OUTCOMES));
+    upgrade(3);
+    applyEntryAfter(0);
+    assertTrue(replica.store().isEmpty(DedupFeature.OUTCOMES));
     assertEquals(
         new StorageReply.Written(new Outcome.Expired(clocks.wallMillis)),
-        partition.call(new StorageCall.Write(TestReplica.ID, duplicate)).join());
+        partition.call(write).join());
   }
 
   @Test
