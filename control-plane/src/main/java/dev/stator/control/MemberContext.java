@@ -60,7 +60,15 @@ record MemberContext(
             history);
     history.listen(() -> directory.learn(ControlPlaneMembers.of(history.latest())));
     return new MemberContext(
-        config, folder, channels, directory, history, state, new Leadership(), reports, clock);
+        config,
+        folder,
+        channels,
+        directory,
+        history,
+        state,
+        new Leadership(state::backdatesStreamEnd),
+        reports,
+        clock);
   }
 
   private static List<Peer> configuredMembers(ControlPlaneConfig config, MemberFolder folder) {

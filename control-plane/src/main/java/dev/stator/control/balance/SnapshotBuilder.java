@@ -63,7 +63,8 @@ final class SnapshotBuilder {
                   silentMillis(successor, listening),
                   0,
                   0,
-                  0));
+                  0,
+                  false));
         }
       }
     }
@@ -84,7 +85,8 @@ final class SnapshotBuilder {
         silentMillis(node.nodeId(), listening),
         heat == null ? 0 : heat.cpu(),
         heat == null ? 0 : heat.diskTotalBytes(),
-        heat == null ? 0 : heat.diskTotalBytes() - heat.diskUsedBytes());
+        heat == null ? 0 : heat.diskTotalBytes() - heat.diskUsedBytes(),
+        reports.clockUntrusted(node.nodeId()));
   }
 
   private long silentMillis(String nodeId, Duration listening) {

@@ -41,9 +41,10 @@ final class TransferSteps {
     // A node counts as alive for some seconds after it failed, and a transfer to such a node blocks
     // the partition for an election timeout.
     var target = image.nodes().get(transfer.to());
-    boolean answers = target != null && context.orders().status(target) != null;
+    var status = target == null ? null : context.orders().status(target);
+    boolean mayLead = status != null && status.clock().trusted();
     var result =
-        answers
+        mayLead
             ? leaders.order(
                 image,
                 partition,
@@ -52,7 +53,10 @@ final class TransferSteps {
     if (result instanceof OrderResult.Done) {
       return JobUpdates.done(context, job);
     }
-    var problem = answers ? problem(transfer, result) : transfer.to() + " does not answer";
+    var problem =
+        mayLead
+            ? problem(transfer, result)
+            : transfer.to() + (status == null ? " does not answer" : " has an untrusted clock");
     if (stalls.stalledFor(job.jobId(), job.automatic() ? AUTOMATIC_TIMEOUT : TIMEOUT)) {
       return JobUpdates.failed(
           context, job, "The leadership was not handed over: " + problem + ".");

@@ -2,7 +2,9 @@ package dev.stator.control.metadata;
 
 import dev.stator.control.clock.ClusterTime;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.table.StreamSchema;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the leader's time in a log entry. From cluster version 3, a stamp has all three values of
@@ -12,17 +14,50 @@ final class MetadataStamp {
 
   private MetadataStamp() {}
 
-  static byte[] encode(ClusterTime time, int clusterVersion) {
-    if (clusterVersion < ClusterImage.CLOCK_RESET_SINCE_VERSION) {
-      // The single value also expires streams, so it must not be ahead.
-      long millis = time.isConfirmed() ? time.earliestMillis() : time.nowMillis();
-      return ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
+  static byte[] encode(ClusterTime time, Metadata metadata) {
+    if (metadata.image().clusterVersion() < ClusterImage.CLOCK_RESET_SINCE_VERSION) {
+      return ByteBuffer.allocate(Long.BYTES).putLong(singleMillis(time, metadata)).array();
     }
     return ByteBuffer.allocate(3 * Long.BYTES)
         .putLong(time.nowMillis())
         .putLong(time.earliestMillis())
         .putLong(time.latestMillis())
         .array();
+  }
+
+  /** The single value also expires streams, so it stops before an expiry that is not certain. */
+  private static long singleMillis(ClusterTime time, Metadata metadata) {
+    long retentionMillis = metadata.image().streamRetentionMillis();
+    long reachedMillis = Math.max(time.earliestMillis(), metadata.millis());
+    return metadata.image().endedStreams().values().stream()
+        .mapToLong(stream -> stream.endedMillis() + retentionMillis - 1)
+        .filter(lastReadableMillis -> lastReadableMillis >= reachedMillis)
+        .reduce(time.nowMillis(), Math::min);
+  }
+
+  /** Whether the command would end a stream with a past date, and so shorten its retention. */
+  static boolean backdatesStreamEnd(ClusterTime time, Metadata metadata, MetadataCommand command) {
+    var image = metadata.image();
+    return image.clusterVersion() < ClusterImage.CLOCK_RESET_SINCE_VERSION
+        && endsStream(image, command)
+        && Math.max(metadata.millis(), singleMillis(time, metadata))
+            < time.latestMillis() - ClusterTime.TOLERANCE_MILLIS;
+  }
+
+  private static boolean endsStream(ClusterImage image, MetadataCommand command) {
+    return switch (command) {
+      case MetadataCommand.RemoveTable remove -> stream(image, remove.tableKey()) != null;
+      case MetadataCommand.UpdateTable update -> {
+        var stream = stream(image, update.tableKey());
+        yield stream != null && !stream.equals(update.derived().stream());
+      }
+      default -> false;
+    };
+  }
+
+  private static @Nullable StreamSchema stream(ClusterImage image, String tableKey) {
+    var table = image.tables().get(tableKey);
+    return table == null ? null : table.schema().stream();
   }
 
   /** Starts the draft of the entry that has this stamp. */

@@ -108,7 +108,12 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
 
   @Override
   public byte[] stamp() {
-    return MetadataStamp.encode(clock.get(), metadata().image().clusterVersion());
+    return MetadataStamp.encode(clock.get(), metadata());
+  }
+
+  /** Whether the command must wait, because it would end a stream with a past date. */
+  public boolean backdatesStreamEnd(MetadataCommand command) {
+    return MetadataStamp.backdatesStreamEnd(clock.get(), metadata(), command);
   }
 
   @Override

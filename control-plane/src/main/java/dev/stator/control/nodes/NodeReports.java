@@ -23,6 +23,9 @@ public final class NodeReports {
 
   private static final long LEADER_SILENCE_MILLIS_MIN = 5_000;
 
+  /** Nodes that do not support this cluster version always report a trusted clock. */
+  private static final int CLOCK_REPORTS_VERSION = 3;
+
   private final Duration electionTimeout;
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
@@ -46,7 +49,15 @@ public final class NodeReports {
     return Math.max(LEADER_SILENCE_MILLIS_MIN, electionTimeout.toMillis());
   }
 
-  private record LastContact(long atNanos, ClockSamples clock, @Nullable NodeReport report) {}
+  private record LastContact(long atNanos, ClockSamples clock, @Nullable NodeReport report) {
+    boolean reportsClockTrust() {
+      return report != null && report.supportedVersions().newest() >= CLOCK_REPORTS_VERSION;
+    }
+
+    boolean clockUntrusted() {
+      return report != null && !report.clock().trusted();
+    }
+  }
 
   /**
    * Records a registration. It discards the node's earlier report, which a restart has made
@@ -81,7 +92,7 @@ public final class NodeReports {
     return offsets;
   }
 
-  /** Returns the current time of each live node, in milliseconds since 1970. */
+  /** Returns the time that counts for each live node, in milliseconds since 1970. */
   public synchronized List<Long> clocksMillis() {
     long monotonic = monotonicMillis();
     return aheadMillis().mapToObj(ahead -> monotonic + ahead).toList();
@@ -96,10 +107,27 @@ public final class NodeReports {
         : Math.clamp(own, sorted[(sorted.length - 1) / 2], sorted[sorted.length / 2]);
   }
 
+  /**
+   * If only one of two nodes has a confirmed clock, that clock counts for both. This member must
+   * not decide between them, because it may share a machine with the other node.
+   */
   private LongStream aheadMillis() {
-    return contacts.values().stream()
-        .filter(each -> each.report() != null && isAlive(each))
-        .mapToLong(each -> each.clock().aheadMillis());
+    var live =
+        contacts.values().stream().filter(each -> each.report() != null && isAlive(each)).toList();
+    if (live.size() == 2 && live.stream().allMatch(LastContact::reportsClockTrust)) {
+      var trusted = live.stream().filter(each -> !each.clockUntrusted()).toList();
+      if (trusted.size() == 1) {
+        long millis = trusted.getFirst().clock().aheadMillis();
+        return LongStream.of(millis, millis);
+      }
+    }
+    return live.stream().mapToLong(each -> each.clock().aheadMillis());
+  }
+
+  /** Whether the node last reported an untrusted clock. As a leader, it would reject writes. */
+  public synchronized boolean clockUntrusted(String nodeId) {
+    var known = contacts.get(nodeId);
+    return known != null && known.clockUntrusted();
   }
 
   /**

@@ -92,7 +92,7 @@ public final class LeaderSpreadReconciler implements Reconciler {
     return true;
   }
 
-  private static @Nullable PartitionRecord misplaced(Metadata metadata, Map<Long, String> leaders) {
+  private @Nullable PartitionRecord misplaced(Metadata metadata, Map<Long, String> leaders) {
     var image = metadata.image();
     var leads = new HashMap<String, Integer>();
     leaders.values().forEach(nodeId -> leads.merge(nodeId, 1, Integer::sum));
@@ -104,6 +104,7 @@ public final class LeaderSpreadReconciler implements Reconciler {
           && more >= IMBALANCE_MIN
           && preferred != null
           && preferred.takesReplicas()
+          && !reports.clockUntrusted(preferred.nodeId())
           && !metadata.touchedByJob(partition.partitionId())) {
         return partition;
       }

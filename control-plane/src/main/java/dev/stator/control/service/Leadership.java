@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** This member's access to the control plane's Raft group: its role, and proposals. Thread-safe. */
@@ -33,8 +34,13 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   private static final GroupStatus NOT_JOINED =
       new GroupStatus("STARTING", null, false, 0, -1, -1, List.of(), Long.MAX_VALUE, true, "");
 
+  private final Predicate<MetadataCommand> backdatesStreamEnd;
   private volatile @Nullable ReplicatedLog<MetadataResult> log;
   private CompletableFuture<Boolean> voterChange = CompletableFuture.completedFuture(true);
+
+  public Leadership(Predicate<MetadataCommand> backdatesStreamEnd) {
+    this.backdatesStreamEnd = backdatesStreamEnd;
+  }
 
   /** From now on this member takes part in the group. */
   public void join(ReplicatedLog<MetadataResult> log) {
@@ -160,6 +166,10 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     var joined = log;
     if (joined == null) {
       throw new DeposedException("this member is still starting");
+    }
+    if (backdatesStreamEnd.test(command)) {
+      throw new DeposedException(
+          "a stream cannot end until a clock jump is corrected or accepted. Run 'stator doctor'");
     }
     try {
       var proposal =

@@ -3,6 +3,8 @@ package dev.stator.control.clock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.control.nodes.NodeReports;
+import dev.stator.model.version.ClusterVersion;
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.runtime.clock.RetentionClock;
 import java.util.List;
@@ -63,6 +65,25 @@ class ClusterClockTest {
   void theMembersClockDecidesBetweenTwoNodes() {
     report(NOW, NOW + YEAR);
     assertEquals(Map.of("n0", 0L, "n1", YEAR), reports.clockOffsetsMillis());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {YEAR, -YEAR})
+  void aWrongMachineWithTheLeaderAndANodeLosesToTheOnlyOtherNode(long jump) {
+    ownMillis += jump;
+    clock.update();
+    report(NOW);
+    reports.reported(
+        new NodeReport(
+            "n1",
+            ownMillis,
+            List.of(),
+            ClusterVersion.supported(),
+            List.of(),
+            new ClockReport(false, 0, 0, 0)));
+    assertEquals(Map.of("n0", 0L, "n1", jump), reports.clockOffsetsMillis());
+    assertEquals(NOW, clock.time().nowMillis());
+    assertEquals(Math.min(NOW, ownMillis), clock.time().earliestMillis());
   }
 
   private void report(long... nodeMillis) {

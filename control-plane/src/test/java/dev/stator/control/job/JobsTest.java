@@ -215,6 +215,26 @@ class JobsTest extends ControlPlaneFixture {
   }
 
   @Test
+  void aTransferWaitsForATrustedClock() throws InterruptedException {
+    cluster(3);
+    nodes.distrustClock("n2");
+    var transfer = submit(new JobSpec.Transfer(1, "n2"));
+    control.rounds(3);
+    assertEquals("waits: n2 has an untrusted clock", job(transfer).progress());
+  }
+
+  @Test
+  void aMoveTransfersLeadershipToANodeWithATrustedClock() throws InterruptedException {
+    cluster(4);
+    nodes.distrustClock("n1");
+    group(1).leader = "n3";
+    control.rounds(1);
+    submit(new JobSpec.Move(1, "n3", "n4"));
+    control.settle();
+    assertEquals("n2", group(1).leader);
+  }
+
+  @Test
   void aTransferSaysWhatItWaitsFor() throws InterruptedException {
     cluster(3);
     nodes.stop("n2", true);

@@ -94,8 +94,11 @@ class MetadataGoldenTest {
     tableCommands();
     jobCommands();
     triggerCommands();
-    golden.check("stamp", MetadataStamp.encode(new ClusterTime(2, 1, 3), 2));
-    golden.check("stamp at version 3", MetadataStamp.encode(new ClusterTime(2, 1, 3), 3));
+    golden.check("stamp", MetadataStamp.encode(ClusterTime.exact(1), Metadata.EMPTY));
+    var finalized = new MetadataDraft(Metadata.EMPTY, 1, 0);
+    finalized.raiseClusterVersion(3);
+    golden.check(
+        "stamp at version 3", MetadataStamp.encode(new ClusterTime(2, 1, 3), finalized.finish()));
     golden.requireEveryCaseOf(MetadataCommand.class, JobSpec.class, TriggerTarget.class);
     golden.verify();
   }

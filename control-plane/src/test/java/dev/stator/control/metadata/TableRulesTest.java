@@ -1,9 +1,11 @@
 package dev.stator.control.metadata;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.clock.ClusterTime;
 import dev.stator.control.metadata.MetadataCommand.ActivateTable;
@@ -286,6 +288,40 @@ class TableRulesTest {
     assertEnded(new EndedStream(deleted, now));
   }
 
+  @Test
+  void anUnconfirmedLeaderExpiresNoStreamBeforeVersion3() {
+    apply(new KeepStreams(DAY_MILLIS));
+    createActive();
+    withStream("first");
+    delete();
+    long wrong = millis + 2 * DAY_MILLIS;
+    var stamp = MetadataStamp.encode(new ClusterTime(wrong, 0, wrong), metadata);
+    assertEquals(1, metadata.image().readableStreams(ByteBuffer.wrap(stamp).getLong()).size());
+  }
+
+  @Test
+  void aStreamEndsAtTheNewTimeOrWaitsDuringAHoldBeforeVersion3() {
+    apply(new KeepStreams(DAY_MILLIS));
+    createActive();
+    withStream("first");
+    jumpMillis = 2 * DAY_MILLIS;
+    var first = new EndedStream(delete(), millis + jumpMillis);
+    assertEnded(first);
+
+    jumpMillis = 4 * DAY_MILLIS;
+    var held = new ClusterTime(millis + jumpMillis, millis, millis + jumpMillis);
+    var remove = new RemoveTable(KEY, ID);
+    createActive();
+    assertFalse(MetadataStamp.backdatesStreamEnd(held, metadata, remove));
+    withStream("second");
+    assertEnded(first);
+    var disable = new UpdateTable(KEY, ID, table().revision(), Derived.NOTHING, "{a}", "{b}", 1);
+    assertTrue(MetadataStamp.backdatesStreamEnd(held, metadata, remove));
+    assertTrue(MetadataStamp.backdatesStreamEnd(held, metadata, disable));
+    assertFalse(
+        MetadataStamp.backdatesStreamEnd(ClusterTime.exact(held.nowMillis()), metadata, remove));
+  }
+
   private void finalizeUpgrade() {
     var draft = new MetadataDraft(metadata, metadata.image().version() + 1, millis);
     draft.raiseClusterVersion(3);
@@ -350,7 +386,7 @@ class TableRulesTest {
     long wrong = millis + jumpMillis;
     var time = new ClusterTime(wrong, Math.min(millis, wrong), Math.max(millis, wrong));
     var before = metadata.image();
-    var stamp = ByteBuffer.wrap(MetadataStamp.encode(time, before.clusterVersion()));
+    var stamp = ByteBuffer.wrap(MetadataStamp.encode(time, metadata));
     var draft = MetadataStamp.draft(metadata, before.version() + 1, stamp);
     var result = MetadataRules.apply(draft, requestId, command);
     metadata = draft.finish();

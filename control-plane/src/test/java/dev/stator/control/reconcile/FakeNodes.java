@@ -4,6 +4,8 @@ import dev.stator.control.nodes.OrderClient;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.version.ClusterVersion;
+import dev.stator.proto.cluster.ClockReport;
 import dev.stator.proto.cluster.NodeReport;
 import dev.stator.proto.cluster.OrderResult;
 import dev.stator.proto.cluster.PeerAddress;
@@ -42,6 +44,7 @@ public final class FakeNodes implements OrderClient {
   private final Map<String, Set<Long>> stopped = new HashMap<>();
   private final Map<String, Set<Long>> removed = new HashMap<>();
 
+  private final Set<String> untrustedClocks = new HashSet<>();
   private final Set<String> left = new HashSet<>();
   private final Map<String, Long> changedDigests = new HashMap<>();
   private Runnable onVerify = () -> {};
@@ -51,6 +54,10 @@ public final class FakeNodes implements OrderClient {
 
   /** Replicas that nobody has brought anything yet. */
   private final Set<String> empty = new HashSet<>();
+
+  public synchronized void distrustClock(String nodeId) {
+    untrustedClocks.add(nodeId);
+  }
 
   public synchronized void start(String nodeId) {
     replicas.put(nodeId, new TreeSet<>());
@@ -523,6 +530,12 @@ public final class FakeNodes implements OrderClient {
               0,
               "removed"));
     }
-    return new NodeReport(nodeId, 0, statuses);
+    return new NodeReport(
+        nodeId,
+        0,
+        statuses,
+        ClusterVersion.supported(),
+        List.of(),
+        new ClockReport(!untrustedClocks.contains(nodeId), 0, 0, 0));
   }
 }

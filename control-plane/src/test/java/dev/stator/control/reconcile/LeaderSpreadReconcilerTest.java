@@ -11,6 +11,20 @@ import org.junit.jupiter.api.Test;
 
 class LeaderSpreadReconcilerTest extends ControlPlaneFixture {
   @Test
+  void leadershipIsNotReturnedToANodeWithAnUntrustedClock() throws InterruptedException {
+    cluster(3);
+    set("balancer.enabled", "false");
+    nodes.distrustClock(partition(1).firstLeader());
+    group(1).leader = partition(2).firstLeader();
+    control.rounds(1);
+    var nanos = new AtomicLong();
+    var reconciler = new LeaderSpreadReconciler(control.reports(), nanos::get);
+    reconciler.due(control.metadata());
+    nanos.addAndGet(Duration.ofSeconds(11).toNanos());
+    assertEquals(List.of(), reconciler.due(control.metadata()));
+  }
+
+  @Test
   void anActiveBalancerPlacesLeadersAlone() throws InterruptedException {
     cluster(3);
     group(1).leader = partition(2).firstLeader();

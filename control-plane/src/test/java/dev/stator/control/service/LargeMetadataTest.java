@@ -131,7 +131,7 @@ class LargeMetadataTest {
     fill();
     var endpoint =
         new MemberEndpoint(
-            new Leadership(),
+            new Leadership(_ -> false),
             () -> ControlPlaneMembers.NONE,
             state,
             () -> "",

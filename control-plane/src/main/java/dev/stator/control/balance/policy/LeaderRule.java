@@ -80,6 +80,7 @@ final class LeaderRule {
   private boolean mayLead(NodeView target, NodeView source) {
     double diskFull = round.settings().diskFull();
     return target.isInService()
+        && !target.state().clockUntrusted()
         && round.hasSlot(JobKind.TRANSFER, target)
         && !target.retryDelay().isActive(round.nowMillis())
         && (target.diskUsed() <= diskFull || source.diskUsed() > diskFull);

@@ -19,6 +19,16 @@ class PolicyBalancingTest {
   private final long seed = Seeds.get();
 
   @Test
+  void aNodeWithAnUntrustedClockReceivesNoLeaders() {
+    var simulation = idle(12);
+    simulation.cluster.nodes.get("c0").clockUntrusted = true;
+    simulation.runUntilQuiet();
+
+    assertEquals(0, simulation.cluster.leaders("c0"));
+    assertTrue(simulation.cluster.leaders("b0") > 0);
+  }
+
+  @Test
   void newNodesReceiveTheirShareOfReplicasLeadersAndLoad() {
     var simulation = Simulation.balanced(seed, 3, 270);
     var cluster = simulation.cluster;

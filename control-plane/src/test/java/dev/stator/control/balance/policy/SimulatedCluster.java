@@ -165,7 +165,8 @@ final class SimulatedCluster {
               silentMillis,
               node.cpuBusy,
               node.diskBytes,
-              node.diskBytes - bytes.get(node.id)));
+              node.diskBytes - bytes.get(node.id),
+              node.clockUntrusted));
     }
     int hotPartitions = (int) partitions().stream().filter(load::isInHotRange).count();
     var states = new ArrayList<PartitionState>();

@@ -6,6 +6,7 @@ final class SimulatedNode {
   final String zone;
   boolean up = true;
   boolean draining;
+  boolean clockUntrusted;
 
   /** Every move to the node fails. */
   boolean faulty;

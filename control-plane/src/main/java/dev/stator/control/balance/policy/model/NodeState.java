@@ -10,6 +10,7 @@ package dev.stator.control.balance.policy.model;
  *     elected if it has received none
  * @param cpuBusy CPU utilisation from 0 to 1; 0 if unknown
  * @param diskTotalBytes size of the data disk; 0 if unknown
+ * @param clockUntrusted the node would reject writes as a leader
  */
 public record NodeState(
     String nodeId,
@@ -19,4 +20,5 @@ public record NodeState(
     long silentMillis,
     double cpuBusy,
     long diskTotalBytes,
-    long diskFreeBytes) {}
+    long diskFreeBytes,
+    boolean clockUntrusted) {}
