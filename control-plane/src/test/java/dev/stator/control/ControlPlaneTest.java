@@ -90,7 +90,7 @@ class ControlPlaneTest {
               TableChange.Accepted.class, client.deleteTable(ACCOUNT, REGION, "T1", revision, id));
           watch.await(image -> image.table(ACCOUNT, REGION, "T1") == null, Await.TIMEOUT);
           for (var node : List.of(n1, n2, n3)) {
-            client.heartbeat(node.report());
+            node.heartbeat(client);
           }
           assertEquals(3, client.members().reports().size());
           assertEquals(List.of(), nodes.broken());

@@ -25,7 +25,9 @@ import dev.stator.proto.wire.RemoveReplicaRequest;
 import dev.stator.proto.wire.SplitPartitionRequest;
 import dev.stator.proto.wire.TransferLeadershipRequest;
 import dev.stator.rpc.control.ControlPlaneClient;
+import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.runtime.grpc.GrpcServer;
+import dev.stator.testing.Await;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.List;
@@ -163,5 +165,21 @@ final class FakeStorageNode extends NodeServiceGrpc.NodeServiceImplBase implemen
   @Override
   public void close() {
     server.close();
+  }
+
+  /**
+   * Sends heartbeats until one is answered, as a node does. A GC pause can outlast one's deadline.
+   */
+  void heartbeat(ControlPlaneClient client) {
+    Await.until(
+        "a heartbeat is answered",
+        () -> {
+          try {
+            client.heartbeat(report());
+            return true;
+          } catch (ControlPlaneUnavailableException timedOut) {
+            return false;
+          }
+        });
   }
 }

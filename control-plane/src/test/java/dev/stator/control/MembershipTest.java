@@ -240,14 +240,14 @@ class MembershipTest {
           RefusedException.class, "two replicas in zone A", () -> membership.removeNode("n3"));
 
       n5.register(client);
-      client.heartbeat(n3.report());
+      n3.heartbeat(client);
       fakes.stop("n3", dead);
       var running = dead ? List.of(n1, n2, n4, n5) : List.of(n1, n2, n3, n4, n5);
       assertInstanceOf(NodeRemoval.Draining.class, membership.removeNode("n3"));
       Await.until(
           "the removal",
           () -> {
-            running.forEach(node -> client.heartbeat(node.report()));
+            running.forEach(node -> node.heartbeat(client));
             return membership.removeNode("n3") instanceof NodeRemoval.Removed;
           });
 
