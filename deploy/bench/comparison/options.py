@@ -61,7 +61,7 @@ def parse_options(description: str, sections: list[str]) -> Options:
         "--no-balancer",
         dest="balancer",
         action="store_false",
-        help="keep the table on one partition; does not affect the sections local, partitions and idle",
+        help="turn the balancer off; does not affect the sections local, partitions and idle",
     )
     add("--round-trip-ms", type=positive, default=2, metavar="MS", help="round trip between zones (default: 2)")
     add(

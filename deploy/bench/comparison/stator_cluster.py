@@ -86,7 +86,7 @@ class StatorCluster:
 
 @contextmanager
 def start_default_cluster(memory: str | None, balancer: bool) -> Iterator[StatorCluster]:
-    """Runs `stator cluster start` and creates an empty table. With the balancer, the table splits under load."""
+    """Runs `stator cluster start` and creates an empty table."""
     flags = ["--port=0", f"--balancer={str(balancer).lower()}", *([f"--memory={memory}"] if memory else [])]
     with throw_away_cluster(*flags) as (_, address, named_pids):
         pids = {role: [int(pid) for name, pid in named_pids.items() if name[0] == letter] for letter, role in ROLES.items()}

@@ -7,7 +7,7 @@ from comparison.stator_cluster import run_stator
 
 # D runs last on its table because it inserts items. E needs a table with a sort key.
 WORKLOADS_BY_TABLE = {"Ycsb": "abcfd", "YcsbRanges": "e"}
-PARTITIONS = 3  # one per node, so that the balancer has no reason to split during a measurement
+PARTITIONS = 3  # one leader per node
 
 
 def workloads(clusters: SharedClusters, options: Options, results: Results) -> None:

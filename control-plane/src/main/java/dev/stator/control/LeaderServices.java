@@ -20,6 +20,7 @@ import dev.stator.control.data.datajob.MapChanges;
 import dev.stator.control.data.datajob.ObjectStoreProbe;
 import dev.stator.control.placement.balance.Balancer;
 import dev.stator.control.placement.balance.ClusterHealthMetrics;
+import dev.stator.control.placement.balance.LoadFindings;
 import dev.stator.control.placement.heat.HeatStore;
 import dev.stator.control.placement.history.HistoryUpdater;
 import dev.stator.control.placement.history.LoadHistory;
@@ -193,6 +194,7 @@ final class LeaderServices {
     register(balancer.metrics());
     register(scrub.metrics(memberId));
     register(new ClusterHealthMetrics(memberId, balancerLog, reports, member.clock()::millis));
+    addLeaderFindings(Finding.Check.LOAD, _ -> LoadFindings.ofCpu(balancer));
     addMapFindings();
     startClock();
     closing.add(new BackgroundLoop("balancer", balancer::runRound)).start();

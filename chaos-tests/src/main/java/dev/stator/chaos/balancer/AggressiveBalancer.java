@@ -24,6 +24,7 @@ public final class AggressiveBalancer implements AutoCloseable {
       Map.ofEntries(
           Map.entry(BalancerSettings.NODE_TIMEOUT.name(), "8s"),
           Map.entry(BalancerSettings.SPLIT_AFTER.name(), "1s"),
+          Map.entry(BalancerSettings.SPLIT_REQUIRES_GAIN.name(), "false"),
           Map.entry(BalancerSettings.SPLIT_REPLICAS_MAX.name(), "12"),
           Map.entry(BalancerSettings.MERGE_AFTER.name(), "2s"),
           Map.entry(BalancerSettings.MERGE_LOAD_PERCENT.name(), "25"),

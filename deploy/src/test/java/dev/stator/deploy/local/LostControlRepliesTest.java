@@ -250,7 +250,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
     new HeatClient(cluster.client)
         .report(
             new HeatReport(
-                new NodeHeat("n1", 0, 0, 0, Map.of()), 1_000, List.of(), List.of(accessed)));
+                new NodeHeat("n1", 0, 0, 0, 0, Map.of()), 1_000, List.of(), List.of(accessed)));
     new CapacityClient(cluster.client)
         .report(List.of(), List.of(new ThrottledKey(tableId, cluster.rowKey(id), true, 100)));
   }

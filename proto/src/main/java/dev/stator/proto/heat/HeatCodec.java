@@ -91,6 +91,7 @@ public final class HeatCodec {
     return NodeHeatMessage.newBuilder()
         .setNodeId(node.nodeId())
         .setCpu(node.cpu())
+        .setMachineCpu(node.machineCpu())
         .setDiskUsedBytes(node.diskUsedBytes())
         .setDiskTotalBytes(node.diskTotalBytes())
         .putAllReplicaBytes(node.replicaBytes())
@@ -204,6 +205,7 @@ public final class HeatCodec {
     return new NodeHeat(
         message.getNodeId(),
         message.getCpu(),
+        message.getMachineCpu(),
         message.getDiskUsedBytes(),
         message.getDiskTotalBytes(),
         message.getReplicaBytesMap());

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures the process's CPU use and the data directory's disk. Used by one thread. */
+/** Measures CPU use and the data directory's disk. Used by one thread. */
 final class MachineLoad {
   private static final Logger LOG = LoggerFactory.getLogger(MachineLoad.class);
 
   private final Path folder;
+  private final MachineCpu machineCpu =
+      new MachineCpu(Path.of("/proc"), Runtime.getRuntime().availableProcessors());
   private @Nullable FileStore disk;
   private long cpuNanos = cpuNanos();
 
@@ -32,14 +34,16 @@ final class MachineLoad {
     double cpu =
         Math.clamp(
             (cpuNanos - before) / 1e9 / seconds / Runtime.getRuntime().availableProcessors(), 0, 1);
+    double machine = machineCpu.measure();
     try {
       var store = disk == null ? Files.getFileStore(folder) : disk;
       disk = store;
       long total = store.getTotalSpace();
-      return new NodeHeat(nodeId, cpu, total - store.getUsableSpace(), total, replicaBytes);
+      return new NodeHeat(
+          nodeId, cpu, machine, total - store.getUsableSpace(), total, replicaBytes);
     } catch (IOException e) {
       LOG.debug("Cannot measure the disk at {}", folder, e);
-      return new NodeHeat(nodeId, cpu, 0, 0, replicaBytes);
+      return new NodeHeat(nodeId, cpu, machine, 0, 0, replicaBytes);
     }
   }
 

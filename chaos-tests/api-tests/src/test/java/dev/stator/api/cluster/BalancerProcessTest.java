@@ -35,6 +35,7 @@ class BalancerProcessTest {
     var settings =
         "--set=balancer.split-write-units=1,balancer.split-after=1s,balancer.merge-after=1s,"
             + "balancer.load-window=1s,balancer.settle-time=0s,balancer.paused=true,"
+            + "balancer.split-requires-gain=false,"
             + "balancer.disk-full-percent=100";
     try (var stator = LocalStator.inMemory("--balancer", settings)) {
       var router = stator.endpoint().getAuthority();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class BalancerConsoleTest {
   private static final String SETTINGS =
       "--set=balancer.split-write-units=1,balancer.split-after=1s,balancer.load-window=1s,"
+          + "balancer.split-requires-gain=false,"
           + "balancer.settle-time=0s,balancer.paused=true,balancer.disk-full-percent=100";
 
   private volatile IntFunction<String> keys = _ -> "<b>hot</b>";

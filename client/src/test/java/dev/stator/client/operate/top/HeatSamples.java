@@ -137,7 +137,7 @@ final class HeatSamples {
     var view =
         new HeatView(
             image,
-            List.of(new NodeHeat("n1", 0.5, 1, 4, Map.of())),
+            List.of(new NodeHeat("n1", 0.5, 0.5, 1, 4, Map.of())),
             partitions,
             tables,
             keys,

@@ -10,6 +10,7 @@ import dev.stator.control.placement.balance.policy.Plan;
 import dev.stator.control.placement.balance.policy.PolicyMemory;
 import dev.stator.control.placement.balance.policy.model.Action;
 import dev.stator.control.placement.balance.policy.model.ClusterSnapshot;
+import dev.stator.control.placement.balance.policy.model.Finding;
 import dev.stator.control.placement.balance.policy.model.PolicySettings;
 import dev.stator.control.placement.job.JobSubmitter;
 import dev.stator.model.Bytes;
@@ -88,6 +89,11 @@ public final class Balancer {
 
   public Collector metrics() {
     return metrics;
+  }
+
+  /** Names the partitions that the last round did not split for lack of idle CPU. */
+  List<String> saturatedPartitions() {
+    return metrics.subjects(Finding.Kind.CPU_SATURATED);
   }
 
   /** Runs one round if this member leads. Returns the delay until the next round. */

@@ -84,6 +84,15 @@ final class BalancerMetrics extends Collector {
     runningJobs = running;
   }
 
+  /** Returns the subjects of the current findings of a kind, sorted. */
+  synchronized List<String> subjects(Finding.Kind kind) {
+    return findings.values().stream()
+        .filter(finding -> finding.kind() == kind)
+        .map(Finding::subject)
+        .sorted()
+        .toList();
+  }
+
   /** Clears the gauges, because this member does not lead. */
   synchronized void follow() {
     state = null;

@@ -203,6 +203,7 @@ public final class HeatStore {
                 new NodeHeat(
                     node.nodeId(),
                     node.cpu(),
+                    node.machineCpu(),
                     node.diskUsedBytes(),
                     node.diskTotalBytes(),
                     Map.of()))

@@ -11,6 +11,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.heat.ClusterHeat;
 import dev.stator.model.heat.HeatRates;
+import dev.stator.model.heat.NodeHeat;
 import dev.stator.model.heat.PartitionHeat;
 import dev.stator.model.heat.SplitAdvice;
 import dev.stator.model.heat.TableHeat;
@@ -24,6 +25,9 @@ import java.util.function.BooleanSupplier;
 abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.ControlLog {
   /** The measurements of partitions by ID. Other partitions are idle. */
   final Map<Long, TableHeat> load = new HashMap<>();
+
+  /** The nodes' measurements by ID. */
+  final Map<String, NodeHeat> machines = new HashMap<>();
 
   long term = 1;
   Balancer balancer;
@@ -79,7 +83,7 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
               table == null ? SplitAdvice.NONE : table.split(),
               table == null ? List.of() : List.of(table)));
     }
-    return new ClusterHeat(Map.of(), partitions);
+    return new ClusterHeat(machines, partitions);
   }
 
   /** Runs the reconcilers and the balancer once for each second. */

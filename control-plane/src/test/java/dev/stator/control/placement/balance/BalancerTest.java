@@ -10,6 +10,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.heat.HeatRates;
 import dev.stator.model.heat.HotKey;
 import dev.stator.model.heat.KeyPattern;
+import dev.stator.model.heat.NodeHeat;
 import dev.stator.model.heat.SplitAdvice;
 import dev.stator.model.heat.TableHeat;
 import dev.stator.model.item.ItemWriter;
@@ -186,8 +187,29 @@ class BalancerTest extends BalancerFixture {
     assertEquals(List.of(), jobs("SPLIT_HEAT"));
   }
 
+  @Test
+  void onlyASaturatedMachineIsAHealthFinding() throws InterruptedException {
+    startHot();
+    set("balancer.split-requires-gain", "true");
+    run(30);
+    assertEquals(1, metric("stator_balancer_findings", "NO_SPARE_NODE"));
+    assertEquals(List.of(), LoadFindings.ofCpu(balancer));
+
+    for (var id : image().nodes().keySet()) {
+      machines.put(id, new NodeHeat(id, id.equals("n1") ? 0.4 : 0.1, 0.95, 0, 0, Map.of()));
+    }
+    run(30);
+    assertEquals(List.of("partition 1"), LoadFindings.ofCpu(balancer).getFirst().subjects());
+    assertEquals(List.of(), jobs("SPLIT_HEAT"));
+
+    load.clear();
+    run(30);
+    assertEquals(List.of(), LoadFindings.ofCpu(balancer));
+  }
+
   private void startHot() throws InterruptedException {
     start();
+    set("balancer.split-requires-gain", "false");
     create("Music", TABLE_ID);
     control.settle();
     load.put(1L, new TableHeat(TABLE_ID, 0, HOT, 1_000, SplitAdvice.spread(MEDIAN, 0.5)));

@@ -79,7 +79,7 @@ class HeatStoreTest {
         new PartitionHeat(1, epoch, leads ? node : "", rates, bytes, 1, 200, 0.25, advice, tables);
     var report =
         new HeatReport(
-            new NodeHeat(node, 0.5, 1, 2, Map.of(1L, 200L)),
+            new NodeHeat(node, 0.5, 0.75, 1, 2, Map.of(1L, 200L)),
             2_000,
             List.of(partition),
             List.of(keys));

@@ -33,7 +33,8 @@ public final class Doctor {
           Finding.Check.OBJECT_STORE,
           Finding.Check.BACKUPS,
           Finding.Check.REGIONS,
-          Finding.Check.CONSUMERS);
+          Finding.Check.CONSUMERS,
+          Finding.Check.LOAD);
 
   private Doctor() {}
 

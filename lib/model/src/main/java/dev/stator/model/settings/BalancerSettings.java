@@ -55,6 +55,11 @@ public final class BalancerSettings {
           1,
           100,
           "Split a partition whose apply thread is busier than this.");
+  public static final ClusterSetting<Boolean> SPLIT_REQUIRES_GAIN =
+      ClusterSetting.flag(
+          "balancer.split-requires-gain",
+          true,
+          "Split at split-write-units and split-read-units only if another node can take over part of the load.");
   public static final ClusterSetting<Duration> SPLIT_AFTER =
       ClusterSetting.duration(
           "balancer.split-after",
@@ -124,7 +129,7 @@ public final class BalancerSettings {
           "balancer.cooldown",
           Duration.ofMinutes(2),
           SECOND,
-          "Minimum time between two moves, leader transfers or splits by size of one partition.");
+          "Minimum time between two moves of one replica, and between two leader transfers or splits by size of one partition.");
   public static final ClusterSetting<Duration> RETRY_DELAY =
       ClusterSetting.duration(
           "balancer.retry-delay",
@@ -152,6 +157,7 @@ public final class BalancerSettings {
           SPLIT_WRITE_UNITS,
           SPLIT_READ_UNITS,
           SPLIT_BUSY_PERCENT,
+          SPLIT_REQUIRES_GAIN,
           SPLIT_AFTER,
           SPLIT_BYTES,
           SPLIT_REPLICAS_MAX,

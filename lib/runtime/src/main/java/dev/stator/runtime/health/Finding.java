@@ -43,7 +43,9 @@ public record Finding(
     /** Paired regions, and the replication of global tables. */
     REGIONS,
     /** The change feed, triggers and Kinesis destinations. */
-    CONSUMERS;
+    CONSUMERS,
+    /** Storage nodes that have no capacity for more load or replicas. */
+    LOAD;
 
     public Finding ok(String message) {
       return new Finding(this, Level.OK, List.of(), message, "");

@@ -20,6 +20,8 @@ record BalancerView(
   /** Other findings, including those of later releases, can quote a key. */
   private static final Set<String> FINDINGS_WITHOUT_KEYS =
       Set.of(
+          "NO_SPARE_NODE",
+          "CPU_SATURATED",
           "NODE_SILENT",
           "REBUILD_SUSPENDED",
           "NO_TARGET",

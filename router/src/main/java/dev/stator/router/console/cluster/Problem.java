@@ -44,6 +44,7 @@ record Problem(
     return switch (check) {
       case REACHABILITY, MEMBERS, CLOCKS, DISKS -> "#/cluster/nodes";
       case REPLICAS -> "#/cluster/partitions?problems=1";
+      case LOAD -> "#/cluster/balancer";
       case FILES,
           CERTIFICATES,
           KEYS,

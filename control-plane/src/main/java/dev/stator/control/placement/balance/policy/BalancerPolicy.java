@@ -37,7 +37,7 @@ public final class BalancerPolicy {
     if (mayCopyData) {
       new ZoneSpreadRule(round, targets).apply();
     }
-    new SplitRule(round).apply();
+    new SplitRule(round, targets).apply();
     if (settled) {
       new LeaderRule(round, imbalance).apply();
     }

@@ -86,7 +86,9 @@ final class ReplicaRule {
       var replica = partition.replicaOn(source);
       for (var target : shortlist) {
         double benefit = imbalance.benefit(dimension, replica, source, target);
-        if (benefit > bestBenefit && targets.isEligible(JobKind.MOVE, partition, source, target)) {
+        if (benefit > bestBenefit
+            && !isInCooldown(partition, target)
+            && targets.isEligible(JobKind.MOVE, partition, source, target)) {
           bestPartition = partition;
           bestTarget = target;
           bestBenefit = benefit;
@@ -119,7 +121,13 @@ final class ReplicaRule {
         && partition.isHealthy()
         && !partition.isSplitExpected()
         && round.mayStart(JobKind.MOVE, partition)
-        && round.nowMillis() - history.movedMillis() >= round.settings().cooldownMillis()
+        && !isInCooldown(partition, source)
         && round.nowMillis() - history.rangeChangedMillis() >= round.settings().settleMillis();
+  }
+
+  /** The other replicas of a partition need not wait, so new nodes fill in one pass. */
+  private boolean isInCooldown(PartitionView partition, NodeView node) {
+    return round.nowMillis() - partition.history().movedMillis(node.id())
+        < round.settings().cooldownMillis();
   }
 }

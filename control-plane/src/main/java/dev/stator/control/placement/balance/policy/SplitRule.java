@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a partition that stays hot at its load median, and a large one in the middle. If a split
- * would not divide the load, the rule reports why instead.
+ * would not divide the load or relieve a node, the rule reports why instead.
  */
 final class SplitRule {
   /** Each half must be expected to get this share of the load. */
@@ -34,10 +34,10 @@ final class SplitRule {
   private final PolicySettings settings;
   private final HeatCheck heat;
 
-  SplitRule(Round round) {
+  SplitRule(Round round, MoveTargets targets) {
     this.round = round;
     this.settings = round.settings();
-    this.heat = new HeatCheck(round);
+    this.heat = new HeatCheck(round, new SplitGain(round, targets));
   }
 
   void apply() {
@@ -108,10 +108,13 @@ final class SplitRule {
     if (keys == null || cause == null) {
       return;
     }
+    if (!cause.splitHelps()) {
+      partition.history().markNoGain(round.nowMillis());
+    }
     boolean sustained =
         partition.history().hotMillis(round.nowMillis()) >= settings.splitAfterMillis();
     var obstacle = obstacle(partition, keys);
-    var reason = "Partition " + partition.id() + " " + cause + ".";
+    var reason = "Partition " + partition.id() + " " + cause.text() + ".";
     if (obstacle != null) {
       if (sustained) {
         round.report(obstacle.kind(), partition.subject(), reason + " " + obstacle.text());
@@ -146,6 +149,10 @@ final class SplitRule {
           : new Obstacle(
               Finding.Kind.CANNOT_SPLIT, "No split key divides the load on " + keys.table() + ".");
     }
+    // One sample with idle CPU is not enough.
+    if (round.nowMillis() - partition.history().noGainMillis() < settings.splitAfterMillis()) {
+      return noGain(partition);
+    }
     var delay = partition.history().splitDelay();
     if (delay.isActive(round.nowMillis())) {
       return new Obstacle(
@@ -157,6 +164,16 @@ final class SplitRule {
                   Figures.shortDuration(delay.untilMillis() - round.nowMillis())));
     }
     return replicaLimit(partition);
+  }
+
+  private static Obstacle noGain(PartitionView partition) {
+    return SplitGain.hasSaturatedReplica(partition)
+        ? new Obstacle(
+            Finding.Kind.CPU_SATURATED,
+            "It is not split, because no node has idle CPU for one half. Add cores, or a node on another machine in each zone.")
+        : new Obstacle(
+            Finding.Kind.NO_SPARE_NODE,
+            "It is not split, because both halves would stay on its nodes, which still have idle CPU. To spread the load, add a node in each zone.");
   }
 
   private static boolean dividesLoad(PartitionRecord record, KeyDistribution keys) {

@@ -30,25 +30,82 @@ class PolicySplitMergeTest {
   }
 
   @Test
-  void aBusyTableGetsOnePartitionAndOneLeaderPerNode() {
-    cluster.load.setHotRange(0, KEYS / 2, 2_800);
+  void writesAreNotSplitUntilThereAreNodesForTheHalves() {
+    cluster.load.setHotRange(0, KEYS / 2, 1_900);
+    simulation.run(ofMinutes(10));
+    assertEquals(List.of(), simulation.actions);
+    assertTrue(simulation.finding(Kind.NO_SPARE_NODE).contains("add a node in each zone"));
+
+    Stream.of("a", "b", "c").forEach(zone -> cluster.addNodes(zone, 1));
     simulation.runUntil(ofSeconds(20), () -> cluster.partitions().size() == 2);
     assertEquals(KEYS / 4, first.end, "the load median, not the middle of the range");
+  }
+
+  @Test
+  void sixNewNodesHalveTheLoadOfTheBusiestNodeWithinOneCooldown() {
+    simulation.set(BalancerSettings.SPLIT_BUSY_PERCENT, "100");
+    cluster.load.setHotRange(0, KEYS, 2_200);
+    simulation.run(ofMinutes(2));
+
+    Stream.of("a", "b", "c").forEach(zone -> cluster.addNodes(zone, 2));
+    simulation.runUntil(ofMinutes(2), () -> cluster.nodeLoads().getMax() < 0.4 * 2_200);
+    simulation.runUntilQuiet();
+
+    assertTrue(cluster.nodeLoads().getMax() < 0.4 * 2_200, simulation.summary());
+  }
+
+  @Test
+  void withoutTheGainRequirementABusyTableGetsOnePartitionAndOneLeaderPerNode() {
+    simulation.set(BalancerSettings.SPLIT_REQUIRES_GAIN, "false");
+    cluster.load.setHotRange(0, KEYS / 2, 2_800);
 
     simulation.runUntilQuiet();
+
     assertEquals(3, cluster.partitions().size());
     cluster.nodes.keySet().forEach(node -> assertEquals(1, cluster.leaders(node), node));
   }
 
   @Test
-  void readsSplitToo() {
-    cluster.addNodes("a", 1);
+  void readsAreSplitIfAFollowerIsMuchLessBusyThanTheLeader() {
+    cluster.load.setHotRange(0, KEYS, 1);
+    cluster.node("a0").cpuBusy = 0.5;
     first.readUnits = 1_000;
     simulation.run(ofMinutes(5));
-    assertEquals(1, cluster.partitions().size());
-
+    cluster.nodes.values().forEach(node -> node.cpuBusy = 0.5);
     first.readUnits = 6_000;
+    simulation.run(ofMinutes(5));
+    assertEquals(List.of(), simulation.actions);
+
+    cluster.node("b0").cpuBusy = 0.1;
     simulation.runUntil(ofSeconds(20), () -> cluster.partitions().size() == 2);
+  }
+
+  @Test
+  void nodesOnOneSaturatedMachineAreNotSplitDespiteIdleMoments() {
+    Stream.of("a", "b", "c").forEach(zone -> cluster.addNodes(zone, 2));
+    cluster.load.setHotRange(0, KEYS, 5_000);
+    first.readUnits = 10_000;
+
+    for (int i = 0; i < 100; i++) {
+      double cpu = i % 5 == 3 ? 0.3 : 0.95;
+      cluster.nodes.values().forEach(node -> node.cpuBusy = cpu);
+      simulation.round();
+    }
+
+    assertEquals(0, simulation.count(Rule.SPLIT_HEAT));
+    assertTrue(simulation.finding(Kind.CPU_SATURATED).contains("on another machine"));
+  }
+
+  @Test
+  void anApplyThreadThatWaitsForACoreCausesNoSplit() {
+    cluster.node("a0").cpuBusy = 0.95;
+    cluster.load.setHotRange(0, KEYS, 100);
+    cluster.load.applyWait = 0.9;
+
+    simulation.run(ofMinutes(5));
+
+    assertEquals(List.of(), simulation.actions);
+    assertEquals(List.of(), simulation.findings);
   }
 
   @Test
@@ -77,6 +134,7 @@ class PolicySplitMergeTest {
   void throttlingSplitsThreeGenerationsInNinetySecondsAndTheyStaySplit() {
     simulation.set(CapacitySettings.PARTITION_WRITE_UNITS, "10");
     cluster.load.partitionLimit = 10;
+    cluster.nodes.values().forEach(node -> node.cpuBusy = 0.95);
     cluster.load.setHotRange(0, KEYS, 120);
     simulation.runUntil(ofSeconds(90), () -> cluster.partitions().size() >= 8);
 

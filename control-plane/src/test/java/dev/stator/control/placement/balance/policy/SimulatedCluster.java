@@ -9,6 +9,7 @@ import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +137,12 @@ final class SimulatedCluster {
 
   /** Returns how far the true load of the worst running node is from the mean, as a share. */
   double loadDeviation() {
+    var all = nodeLoads();
+    return Math.max(all.getMax() / all.getAverage() - 1, 1 - all.getMin() / all.getAverage());
+  }
+
+  /** Returns the true loads of the running nodes. */
+  DoubleSummaryStatistics nodeLoads() {
     var loads = new TreeMap<String, Double>();
     nodes.values().stream().filter(node -> node.up).forEach(node -> loads.put(node.id, 0.0));
     for (var partition : partitions()) {
@@ -145,8 +152,7 @@ final class SimulatedCluster {
         loads.merge(id, leads ? writes + partition.readUnits / 3 : writes / 2, Double::sum);
       }
     }
-    var all = loads.values().stream().mapToDouble(Double::doubleValue).summaryStatistics();
-    return Math.max(all.getMax() / all.getAverage() - 1, 1 - all.getMin() / all.getAverage());
+    return loads.values().stream().mapToDouble(Double::doubleValue).summaryStatistics();
   }
 
   /** Sends heartbeats, elects leaders and returns what the control plane would see. */
@@ -163,6 +169,7 @@ final class SimulatedCluster {
               node.draining,
               silentMillis <= NodeReports.SILENCE_MAX.toMillis(),
               silentMillis,
+              node.cpuBusy,
               node.cpuBusy,
               node.diskBytes,
               node.diskBytes - bytes.get(node.id),

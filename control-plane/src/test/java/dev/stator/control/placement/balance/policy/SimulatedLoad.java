@@ -17,6 +17,9 @@ final class SimulatedLoad {
   /** Whether the sampler recognises the hot range as increasing sort keys. */
   boolean increasing;
 
+  /** The share of the time that each apply thread waits for a core. */
+  double applyWait;
+
   double partitionLimit = Double.MAX_VALUE;
 
   SimulatedLoad(Random random) {
@@ -74,7 +77,7 @@ final class SimulatedLoad {
         partition.readUnits * noise(),
         accepted,
         noisy - accepted,
-        Math.min(1, accepted / WRITE_UNITS_OF_APPLY_THREAD),
+        Math.min(1, applyWait + accepted / WRITE_UNITS_OF_APPLY_THREAD),
         partition.bytes,
         keys);
   }

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis.monitor;
 
+import dev.stator.runtime.observe.SystemCpuLoad;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
@@ -32,7 +33,7 @@ public final class CpuPressure implements BooleanSupplier {
     if (fixed != null) {
       return new CpuPressure(Boolean.parseBoolean(fixed) ? () -> 1 : () -> 0);
     }
-    return new CpuPressure(MachineLoad.SHARED::get);
+    return new CpuPressure(SystemCpuLoad.SHARED::get);
   }
 
   @Override

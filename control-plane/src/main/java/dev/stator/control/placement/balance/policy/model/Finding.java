@@ -15,6 +15,10 @@ public record Finding(Kind kind, String subject, String text) {
     INCREASING_KEY,
     /** A partition should be split, but a split would not help or is not possible. */
     CANNOT_SPLIT,
+    /** A hot partition is not split, because no other node could take a half. */
+    NO_SPARE_NODE,
+    /** Like {@link #NO_SPARE_NODE}, and a machine of the partition has no idle CPU. */
+    CPU_SATURATED,
     /** A node is silent and its timeout has not expired. */
     NODE_SILENT,
     /** Rebuilds are suspended because a zone or many nodes are silent. */

@@ -8,7 +8,8 @@ package dev.stator.control.placement.balance.policy.model;
  * @param alive the node has sent a recent heartbeat to this control plane leader
  * @param silentMillis time since the node's last heartbeat, or since this control plane leader was
  *     elected if it has received none
- * @param cpuBusy CPU utilisation from 0 to 1; 0 if unknown
+ * @param cpuBusy CPU utilisation by the node's process from 0 to 1; 0 if unknown
+ * @param machineCpuBusy like {@code cpuBusy}, including other processes on the same cores
  * @param diskTotalBytes size of the data disk; 0 if unknown
  * @param clockUntrusted the node would reject writes as a leader
  */
@@ -19,6 +20,7 @@ public record NodeState(
     boolean alive,
     long silentMillis,
     double cpuBusy,
+    double machineCpuBusy,
     long diskTotalBytes,
     long diskFreeBytes,
     boolean clockUntrusted) {}

@@ -68,6 +68,9 @@ public final class History {
       var partition = partitions.get(partitionId);
       if (partition != null && succeeded) {
         partition.jobSucceeded(kind, roundMillis);
+        if (job instanceof JobSpec.Move move) {
+          partition.replicaMoved(move, settings.cooldownMillis(), roundMillis);
+        }
       } else if (partition != null) {
         partition.jobFailed(kind, settings.retryDelayMillis(), roundMillis);
       }

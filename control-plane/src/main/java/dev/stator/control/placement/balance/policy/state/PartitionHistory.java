@@ -1,6 +1,7 @@
 package dev.stator.control.placement.balance.policy.state;
 
 import dev.stator.control.placement.balance.policy.model.PartitionState;
+import dev.stator.model.cluster.JobSpec;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -20,7 +21,8 @@ public final class PartitionHistory {
   private long hotSinceMillis = NOT_NOW;
   private long lastHotMillis;
   private long coldSinceMillis = NOT_NOW;
-  private long movedMillis = LONG_AGO;
+  private long noGainMillis = LONG_AGO;
+  private Map<String, Long> movedMillisByNode = Map.of();
   private long transferredMillis = LONG_AGO;
   private long uncheckedSiblingId;
   private RetryDelay splitDelay = RetryDelay.NONE;
@@ -41,7 +43,8 @@ public final class PartitionHistory {
     hotSinceMillis = other.hotSinceMillis;
     lastHotMillis = other.lastHotMillis;
     coldSinceMillis = other.coldSinceMillis;
-    movedMillis = other.movedMillis;
+    noGainMillis = other.noGainMillis;
+    movedMillisByNode = other.movedMillisByNode;
     transferredMillis = other.transferredMillis;
     uncheckedSiblingId = other.uncheckedSiblingId;
     splitDelay = other.splitDelay;
@@ -77,10 +80,18 @@ public final class PartitionHistory {
     if (kind == JobKind.TRANSFER) {
       transferredMillis = nowMillis;
     } else if (kind == JobKind.MOVE || kind == JobKind.REBUILD) {
-      movedMillis = nowMillis;
       // The move may have displaced the leader, which can then be transferred at once.
       transferredMillis = LONG_AGO;
     }
+  }
+
+  /** Records a finished move, and forgets those whose cooldown has ended. */
+  void replicaMoved(JobSpec.Move move, long cooldownMillis, long nowMillis) {
+    var moved = new HashMap<>(movedMillisByNode);
+    moved.values().removeIf(millis -> nowMillis - millis >= cooldownMillis);
+    moved.put(move.from(), nowMillis);
+    moved.put(move.to(), nowMillis);
+    movedMillisByNode = Map.copyOf(moved);
   }
 
   void jobFailed(JobKind kind, long firstDelayMillis, long nowMillis) {
@@ -143,6 +154,16 @@ public final class PartitionHistory {
     return isHot() ? nowMillis - hotSinceMillis : -1;
   }
 
+  /** Records that the partition is hot, but that a split would relieve no node. */
+  public void markNoGain(long nowMillis) {
+    noGainMillis = nowMillis;
+  }
+
+  /** Returns the time of the last {@link #markNoGain}. */
+  public long noGainMillis() {
+    return noGainMillis;
+  }
+
   /** Records whether the partition is cold. Returns for how long it has been, or -1. */
   public long trackCold(boolean cold, long nowMillis) {
     coldSinceMillis = cold ? Math.min(coldSinceMillis, nowMillis) : NOT_NOW;
@@ -154,8 +175,9 @@ public final class PartitionHistory {
     return rangeChangedMillis;
   }
 
-  public long movedMillis() {
-    return movedMillis;
+  /** Returns when the node last received or gave up a replica of the partition. */
+  public long movedMillis(String nodeId) {
+    return movedMillisByNode.getOrDefault(nodeId, LONG_AGO);
   }
 
   public long transferredMillis() {

@@ -1,4 +1,4 @@
-package dev.stator.replication.ratis.monitor;
+package dev.stator.runtime.observe;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the CPU load of the machine or container. The JDK reports the load since the previous
- * call in this JVM, so the Raft servers of one process share an instance. Thread-safe.
+ * call in this JVM, so all users in one process share an instance. Thread-safe.
  */
-final class MachineLoad {
-  static final MachineLoad SHARED = new MachineLoad();
+public final class SystemCpuLoad {
+  public static final SystemCpuLoad SHARED = new SystemCpuLoad();
 
   private static final long WINDOW_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(750);
   private static final double UNKNOWN = -1;
@@ -17,10 +17,10 @@ final class MachineLoad {
   private long measuredNanos = System.nanoTime() - WINDOW_NANOS_MIN;
   private double load = UNKNOWN;
 
-  private MachineLoad() {}
+  private SystemCpuLoad() {}
 
   /** Returns the share of CPU in use, from 0 to 1, or a negative number if it is unknown. */
-  synchronized double get() {
+  public synchronized double get() {
     long now = System.nanoTime();
     if (now - measuredNanos >= WINDOW_NANOS_MIN) {
       measuredNanos = now;
