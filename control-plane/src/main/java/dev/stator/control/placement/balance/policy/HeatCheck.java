@@ -79,7 +79,7 @@ final class HeatCheck {
     }
     // The measure is wall time, so a thread that waits for a core also looks busy.
     if (load.applyBusy() > settings.splitBusy() * factor
-        && !SplitGain.hasSaturatedReplica(partition)) {
+        && SplitGain.hasIdleCores(partition)) {
       return new Cause(
           "keeps its apply thread " + Figures.percent(load.applyBusy()) + " busy", true);
     }

@@ -10,6 +10,9 @@ import java.util.List;
  * Finds idle CPU that the halves of a split could use. A split has a cost: the same writes form
  * smaller batches in two logs. CPU use is that of a node's machine, so nodes that share saturated
  * cores never count as idle.
+ *
+ * <p>Nodes take their samples at different moments, so one burst can make two nodes of a machine
+ * look different. A difference counts only if both the last sample and the average show it.
  */
 final class SplitGain {
   private static final double CPU_SATURATED = 0.8;
@@ -27,17 +30,30 @@ final class SplitGain {
     this.targets = targets;
     this.nodesWithRoom =
         round.nodes().stream()
-            .filter(node -> node.isInService() && node.state().machineCpuBusy() < CPU_WITH_ROOM)
+            .filter(node -> node.isInService() && cpuHigh(node) < CPU_WITH_ROOM)
             .toList();
   }
 
   static boolean isSaturated(NodeView node) {
-    return node.state().machineCpuBusy() > CPU_SATURATED;
+    return cpuLow(node) > CPU_SATURATED;
   }
 
-  /** Returns whether a node of the partition has no core left for a second apply thread. */
+  private static double cpuLow(NodeView node) {
+    return Math.min(node.state().machineCpuBusy(), node.cpuAverage());
+  }
+
+  private static double cpuHigh(NodeView node) {
+    return Math.max(node.state().machineCpuBusy(), node.cpuAverage());
+  }
+
+  /** Returns whether every node of the partition has idle CPU for a second apply thread. */
+  static boolean hasIdleCores(PartitionView partition) {
+    return partition.replicas().stream().allMatch(node -> cpuHigh(node) <= CPU_SATURATED);
+  }
+
+  /** Uses only the average, so that a finding does not come and go with single samples. */
   static boolean hasSaturatedReplica(PartitionView partition) {
-    return partition.replicas().stream().anyMatch(SplitGain::isSaturated);
+    return partition.replicas().stream().anyMatch(node -> node.cpuAverage() > CPU_SATURATED);
   }
 
   /** Returns whether a node without a replica has the CPU and the space for one half. */
@@ -54,8 +70,8 @@ final class SplitGain {
     if (leader == null) {
       return false;
     }
-    double cpuMax = leader.state().machineCpuBusy() - CPU_DIFFERENCE_MIN;
+    double cpuMax = cpuLow(leader) - CPU_DIFFERENCE_MIN;
     return partition.replicas().stream()
-        .anyMatch(node -> node.isInService() && node.state().machineCpuBusy() <= cpuMax);
+        .anyMatch(node -> node.isInService() && cpuHigh(node) <= cpuMax);
   }
 }

@@ -56,6 +56,11 @@ public final class NodeView {
     return history.changedMillis();
   }
 
+  /** Returns the CPU use of the node's machine over the last few seconds, from 0 to 1. */
+  public double cpuAverage() {
+    return history.cpuAverage();
+  }
+
   public RetryDelay retryDelay() {
     return history.retryDelay();
   }
