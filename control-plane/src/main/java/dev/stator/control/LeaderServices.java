@@ -195,6 +195,7 @@ final class LeaderServices {
     register(scrub.metrics(memberId));
     register(new ClusterHealthMetrics(memberId, balancerLog, reports, member.clock()::millis));
     addLeaderFindings(Finding.Check.LOAD, _ -> LoadFindings.ofCpu(balancer));
+    addLeaderFindings(Finding.Check.LOAD, _ -> LoadFindings.ofReplicas(member.metadata(), reports));
     addMapFindings();
     startClock();
     closing.add(new BackgroundLoop("balancer", balancer::runRound)).start();

@@ -52,7 +52,9 @@ record ReconcilerList(
   List<Reconciler> create() {
     var leaders = new PartitionLeaders(reports);
     var tables =
-        keys == null ? new TableReconciler(leaders) : new TableReconciler(leaders, keys::hasKeys);
+        keys == null
+            ? new TableReconciler(leaders, reports)
+            : new TableReconciler(leaders, reports, keys::hasKeys);
     Reconciler barriers = keys == null ? _ -> List.of() : keys.barriers(tables);
     return List.of(
         new ClusterIdReconciler(),

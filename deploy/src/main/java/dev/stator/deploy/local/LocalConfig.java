@@ -96,7 +96,11 @@ public record LocalConfig(
   private static StoreLimits share(StoreLimits limits, int count) {
     var sizes = limits.stores();
     return new StoreLimits(
-        StoreSizes.of(sizes.blockCacheBytes() / count, sizes.cores(), sizes.openFilesPerStore()),
+        StoreSizes.of(
+            sizes.blockCacheBytes() / count,
+            sizes.cores(),
+            sizes.openFilesPerStore(),
+            sizes.replicasMax()),
         limits.freeDiskBytesMin(),
         limits.freeDiskFractionMin(),
         limits.snapshotBytesPerSecond(),

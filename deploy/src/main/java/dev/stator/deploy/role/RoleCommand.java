@@ -87,7 +87,9 @@ public final class RoleCommand {
     var logForm = SharedSettings.logForm(settings, warnings::add);
     var sizing =
         ProcessSizing.detect(
-            ServerKind.ofCommand(schema().command()), settings.get(ProcessSizing.MEMORY));
+            ServerKind.ofCommand(schema().command()),
+            settings.get(ProcessSizing.MEMORY),
+            settings.find(ProcessSizing.REPLICAS_MAX));
     sizing.validate(warnings::add);
     try (var process = new RoleProcess(settings, environment, sizing)) {
       var startup = role.prepare(settings, process, warnings::add);

@@ -15,6 +15,7 @@ import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
+import dev.stator.deploy.sizing.ProcessSizing;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.security.ProcessRole;
@@ -87,6 +88,7 @@ final class StorageNodeRole implements Role {
                 ELECTION_TIMEOUT,
                 EXPIRY_INTERVAL,
                 MIN_FREE_DISK,
+                ProcessSizing.REPLICAS_MAX,
                 PlantedBugs.SETTING)),
         List.of(
             "Example:",

@@ -7,10 +7,14 @@ import dev.stator.client.support.sizing.MemorySetting.Preset;
 import dev.stator.client.support.sizing.MemorySetting.Size;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.deploy.settings.Setting;
+import dev.stator.deploy.settings.Values;
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.storage.store.resources.StoreLimits;
 import dev.stator.storage.store.resources.StoreSizes;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The sizes of a running server, derived from its memory setting, its machine and its JVM. */
@@ -24,23 +28,55 @@ public final class ProcessSizing {
                   + " container; small is a fixed, modest size.")
           .withDefault(Preset.AUTO);
 
+  public static final Setting<Integer> REPLICAS_MAX =
+      Setting.of(
+          "replicas-max",
+          "N",
+          ProcessSizing::parseReplicasMax,
+          "Replicas that this node accepts, up to 1024. Default: at least 128, derived from the machine.");
+
   private static final long MIB = 1 << 20;
   private static final long NODE_CACHE_MIB_MIN = 12;
   private static final int LOCAL_NODES = 3;
-  private static final int REPLICAS_PER_NODE = 128;
 
   private final ServerKind kind;
   private final MemorySetting setting;
   private final Machine machine;
   private final RunningJvm jvm;
   private final MemoryPlan plan;
+  private final ReplicaLimit derivedLimit;
+  private final ReplicaLimit replicaLimit;
 
   ProcessSizing(ServerKind kind, MemorySetting setting, Machine machine, RunningJvm jvm) {
+    this(kind, setting, machine, jvm, Long.MAX_VALUE, Optional.empty());
+  }
+
+  ProcessSizing(
+      ServerKind kind,
+      MemorySetting setting,
+      Machine machine,
+      RunningJvm jvm,
+      long threadsMax,
+      Optional<Integer> replicasMax) {
     this.kind = kind;
     this.setting = setting;
     this.machine = machine;
     this.jvm = jvm;
     this.plan = kind.plan(setting, machine);
+    this.derivedLimit =
+        kind == ServerKind.STORAGE_NODE
+            ? ReplicaLimit.derive(plan.totalMib(), jvm, machine.openFilesMax(), threadsMax)
+            : new ReplicaLimit(ReplicasPerNode.DEFAULT, "default");
+    this.replicaLimit =
+        replicasMax.map(count -> new ReplicaLimit(count, REPLICAS_MAX.name())).orElse(derivedLimit);
+  }
+
+  private static int parseReplicasMax(String text) {
+    int count = Values.count(text);
+    if (count > ReplicasPerNode.MAX) {
+      throw Values.expected("a number from 1 to " + ReplicasPerNode.MAX, text);
+    }
+    return count;
   }
 
   /**
@@ -49,7 +85,16 @@ public final class ProcessSizing {
    * @throws IllegalArgumentException if the setting is below the minimum for this kind of server
    */
   public static ProcessSizing detect(ServerKind kind, MemorySetting setting) {
-    return new ProcessSizing(kind, setting, Machine.detect(), RunningJvm.detect());
+    return detect(kind, setting, Optional.empty());
+  }
+
+  /** Like {@link #detect(ServerKind, MemorySetting)}, with the value of {@link #REPLICAS_MAX}. */
+  public static ProcessSizing detect(
+      ServerKind kind, MemorySetting setting, Optional<Integer> replicasMax) {
+    long threadsMax =
+        kind == ServerKind.STORAGE_NODE ? ThreadLimit.read(Path.of("/")) : Long.MAX_VALUE;
+    return new ProcessSizing(
+        kind, setting, Machine.detect(), RunningJvm.detect(), threadsMax, replicasMax);
   }
 
   /** Warns if the process can outgrow its machine or its memory setting. */
@@ -58,6 +103,11 @@ public final class ProcessSizing {
       warnings.accept(
           "This process can use %d MiB, but its %s has only %d MiB. It may be killed under load."
               .formatted(plan.totalMib(), machineName(), machine.memoryMib()));
+    }
+    if (replicaLimit.replicas() > derivedLimit.replicas()) {
+      warnings.accept(
+          "replicas-max is %d, but %s is only enough for %d replicas. Further replicas may fail to open."
+              .formatted(replicaLimit.replicas(), derivedLimit.source(), derivedLimit.replicas()));
     }
     if (excessHeapMib() > 0) {
       warnings.accept(
@@ -72,10 +122,14 @@ public final class ProcessSizing {
     int nodes = kind == ServerKind.LOCAL ? LOCAL_NODES : 1;
     long plannedMib = Math.max(plan.blockCacheMib() / 2, plan.blockCacheMib() - excessHeapMib());
     long cacheMib = Math.max(NODE_CACHE_MIB_MIN, plannedMib / nodes);
+    // A node can hold more replicas than a lowered limit allows.
+    int replicas = Math.max(ReplicasPerNode.DEFAULT, replicaLimit.replicas());
     // A quarter of the descriptors is left for sockets and Raft logs.
-    long openFiles = machine.openFilesMax() / 4 * 3 / nodes / REPLICAS_PER_NODE;
+    long openFiles = machine.openFilesMax() / 4 * 3 / nodes / replicas;
     int cores = backgroundCores();
-    var stores = StoreSizes.of(cacheMib * MIB, cores, Math.clamp(openFiles, 64, 4_096));
+    var stores =
+        StoreSizes.of(
+            cacheMib * MIB, cores, Math.clamp(openFiles, 64, 4_096), replicaLimit.replicas());
     return kind == ServerKind.LOCAL
         ? new StoreLimits(stores, 256 * MIB, 0.01, 256 * MIB, StoreLimits.MERGE_BYTES_MAX)
         : StoreLimits.of(stores, 32 * MIB * Math.clamp(cores, 2, 16));
@@ -91,6 +145,9 @@ public final class ProcessSizing {
     lines.add(
         "process: memory %d MiB, heap %d MiB, collector %s, direct memory %d MiB"
             .formatted(plan.totalMib(), jvm.heapMib(), jvm.collector(), jvm.directMib()));
+    if (kind == ServerKind.STORAGE_NODE) {
+      lines.add(replicaLimit.describe());
+    }
     if (plan.blockCacheMib() > 0) {
       var limits = storeLimits();
       lines.add(

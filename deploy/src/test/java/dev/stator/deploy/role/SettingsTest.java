@@ -69,6 +69,7 @@ class SettingsTest extends RoleFixture {
           local --memory Small                         | memory | small
           control-plane --members= --rejoin false      | rejoin | false
           storage-node --az A --control-plane 1, --min-free-disk-bytes -1  | min-free-disk-bytes | -1
+          storage-node --az A --control-plane 1 --replicas-max 64 | replicas-max | 64
           storage-node --az A --control-plane 1 --min-free-disk-bytes 2KiB | min-free-disk-bytes | 2048
           """)
   void acceptsEverySpellingOfAFlag(String commandLine, String name, String value) {
@@ -81,6 +82,7 @@ class SettingsTest extends RoleFixture {
       textBlock =
           """
           local --data                         | 2 | --data needs a value
+          storage-node --az A --control-plane 1 --replicas-max 1025 | 2 | a number from 1 to 1024
           local --data=                        | 2 | --data needs a value
           local -dbPath -sharedDb              | 2 | --data needs a value
           local db                             | 2 | Unexpected argument 'db'

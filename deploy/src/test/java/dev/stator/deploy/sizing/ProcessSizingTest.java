@@ -17,7 +17,7 @@ class ProcessSizingTest {
   void aLargeMachineGetsALargeCacheAndMoreThreads() {
     assertEquals(
         "storage: block cache 27225 MiB, cache shards 128, memtables 6806 MiB, flush threads 8,"
-            + " compaction threads 16, compaction rate 2048 MiB/s, open files per replica 3072,"
+            + " compaction threads 16, compaction rate 2048 MiB/s, open files per replica 1536,"
             + " snapshot rate 512 MiB/s",
         node("auto", 8_424).describe().getLast());
   }

@@ -1,6 +1,7 @@
 package dev.stator.proto.node;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.proto.cluster.WireBytes;
 import dev.stator.proto.upgrade.VersionCodec;
 import dev.stator.proto.wire.HeartbeatRequest;
@@ -80,6 +81,7 @@ public final class NodeCodec {
         HeartbeatRequest.newBuilder()
             .setNodeId(report.nodeId())
             .setPhysicalMillis(report.physicalMillis())
+            .setReplicasMax(report.replicasMax())
             .addAllPlantedBugs(report.plantedBugs())
             .setSupportedVersions(VersionCodec.encode(report.supportedVersions()));
     report.replicas().forEach(replica -> message.addReplicas(encode(replica)));
@@ -107,7 +109,8 @@ public final class NodeCodec {
             !clock.getUntrusted(),
             clock.getHoldRemainingMillis(),
             clock.getPartitionLeadMillis(),
-            clock.getLeadingPartitionId()));
+            clock.getLeadingPartitionId()),
+        message.getReplicasMax() > 0 ? message.getReplicasMax() : ReplicasPerNode.DEFAULT);
   }
 
   private static ReplicaStatus encode(ReplicaReport replica) {

@@ -1,5 +1,6 @@
 package dev.stator.proto.node;
 
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.version.VersionRange;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
  * @param physicalMillis the node's wall clock, milliseconds since 1970
  * @param supportedVersions the cluster versions that the node supports
  * @param plantedBugs the names of the deliberate bugs that the node runs with
+ * @param replicasMax how many replicas the node accepts
  */
 public record NodeReport(
     String nodeId,
@@ -17,14 +19,22 @@ public record NodeReport(
     List<ReplicaReport> replicas,
     VersionRange supportedVersions,
     List<String> plantedBugs,
-    ClockReport clock) {
+    ClockReport clock,
+    int replicasMax) {
   /** The report of a node without planted bugs. */
   public NodeReport(
       String nodeId,
       long physicalMillis,
       List<ReplicaReport> replicas,
       VersionRange supportedVersions) {
-    this(nodeId, physicalMillis, replicas, supportedVersions, List.of(), ClockReport.NORMAL);
+    this(
+        nodeId,
+        physicalMillis,
+        replicas,
+        supportedVersions,
+        List.of(),
+        ClockReport.NORMAL,
+        ReplicasPerNode.DEFAULT);
   }
 
   /** The report of a node that runs this release. */

@@ -28,10 +28,16 @@ final class ReplicaReports {
   private final Replicas replicas;
   private final ClockGuard clock;
   private final List<String> plantedBugs;
+  private final int replicasMax;
   private final FirstContacts firstContacts;
 
   ReplicaReports(
-      NodeIdentity node, Replicas replicas, ClockGuard clock, Set<PlantedBug> plantedBugs) {
+      NodeIdentity node,
+      Replicas replicas,
+      ClockGuard clock,
+      Set<PlantedBug> plantedBugs,
+      int replicasMax) {
+    this.replicasMax = replicasMax;
     this.node = node;
     this.replicas = replicas;
     this.clock = clock;
@@ -75,7 +81,8 @@ final class ReplicaReports {
         reports,
         ClusterVersion.supported(),
         plantedBugs,
-        clockReport());
+        clockReport(),
+        replicasMax);
   }
 
   /** A replica that a move is preparing is not in the map yet. */

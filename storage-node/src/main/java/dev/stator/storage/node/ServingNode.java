@@ -178,7 +178,13 @@ final class ServingNode implements AutoCloseable {
     this.confirmer =
         new ClockConfirmer(clock, new PeerClocks(identity.nodeId(), replicas, channels)::compare);
     this.readiness = ReplicaReadiness.of(identity.nodeId(), config.electionTimeout(), replicas);
-    this.reports = new ReplicaReports(identity, replicas, clock, config.plantedBugs());
+    this.reports =
+        new ReplicaReports(
+            identity,
+            replicas,
+            clock,
+            config.plantedBugs(),
+            config.limits().stores().replicasMax());
     this.recovery =
         new SurvivorPromoter(identity, replicas, resources, replication.recovery(), lostKeys);
     var heat = new HeatService(identity.nodeId(), replicas, folder.root(), heatReports);

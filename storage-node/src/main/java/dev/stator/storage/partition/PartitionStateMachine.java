@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   private volatile Supplier<DiskNotice> disk = () -> DiskNotice.NONE;
   private volatile KeylessReplay replay = KeylessReplay.NONE;
   private @Nullable Bootstrap bootstrap;
+  private final AtomicReference<@Nullable PartitionStore> preopened = new AtomicReference<>();
   private volatile @Nullable EntryApplier applier;
 
   public PartitionStateMachine(ReplicaEnvironment environment, FeatureSet features) {
@@ -95,6 +97,11 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     bootstrap = new Bootstrap(store, parent.features);
   }
 
+  /** Opens the store for the first {@link #open}, on any thread. Call it at most once. */
+  public void preopenStore() throws IOException {
+    preopened.set(opener.open());
+  }
+
   /** Takes effect when the store is next opened. */
   public void replayWithoutKeys(KeylessReplay keyless) {
     replay = keyless;
@@ -107,8 +114,9 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
       bootstrap = null;
       return load(await(child.store), child.parent);
     }
+    var store = preopened.getAndSet(null);
     close();
-    return load(opener.open(), null);
+    return load(store != null ? store : opener.open(), null);
   }
 
   private static PartitionStore await(Future<PartitionStore> store) throws IOException {
@@ -442,6 +450,10 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     closeFeatures();
     if (store != null) {
       store.close();
+    }
+    var unused = preopened.getAndSet(null);
+    if (unused != null) {
+      unused.close();
     }
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -111,11 +112,18 @@ public final class Catalog {
             && owner.rangeEpoch() > partition.rangeEpoch());
   }
 
-  /** Updates the addresses of a replica's peers. Does nothing if the replica has been removed. */
-  synchronized void learnPeers(long partitionId, List<PeerAddress> voters) throws IOException {
-    var entry = entries.get(partitionId);
-    if (entry != null && !entry.isTombstone()) {
-      put(entry.withPeers(voters));
+  /** Updates the addresses of replicas' peers in one write. Skips replicas that were removed. */
+  synchronized void learnPeers(Map<Long, List<PeerAddress>> votersByPartition) throws IOException {
+    if (votersByPartition.isEmpty()) {
+      return;
+    }
+    var next = new TreeMap<>(entries);
+    votersByPartition.forEach((partitionId, voters) ->
+        next.computeIfPresent(
+            partitionId, (_, entry) -> entry.isTombstone() ? entry : entry.withPeers(voters)));
+    if (!next.equals(entries)) {
+      file.write(out -> out.write(bytes(next.values(), prunedAtMapVersion)), /* fsync= */ true);
+      entries.putAll(next);
     }
   }
 

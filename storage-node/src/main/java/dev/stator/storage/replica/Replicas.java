@@ -69,6 +69,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   /** The outvoted replicas whose marker is not durable yet. */
   private final Set<Long> unmarked = ConcurrentHashMap.newKeySet();
 
+  private final PreopenedStores preopened = new PreopenedStores();
   private final AwaitedChildren awaited = new AwaitedChildren();
   private volatile ClusterImage map = ClusterImage.EMPTY;
   private volatile Map<Long, String> blocked = Map.of();
@@ -134,10 +135,44 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     return open.values();
   }
 
-  /** Opens the replicas in the catalog, one at a time. */
+  /** Opens the replicas in the catalog. */
   public void reopen() {
-    catalog.entries().forEach(entry -> reopen(entry.partitionId()));
+    long startNanos = System.nanoTime();
+    var ids = catalog.entries().stream().map(CatalogEntry::partitionId).toList();
+    int started = 0;
+    for (int i = 0; i < ids.size(); i++) {
+      while (started < Math.min(ids.size(), i + PreopenedStores.PARALLELISM)) {
+        preopen(ids.get(started++));
+      }
+      reopen(ids.get(i));
+    }
+    discardPreopened();
     reopened = true;
+    if (!open.isEmpty()) {
+      LOG.info(
+          "Opened {} replicas in {} ms", open.size(), (System.nanoTime() - startNanos) / 1_000_000);
+    }
+  }
+
+  private synchronized void preopen(long partitionId) {
+    var entry = catalog.get(partitionId);
+    if (closed
+        || entry == null
+        || entry.isTombstone()
+        || open.containsKey(partitionId)
+        || refusalToOpen(partitionId) != null) {
+      return;
+    }
+    try {
+      requireLog(partitionId);
+      preopened.start(partitionId, createState(entry));
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("The store of partition {} is not opened in advance", partitionId, e);
+    }
+  }
+
+  private synchronized void discardPreopened() {
+    preopened.discardAll();
   }
 
   private void reopen(long partitionId) {
@@ -256,8 +291,14 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   }
 
   /** Opens a replica of the catalog, unless it is already open. */
-  public OpenReplica open(CatalogEntry entry) throws IOException {
-    return open(entry, state -> {});
+  public synchronized OpenReplica open(CatalogEntry entry) throws IOException {
+    var known = open.get(entry.partitionId());
+    if (known != null) {
+      return known;
+    }
+    requireOpenable(entry.partitionId());
+    var state = preopened.take(entry.partitionId());
+    return openGroup(entry, state != null ? state : createState(entry));
   }
 
   /**
@@ -267,35 +308,59 @@ public final class Replicas implements ItemExchange, AutoCloseable {
    */
   public synchronized OpenReplica open(CatalogEntry entry, Consumer<PartitionStateMachine> prepare)
       throws IOException {
-    long partitionId = entry.partitionId();
-    var known = open.get(partitionId);
+    var known = open.get(entry.partitionId());
     if (known != null) {
       return known;
     }
+    requireOpenable(entry.partitionId());
+    preopened.discard(entry.partitionId());
+    var state = createState(entry);
+    prepare.accept(state);
+    return openGroup(entry, state);
+  }
+
+  private void requireOpenable(long partitionId) throws IOException {
     if (closed) {
       throw new IOException("the node is closing");
     }
-    String reason = blocked.get(partitionId);
-    if (reason == null
-        && (unmarked.contains(partitionId) || Files.exists(folderOf(partitionId).outvoted()))) {
-      reason = "its rows differ from the majority's, so the control plane rebuilds it";
-    }
+    String reason = refusalToOpen(partitionId);
     if (reason != null) {
+      preopened.discard(partitionId);
       var refused = new IOException(reason);
       unopenable.put(partitionId, refused);
       throw refused;
     }
-    var replicaFolder = folderOf(partitionId);
-    var state = states.create(partitionId, replicaFolder, entry.hasBase());
-    prepare.accept(state);
+  }
+
+  private @Nullable String refusalToOpen(long partitionId) {
+    String reason = blocked.get(partitionId);
+    if (reason == null
+        && (unmarked.contains(partitionId) || Files.exists(folderOf(partitionId).outvoted()))) {
+      return "its rows differ from the majority's, so the control plane rebuilds it";
+    }
+    return reason;
+  }
+
+  private PartitionStateMachine createState(CatalogEntry entry) {
+    return states.create(entry.partitionId(), folderOf(entry.partitionId()), entry.hasBase());
+  }
+
+  private LogMarker requireLog(long partitionId) throws DamagedFileException {
+    var marker = new LogMarker(folderOf(partitionId).root(), raftFolder, groupId(partitionId));
+    marker.requireLog("The control plane rebuilds the replica from the others.");
+    return marker;
+  }
+
+  private OpenReplica openGroup(CatalogEntry entry, PartitionStateMachine state)
+      throws IOException {
+    long partitionId = entry.partitionId();
     var peers = entry.peers().stream().map(Replicas::peer).toList();
     try {
-      var marker = new LogMarker(replicaFolder.root(), raftFolder, groupId(partitionId));
-      marker.requireLog("The control plane rebuilds the replica from the others.");
+      var marker = requireLog(partitionId);
       var log = replication.open(groupId(partitionId), peers, state);
       marker.create();
       var replica =
-          new OpenReplica(partitions.create(partitionId, log, state), state, replicaFolder);
+          new OpenReplica(partitions.create(partitionId, log, state), state, folderOf(partitionId));
       open.put(partitionId, replica);
       unopenable.remove(partitionId);
       return replica;
@@ -380,6 +445,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   }
 
   private void closeReplica(long partitionId) throws IOException {
+    preopened.discard(partitionId);
     var replica = open.remove(partitionId);
     replication.closeGroup(groupId(partitionId));
     if (replica != null) {
@@ -441,6 +507,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   public void learnPeers(ClusterImage image) {
     map = image;
     pruneTombstones(image);
+    var changed = new HashMap<Long, List<PeerAddress>>();
     for (var entry : catalog.entries()) {
       var partition = image.partition(entry.partitionId());
       if (entry.isTombstone()
@@ -450,13 +517,13 @@ public final class Replicas implements ItemExchange, AutoCloseable {
       }
       var voters = addresses(partition, image);
       if (voters.size() == partition.replicas().size() && !voters.equals(entry.peers())) {
-        try {
-          catalog.learnPeers(entry.partitionId(), voters);
-        } catch (IOException e) {
-          LOG.warn(
-              "The peer addresses of partition {} could not be stored", entry.partitionId(), e);
-        }
+        changed.put(entry.partitionId(), voters);
       }
+    }
+    try {
+      catalog.learnPeers(changed);
+    } catch (IOException e) {
+      LOG.warn("The peer addresses of {} partitions could not be stored", changed.size(), e);
     }
   }
 
@@ -491,6 +558,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    preopened.discardAll();
     retryOutvotedMarkers();
     open.values().forEach(replica -> replica.state().close());
     open.clear();

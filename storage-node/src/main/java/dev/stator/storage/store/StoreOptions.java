@@ -17,12 +17,10 @@ import org.rocksdb.RocksObject;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /**
- * The RocksDB options of one store. A small machine has up to 128 stores, so each is kept small,
- * and large resources are shared ({@link StoreResources}).
+ * The RocksDB options of one store. A node can have hundreds of stores, so each is kept small, and
+ * large resources are shared ({@link StoreResources}).
  */
 final class StoreOptions implements AutoCloseable {
-  private static final int STORES_MAX = 128;
-
   /** RocksDB's 64 shards would each hold only one or two of a store's open files. */
   private static final int TABLE_CACHE_SHARD_BITS = 2;
 
@@ -109,12 +107,13 @@ final class StoreOptions implements AutoCloseable {
 
   /** Even an empty memtable has its filter. All filters together take a quarter of the budget. */
   private static double memtableBloomRatio(StoreSizes sizes) {
-    return Math.min(0.02, sizes.memtablesBytes() / 4.0 / STORES_MAX / sizes.memtableBytes());
+    return Math.min(
+        0.02, sizes.memtablesBytes() / 4.0 / sizes.replicasMax() / sizes.memtableBytes());
   }
 
   /** Memtables grow by whole blocks, so blocks must be small beside a store's share. */
   private static long arenaBlockBytes(StoreSizes sizes) {
-    return Math.clamp(sizes.memtablesBytes() / STORES_MAX / 16, 32L << 10, 256L << 10);
+    return Math.clamp(sizes.memtablesBytes() / sizes.replicasMax() / 16, 32L << 10, 256L << 10);
   }
 
   /**

@@ -85,7 +85,7 @@ public final class NodeRemover {
   /** Unlike a drain, a removal never reduces the number of zones that a partition is in. */
   private void requireTarget(Metadata current, PartitionRecord partition, NodeRecord node) {
     String nodeId = node.nodeId();
-    var target = Placement.target(current, partition, nodeId, reports::alive);
+    var target = Placement.target(current, partition, nodeId, reports);
     if (target == null) {
       throw new RefusedException(Placement.noTarget(partition, nodeId));
     }

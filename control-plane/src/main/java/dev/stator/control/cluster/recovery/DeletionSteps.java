@@ -60,7 +60,7 @@ final class DeletionSteps {
     }
     boolean needsNode =
         partition.replicas().size() == 1
-            && Placement.target(metadata, partition, "", reports::alive) == null;
+            && Placement.target(metadata, partition, "", reports) == null;
     return needsNode
         ? running.stream().filter(NodeRecord::takesReplicas).limit(1).toList()
         : List.of();

@@ -48,7 +48,7 @@ final class ReplicationSteps {
                 job -> job.spec() instanceof JobSpec.Split split && split.partitionId() == id)) {
       return null;
     }
-    var target = Placement.target(metadata, partition, "", reports::alive);
+    var target = Placement.target(metadata, partition, "", reports);
     String leader = reports.servingLeader(id);
     var leading = leader == null ? null : reports.replica(leader, id);
     if (leading == null

@@ -1,5 +1,6 @@
 package dev.stator.control.core.nodes;
 
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaReport;
 import java.time.Duration;
@@ -50,10 +51,16 @@ public final class NodeReports {
   }
 
   /**
+   * @param replicas those of the report, by partition ID
    * @param wasTrusted whether any report since the node's registration had a trusted clock
    */
   private record LastContact(
-      long atNanos, ClockSamples clock, @Nullable NodeReport report, boolean wasTrusted) {
+      long atNanos,
+      ClockSamples clock,
+      @Nullable NodeReport report,
+      Map<Long, ReplicaReport> replicas,
+      int replicasMax,
+      boolean wasTrusted) {
     boolean reportsClockTrust() {
       return report != null && report.supportedVersions().newest() >= CLOCK_REPORTS_VERSION;
     }
@@ -68,7 +75,10 @@ public final class NodeReports {
    * obsolete.
    */
   public synchronized void registered(String nodeId) {
-    contacts.put(nodeId, new LastContact(nanoTime.getAsLong(), ClockSamples.NONE, null, false));
+    contacts.put(
+        nodeId,
+        new LastContact(
+            nanoTime.getAsLong(), ClockSamples.NONE, null, Map.of(), replicasMax(nodeId), false));
   }
 
   /**
@@ -80,7 +90,12 @@ public final class NodeReports {
     long ahead = report.physicalMillis() - monotonicMillis();
     var clock = (known == null || !isAlive(known) ? ClockSamples.NONE : known.clock()).with(ahead);
     boolean wasTrusted = report.clock().trusted() || (known != null && known.wasTrusted());
-    contacts.put(report.nodeId(), new LastContact(nanoTime.getAsLong(), clock, report, wasTrusted));
+    var replicas = new HashMap<Long, ReplicaReport>();
+    report.replicas().forEach(replica -> replicas.putIfAbsent(replica.partitionId(), replica));
+    contacts.put(
+        report.nodeId(),
+        new LastContact(
+            nanoTime.getAsLong(), clock, report, replicas, report.replicasMax(), wasTrusted));
     return clock.aheadMillis() - medianAheadMillis();
   }
 
@@ -155,6 +170,12 @@ public final class NodeReports {
     return nanoTime.getAsLong() / 1_000_000;
   }
 
+  /** Returns the node's last reported replica limit, or the default if this member has none. */
+  public synchronized int replicasMax(String nodeId) {
+    var known = contacts.get(nodeId);
+    return known == null ? ReplicasPerNode.DEFAULT : known.replicasMax();
+  }
+
   public synchronized boolean alive(String nodeId) {
     var known = contacts.get(nodeId);
     return known != null && isAlive(known);
@@ -185,7 +206,7 @@ public final class NodeReports {
     return known != null
         && isAlive(known)
         && known.report() != null
-        && replica(known.report(), partitionId) == null;
+        && !known.replicas().containsKey(partitionId);
   }
 
   /** Forgets all other nodes, which have been removed from the cluster. */
@@ -205,7 +226,7 @@ public final class NodeReports {
     String leader = null;
     long term = -1;
     for (var node : contacts.values()) {
-      var replica = isAlive(node) ? replica(node.report(), partitionId) : null;
+      var replica = isAlive(node) ? node.replicas().get(partitionId) : null;
       if (node.report() != null && replica != null && replica.serving() && replica.term() > term) {
         leader = node.report().nodeId();
         term = replica.term();
@@ -217,17 +238,6 @@ public final class NodeReports {
   /** What a node last reported of its replica of a partition, or null. */
   public synchronized @Nullable ReplicaReport replica(String nodeId, long partitionId) {
     var known = contacts.get(nodeId);
-    return known == null ? null : replica(known.report(), partitionId);
-  }
-
-  private static @Nullable ReplicaReport replica(@Nullable NodeReport report, long partitionId) {
-    if (report != null) {
-      for (var replica : report.replicas()) {
-        if (replica.partitionId() == partitionId) {
-          return replica;
-        }
-      }
-    }
-    return null;
+    return known == null ? null : known.replicas().get(partitionId);
   }
 }

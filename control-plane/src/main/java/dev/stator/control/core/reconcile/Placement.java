@@ -1,6 +1,7 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.control.core.metadata.Metadata;
+import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobSpec;
@@ -16,7 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the nodes for replicas. Has no state or side effects. */
@@ -31,11 +32,15 @@ public final class Placement {
    * are, each node about as many replicas and first leaders as any other.
    *
    * @param nodes at least {@code replicas} of them
-   * @param partitionsWanted reduced if a node would exceed {@link ReplicaCounts#PER_NODE_MAX}
+   * @param partitionsWanted reduced if a node would exceed its limit
+   * @param replicasMax returns the replica limit of a node ID
    */
   public static List<PartitionRecord> initial(
-      List<NodeRecord> nodes, int partitionsWanted, int replicas) {
-    int partitions = partitionsThatFit(nodes, partitionsWanted, replicas);
+      List<NodeRecord> nodes,
+      int partitionsWanted,
+      int replicas,
+      ToIntFunction<String> replicasMax) {
+    int partitions = partitionsThatFit(nodes, partitionsWanted, replicas, replicasMax);
     var byLoad = new HashMap<String, Integer>();
     var leads = new HashMap<String, Integer>();
     var records = new ArrayList<PartitionRecord>();
@@ -54,11 +59,12 @@ public final class Placement {
     return records;
   }
 
-  private static int partitionsThatFit(List<NodeRecord> nodes, int wanted, int replicas) {
+  private static int partitionsThatFit(
+      List<NodeRecord> nodes, int wanted, int replicas, ToIntFunction<String> replicasMax) {
     var load = new HashMap<String, Integer>();
     for (int placed = 0; placed < wanted; placed++) {
       for (var nodeId : voters(nodes, replicas, load)) {
-        if (load.merge(nodeId, 1, Integer::sum) > ReplicaCounts.PER_NODE_MAX) {
+        if (load.merge(nodeId, 1, Integer::sum) > replicasMax.applyAsInt(nodeId)) {
           return placed;
         }
       }
@@ -103,27 +109,29 @@ public final class Placement {
    * other replica of the partition, and then the node with the fewest replicas, including pending
    * moves.
    *
-   * @param alive tests a node ID
-   * @return null if there is no such node, or that node has reached the replica limit
+   * @return null if there is no such node, or all nodes of the preferred zones have reached their
+   *     limits
    */
   public static @Nullable NodeRecord target(
-      Metadata metadata, PartitionRecord partition, String leaving, Predicate<String> alive) {
+      Metadata metadata, PartitionRecord partition, String leaving, NodeReports reports) {
     var image = metadata.image();
     var load = load(metadata);
+    var counts = new ReplicaCounts(metadata, reports);
     var recovery = PartitionRecovery.of(image.propertySet(), partition.partitionId());
     var abandoned = recovery == null ? List.<String>of() : recovery.abandoned();
     return image.nodes().values().stream()
         .filter(node ->
             node.takesReplicas()
-                && alive.test(node.nodeId())
+                && reports.alive(node.nodeId())
                 && !abandoned.contains(node.nodeId())
                 && !partition.replicas().contains(node.nodeId()))
         .min(
             Comparator.comparing(
                     (NodeRecord node) -> crowded(image, partition, leaving, node) != null)
+                .thenComparing(node -> counts.isFull(node.nodeId()))
                 .thenComparing(node -> load.getOrDefault(node.nodeId(), 0))
                 .thenComparing(NodeRecord::nodeId))
-        .filter(node -> !new ReplicaCounts(metadata).isFull(node.nodeId()))
+        .filter(node -> !counts.isFull(node.nodeId()))
         .orElse(null);
   }
 
@@ -134,9 +142,7 @@ public final class Placement {
         + " on "
         + leaving
         + " could go to: every living node that takes replicas has one of that partition, or has"
-        + " reached the limit of "
-        + ReplicaCounts.PER_NODE_MAX
-        + " replicas. Start another storage node first.";
+        + " reached its replica limit. Start another storage node first.";
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.control.core.metadata.Metadata;
+import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
@@ -30,9 +31,6 @@ import java.util.TreeSet;
 public final class Presplit {
   private static final int ATTEMPTS_MAX = 3;
 
-  /** Half of the limit, so that there is room for the operator's splits and for drains. */
-  private static final long REPLICAS_PER_NODE_MAX = ReplicaCounts.PER_NODE_MAX / 2;
-
   private Presplit() {}
 
   /** The origin of a table's initial split jobs. */
@@ -47,9 +45,9 @@ public final class Presplit {
    *     splits are added to it
    */
   public static List<JobSpec.Split> due(
-      Metadata metadata, TableRecord table, ReplicaCounts planned) {
+      Metadata metadata, NodeReports reports, TableRecord table, ReplicaCounts planned) {
     var byPartition = new LinkedHashMap<PartitionRecord, List<Bytes>>();
-    for (var cut : missing(metadata, table)) {
+    for (var cut : missing(metadata, reports, table)) {
       var partition = metadata.image().partitionOf(cut);
       if (partition != null
           && partition.active()
@@ -68,20 +66,20 @@ public final class Presplit {
   }
 
   /** Whether an initial split is still pending. */
-  public static boolean underWay(Metadata metadata, TableRecord table) {
-    return !missing(metadata, table).isEmpty()
+  public static boolean underWay(Metadata metadata, NodeReports reports, TableRecord table) {
+    return !missing(metadata, reports, table).isEmpty()
         || metadata.runningJobs().stream().anyMatch(job -> job.origin().equals(origin(table)));
   }
 
-  private static List<Bytes> missing(Metadata metadata, TableRecord table) {
+  private static List<Bytes> missing(Metadata metadata, NodeReports reports, TableRecord table) {
     if (table.partitions() <= 1
         || table.status() == Status.ACTIVE
         || table.status() == Status.DELETING
         || !table.settling().isEmpty()
-        || !hasRoom(metadata)) {
+        || !hasRoom(metadata, reports)) {
       return List.of();
     }
-    var counts = new ReplicaCounts(metadata);
+    var counts = new ReplicaCounts(metadata, reports);
     return cuts(table).stream()
         .filter(cut -> {
           var partition = metadata.image().partitionOf(cut);
@@ -93,12 +91,17 @@ public final class Presplit {
         .toList();
   }
 
-  private static boolean hasRoom(Metadata metadata) {
+  /** Half of the limits is left for other splits and for drains. */
+  private static boolean hasRoom(Metadata metadata, NodeReports reports) {
     var image = metadata.image();
-    long nodes = image.nodes().values().stream().filter(NodeRecord::takesReplicas).count();
+    long limits =
+        image.nodes().values().stream()
+            .filter(NodeRecord::takesReplicas)
+            .mapToLong(node -> reports.replicasMax(node.nodeId()))
+            .sum();
     long replicas =
         image.partitions().values().stream().mapToLong(each -> each.replicas().size()).sum();
-    return replicas < nodes * REPLICAS_PER_NODE_MAX;
+    return replicas < limits / 2;
   }
 
   private static long failures(Metadata metadata, TableRecord table, Bytes cut) {

@@ -1,6 +1,7 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.control.core.metadata.Metadata;
+import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import java.util.HashMap;
@@ -9,18 +10,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the replicas of each node, including those that running jobs will add, to enforce {@link
- * #PER_NODE_MAX}. A node that is already above the limit keeps its replicas but gets no new ones.
+ * Counts the replicas of each node, including those that running jobs will add, to enforce the
+ * limit that it reports. A node that is above its limit keeps its replicas but gets no new ones.
  */
 public final class ReplicaCounts {
-  /** The number of replicas that a storage node is sized for. */
-  public static final int PER_NODE_MAX = 128;
-
   private final Metadata metadata;
+  private final NodeReports reports;
   private final Map<String, Integer> counts = new HashMap<>();
 
-  public ReplicaCounts(Metadata metadata) {
+  public ReplicaCounts(Metadata metadata, NodeReports reports) {
     this.metadata = metadata;
+    this.reports = reports;
     metadata.image().partitions().values().forEach(partition -> add(partition.replicas()));
     metadata.runningJobs().forEach(job -> add(receivers(job.spec())));
   }
@@ -46,8 +46,12 @@ public final class ReplicaCounts {
     nodeIds.forEach(nodeId -> counts.merge(nodeId, 1, Integer::sum));
   }
 
+  public int of(String nodeId) {
+    return counts.getOrDefault(nodeId, 0);
+  }
+
   boolean isFull(String nodeId) {
-    return counts.getOrDefault(nodeId, 0) >= PER_NODE_MAX;
+    return of(nodeId) >= reports.replicasMax(nodeId);
   }
 
   boolean canSplit(PartitionRecord partition) {
@@ -59,7 +63,7 @@ public final class ReplicaCounts {
     for (var nodeId : receivers(spec)) {
       if (isFull(nodeId)) {
         return "Node %s has reached the limit of %d replicas. Merge partitions, or add a node and move replicas to it."
-            .formatted(nodeId, PER_NODE_MAX);
+            .formatted(nodeId, reports.replicasMax(nodeId));
       }
     }
     return null;

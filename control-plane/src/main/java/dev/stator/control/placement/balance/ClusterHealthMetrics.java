@@ -53,6 +53,14 @@ public final class ClusterHealthMetrics extends Collector {
             "stator_control_plane_node_clock_offset_seconds",
             "How far the node's clock is ahead of the median of all nodes",
             List.of("member", "node"));
+    var limits =
+        new GaugeMetricFamily(
+            "stator_control_plane_node_replicas_max",
+            "The replica limit that the storage node reports",
+            List.of("member", "node"));
+    for (var report : reports.latest()) {
+      limits.addMetric(List.of(memberId, report.nodeId()), report.replicasMax());
+    }
     var hosting =
         image.partitions().values().stream()
             .flatMap(partition -> partition.replicas().stream())
@@ -67,7 +75,7 @@ public final class ClusterHealthMetrics extends Collector {
     reports
         .clockOffsetsMillis()
         .forEach((nodeId, millis) -> offsets.addMetric(List.of(memberId, nodeId), millis / 1e3));
-    return List.of(up, offsets);
+    return List.of(up, offsets, limits);
   }
 
   private List<MetricFamilySamples> partitions(ClusterImage image) {

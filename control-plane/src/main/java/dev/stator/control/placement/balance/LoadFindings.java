@@ -2,12 +2,39 @@ package dev.stator.control.placement.balance;
 
 import static dev.stator.runtime.health.Finding.Check.LOAD;
 
+import dev.stator.control.core.metadata.Metadata;
+import dev.stator.control.core.nodes.NodeReports;
+import dev.stator.control.core.reconcile.ReplicaCounts;
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.runtime.health.Finding;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The health findings that call for more storage nodes or larger machines. */
 public final class LoadFindings {
   private LoadFindings() {}
+
+  /** Warns of the running nodes that have only the reserve of their replica limit left. */
+  public static List<Finding> ofReplicas(Metadata metadata, NodeReports reports) {
+    var counts = new ReplicaCounts(metadata, reports);
+    var findings = new ArrayList<Finding>();
+    for (var report : reports.latest()) {
+      var node = metadata.image().nodes().get(report.nodeId());
+      int replicas = counts.of(report.nodeId());
+      if (node != null
+          && node.takesReplicas()
+          && reports.alive(node.nodeId())
+          && replicas >= ReplicasPerNode.withoutReserve(report.replicasMax())) {
+        findings.add(
+            LOAD.warning(
+                List.of(node.nodeId()),
+                "The node has %d replicas and a limit of %d, so the balancer no longer splits its partitions."
+                    .formatted(replicas, report.replicasMax()),
+                "Add a storage node in its zone, or raise the resource that its log names after 'replicas:'."));
+      }
+    }
+    return findings;
+  }
 
   public static List<Finding> ofCpu(Balancer balancer) {
     var partitions = balancer.saturatedPartitions();

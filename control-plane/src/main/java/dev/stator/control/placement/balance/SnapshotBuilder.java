@@ -65,7 +65,8 @@ final class SnapshotBuilder {
                   0,
                   0,
                   0,
-                  false));
+                  false,
+                  reports.replicasMax(node.nodeId())));
         }
       }
     }
@@ -88,7 +89,8 @@ final class SnapshotBuilder {
         heat == null ? 0 : Math.max(heat.cpu(), heat.machineCpu()),
         heat == null ? 0 : heat.diskTotalBytes(),
         heat == null ? 0 : heat.diskTotalBytes() - heat.diskUsedBytes(),
-        reports.clockUntrusted(node.nodeId()));
+        reports.clockUntrusted(node.nodeId()),
+        reports.replicasMax(node.nodeId()));
   }
 
   private long silentMillis(String nodeId, Duration listening) {

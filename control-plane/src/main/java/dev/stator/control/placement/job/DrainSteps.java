@@ -80,7 +80,7 @@ final class DrainSteps {
     }
     var moves = new ArrayList<JobSpec.Move>();
     for (var partition : waiting) {
-      var target = Placement.target(metadata, partition, drain.nodeId(), reports::alive);
+      var target = Placement.target(metadata, partition, drain.nodeId(), reports);
       if (target != null && moves.size() < room) {
         moves.add(new JobSpec.Move(partition.partitionId(), drain.nodeId(), target.nodeId()));
       }

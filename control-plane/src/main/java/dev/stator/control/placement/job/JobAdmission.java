@@ -48,7 +48,7 @@ public final class JobAdmission {
       return null;
     }
     var crowded = Placement.crowded(image, partition, move.from(), target);
-    var better = Placement.target(metadata, partition, move.from(), reports::alive);
+    var better = Placement.target(metadata, partition, move.from(), reports);
     if (crowded == null) {
       return null;
     }
@@ -78,7 +78,7 @@ public final class JobAdmission {
   private @Nullable String missingTarget(Metadata metadata, String nodeId) {
     for (var partition : metadata.image().partitions().values()) {
       if (partition.replicas().contains(nodeId)
-          && Placement.target(metadata, partition, nodeId, reports::alive) == null) {
+          && Placement.target(metadata, partition, nodeId, reports) == null) {
         return Placement.noTarget(partition, nodeId);
       }
     }

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobSubmitter {
   private final Supplier<Metadata> metadata;
+  private final NodeReports reports;
   private final JobAdmission admission;
   private final ReentrantLock submitting = new ReentrantLock();
 
   public JobSubmitter(Supplier<Metadata> metadata, NodeReports reports) {
     this.metadata = metadata;
+    this.reports = reports;
     this.admission = new JobAdmission(reports);
   }
 
@@ -52,6 +54,6 @@ public final class JobSubmitter {
   /** Returns why the job would be refused now, or null. */
   public @Nullable String refusal(Metadata current, JobSpec spec) {
     var refusal = admission.refusal(current, spec);
-    return refusal != null ? refusal : new ReplicaCounts(current).refusal(spec);
+    return refusal != null ? refusal : new ReplicaCounts(current, reports).refusal(spec);
   }
 }

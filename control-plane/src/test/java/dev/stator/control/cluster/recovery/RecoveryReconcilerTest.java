@@ -60,7 +60,7 @@ class RecoveryReconcilerTest extends ControlPlaneFixture {
   @Test
   void aDrainDoesNotChooseANodeWithAnAbandonedReplica() {
     recoverFromN1();
-    assertNull(Placement.target(control.metadata(), partition(1), "n1", _ -> true));
+    assertNull(Placement.target(control.metadata(), partition(1), "n1", control.reports()));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.stator.control.core.clock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.control.core.nodes.NodeReports;
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.node.ClockReport;
 import dev.stator.proto.node.NodeReport;
@@ -96,7 +97,8 @@ class ClusterClockTest {
             List.of(),
             ClusterVersion.supported(),
             List.of(),
-            new ClockReport(false, 0, 0, 0)));
+            new ClockReport(false, 0, 0, 0),
+            ReplicasPerNode.DEFAULT));
   }
 
   private void report(long... nodeMillis) {

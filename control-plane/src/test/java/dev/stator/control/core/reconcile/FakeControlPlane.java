@@ -118,7 +118,7 @@ public final class FakeControlPlane implements ReconcileContext {
             new ClusterIdReconciler(),
             new InitialPartitionsReconciler(reports, 3, 3, 3, 3),
             new JobReconciler(reports, leaders, () -> jobNanos),
-            new TableReconciler(leaders),
+            new TableReconciler(leaders, reports),
             new IndexReconciler(leaders, builds),
             new ReplicaRepairReconciler(leaders),
             new ReplicaRebuildReconciler(reports, leaders, this::longAfter),

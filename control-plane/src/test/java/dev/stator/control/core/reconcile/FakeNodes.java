@@ -4,6 +4,7 @@ import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.node.ClockReport;
@@ -40,6 +41,7 @@ public final class FakeNodes implements OrderClient {
   private boolean refusesBackfills;
   private final List<String> broken = new ArrayList<>();
   private final Set<String> down = new HashSet<>();
+  private final Map<String, Integer> replicaLimits = new TreeMap<>();
   private final Map<Long, OrderResult> unsplittable = new TreeMap<>();
   private final Map<String, Set<Long>> stopped = new HashMap<>();
   private final Map<String, Set<Long>> removed = new HashMap<>();
@@ -536,6 +538,11 @@ public final class FakeNodes implements OrderClient {
         statuses,
         ClusterVersion.supported(),
         List.of(),
-        new ClockReport(!untrustedClocks.contains(nodeId), 0, 0, 0));
+        new ClockReport(!untrustedClocks.contains(nodeId), 0, 0, 0),
+        replicaLimits.getOrDefault(nodeId, ReplicasPerNode.DEFAULT));
+  }
+
+  public void limitReplicas(String nodeId, int replicasMax) {
+    replicaLimits.put(nodeId, replicasMax);
   }
 }

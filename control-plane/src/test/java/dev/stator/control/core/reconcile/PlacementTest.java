@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class PlacementTest {
   @Test
   void threeNodesInThreeZonesLeadOnePartitionEach() {
-    var partitions = Placement.initial(nodes(3, 3), 3, 3);
+    var partitions = Placement.initial(nodes(3, 3), 3, 3, _ -> 128);
     assertEquals(
         List.of("n1", "n2", "n3"),
         partitions.stream().map(partition -> partition.firstLeader()).sorted().toList());
@@ -36,7 +36,7 @@ class PlacementTest {
       int perZone = 1 + random.nextInt(4);
       var nodes = nodes(zones * perZone, zones);
       int count = 1 + random.nextInt(40);
-      var partitions = Placement.initial(nodes, count, 3);
+      var partitions = Placement.initial(nodes, count, 3, _ -> 128);
       var load = new HashMap<String, Integer>();
       for (int i = 0; i < count; i++) {
         var partition = partitions.get(i);

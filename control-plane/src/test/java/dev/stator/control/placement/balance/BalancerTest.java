@@ -207,6 +207,21 @@ class BalancerTest extends BalancerFixture {
     assertEquals(List.of(), LoadFindings.ofCpu(balancer));
   }
 
+  @Test
+  void aNodeNearItsReplicaLimitIsAHealthFinding() throws InterruptedException {
+    start();
+    assertEquals(List.of(), LoadFindings.ofReplicas(metadata(), control.reports()));
+
+    nodes.limitReplicas("n2", 4);
+    run(1);
+
+    assertEquals(
+        List.of(List.of("n2")),
+        LoadFindings.ofReplicas(metadata(), control.reports()).stream()
+            .map(finding -> finding.subjects())
+            .toList());
+  }
+
   private void startHot() throws InterruptedException {
     start();
     set("balancer.split-requires-gain", "false");

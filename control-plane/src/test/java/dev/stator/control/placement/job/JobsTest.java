@@ -318,8 +318,8 @@ class JobsTest extends ControlPlaneFixture {
     cluster(3);
     var nowhere =
         "There is no node that the replica of partition 1 on n1 could go to: every living node"
-            + " that takes replicas has one of that partition, or has reached the limit of 128"
-            + " replicas. Start another storage node first.";
+            + " that takes replicas has one of that partition, or has reached its replica"
+            + " limit. Start another storage node first.";
     var admission = new JobAdmission(control.reports());
     assertEquals(nowhere, admission.refusal(control.metadata(), new JobSpec.Drain("n1")));
     var drain = submit(new JobSpec.Drain("n1"));

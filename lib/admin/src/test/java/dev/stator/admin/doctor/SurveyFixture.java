@@ -5,6 +5,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.model.membership.ControlPlaneMember;
 import dev.stator.model.version.VersionRange;
 import dev.stator.proto.membership.MemberClock;
@@ -218,7 +219,8 @@ final class SurveyFixture {
         own,
         new VersionRange(1, 2),
         List.of(),
-        nodeClocks.getOrDefault(name, ClockReport.NORMAL));
+        nodeClocks.getOrDefault(name, ClockReport.NORMAL),
+        ReplicasPerNode.DEFAULT);
   }
 
   private ClusterImage image(Map<String, NodeRecord> nodes) {

@@ -1,5 +1,6 @@
 package dev.stator.model.settings;
 
+import dev.stator.model.cluster.ReplicasPerNode;
 import java.time.Duration;
 import java.util.List;
 
@@ -75,10 +76,10 @@ public final class BalancerSettings {
   public static final ClusterSetting<Long> SPLIT_REPLICAS_MAX =
       ClusterSetting.number(
           "balancer.split-replicas-max",
-          115,
-          1,
-          128,
-          "Do not split a partition if one of its nodes has this many replicas.");
+          0,
+          0,
+          ReplicasPerNode.MAX,
+          "Do not split a partition if one of its nodes has this many replicas. 0 means 90% of that node's limit.");
   public static final ClusterSetting<Duration> MERGE_AFTER =
       ClusterSetting.duration(
           "balancer.merge-after",

@@ -31,10 +31,10 @@ public final class PeerServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
   /**
-   * 128 groups need 512 if no two share a peer and all are slow. Further connections wait in the
-   * backlog.
+   * Four for each of the most replicas that a node can have, which they need if no two share a peer
+   * and all are slow. Further connections wait in the backlog.
    */
-  private static final int CONNECTIONS_MAX = 2_048;
+  private static final int CONNECTIONS_MAX = 4_096;
 
   private static final long ACCEPT_AGAIN_NANOS = 100_000_000;
 

@@ -1,5 +1,7 @@
 package dev.stator.storage.store.resources;
 
+import dev.stator.model.cluster.ReplicasPerNode;
+
 /**
  * The memory, threads and files of a node's stores.
  *
@@ -7,9 +9,10 @@ package dev.stator.storage.store.resources;
  * @param memtablesBytes the memtables of all stores together
  * @param cores the cores that flushes and compactions are sized for
  * @param openFilesPerStore the table files that one store keeps open
+ * @param replicasMax the node's replica limit. Each replica has one store
  */
 public record StoreSizes(
-    long blockCacheBytes, long memtablesBytes, int cores, int openFilesPerStore) {
+    long blockCacheBytes, long memtablesBytes, int cores, int openFilesPerStore, int replicasMax) {
   private static final long MIB = 1 << 20;
 
   public StoreSizes {
@@ -22,14 +25,15 @@ public record StoreSizes(
 
   /** Sizes for a machine with two cores. */
   public StoreSizes(long blockCacheBytes, long memtablesBytes) {
-    this(blockCacheBytes, memtablesBytes, 2, 128);
+    this(blockCacheBytes, memtablesBytes, 2, 128, ReplicasPerNode.DEFAULT);
   }
 
   /** Gives the memtables half of a small cache and a quarter of a large one, at most 8 GiB. */
-  public static StoreSizes of(long blockCacheBytes, int cores, int openFilesPerStore) {
+  public static StoreSizes of(
+      long blockCacheBytes, int cores, int openFilesPerStore, int replicasMax) {
     long memtablesBytes =
         Math.min(blockCacheBytes / 2, Math.clamp(blockCacheBytes / 4, 256 * MIB, 8_192 * MIB));
-    return new StoreSizes(blockCacheBytes, memtablesBytes, cores, openFilesPerStore);
+    return new StoreSizes(blockCacheBytes, memtablesBytes, cores, openFilesPerStore, replicasMax);
   }
 
   /** The size at which one memtable is flushed even though the node has room for more. */

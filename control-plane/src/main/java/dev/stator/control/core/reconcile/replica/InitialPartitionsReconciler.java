@@ -10,7 +10,6 @@ import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.Placement;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
-import dev.stator.control.core.reconcile.ReplicaCounts;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,7 +103,17 @@ public final class InitialPartitionsReconciler implements Reconciler {
 
   private boolean divideKeyspace(ReconcileContext context, List<NodeRecord> registered)
       throws InterruptedException {
-    var running = Parallel.map(registered, node -> status(context, node) != null);
+    var limits = new ConcurrentHashMap<String, Integer>();
+    var running =
+        Parallel.map(
+            registered,
+            node -> {
+              var report = status(context, node);
+              if (report != null) {
+                limits.put(node.nodeId(), report.replicasMax());
+              }
+              return report != null;
+            });
     var nodes =
         IntStream.range(0, registered.size())
             .filter(running::get)
@@ -116,13 +126,15 @@ public final class InitialPartitionsReconciler implements Reconciler {
           registered.size());
       return false;
     }
-    var partitions = Placement.initial(nodes, initialPartitions, replicationFactor);
+    var partitions =
+        Placement.initial(
+            nodes, initialPartitions, replicationFactor, id -> limits.getOrDefault(id, 0));
     if (partitions.size() < initialPartitions) {
       LOG.warn(
-          "Creating {} partitions instead of {}: a node holds at most {} replicas. Raise initial-nodes for more",
+          "Creating {} partitions instead of {}: the nodes' replica limits are {}. Raise initial-nodes for more",
           partitions.size(),
           initialPartitions,
-          ReplicaCounts.PER_NODE_MAX);
+          limits);
     }
     var result = context.propose(new CutKeyspace(partitions));
     LOG.info(

@@ -5,6 +5,7 @@ import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataCommand.ActivateTable;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveTable;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
+import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.PartitionLeaders;
 import dev.stator.control.core.reconcile.Presplit;
@@ -47,37 +48,42 @@ public final class TableReconciler implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(TableReconciler.class);
 
   private final PartitionLeaders leaders;
+  private final NodeReports reports;
   private final BiPredicate<ClusterImage, TableRecord> hasKeys;
 
-  public TableReconciler(PartitionLeaders leaders) {
-    this(leaders, (_, _) -> true);
+  public TableReconciler(PartitionLeaders leaders, NodeReports reports) {
+    this(leaders, reports, (_, _) -> true);
   }
 
   /**
    * @param hasKeys tests whether a table has the encryption keys that its schema must wait for
    */
-  public TableReconciler(PartitionLeaders leaders, BiPredicate<ClusterImage, TableRecord> hasKeys) {
+  public TableReconciler(
+      PartitionLeaders leaders,
+      NodeReports reports,
+      BiPredicate<ClusterImage, TableRecord> hasKeys) {
     this.leaders = leaders;
+    this.reports = reports;
     this.hasKeys = hasKeys;
   }
 
   @Override
   public List<Work> due(Metadata metadata) {
     var work = new ArrayList<Work>();
-    var planned = new ReplicaCounts(metadata);
+    var planned = new ReplicaCounts(metadata, reports);
     for (var table : metadata.image().tables().changing()) {
       if (TableLoad.acceptsRows(metadata.image(), table)) {
         continue;
       }
       var plan = plan(table, metadata.image());
-      var splits = Presplit.due(metadata, table, planned);
+      var splits = Presplit.due(metadata, reports, table, planned);
       if (!splits.isEmpty()) {
         work.add(
             new Work(
                 Keys.table(ClusterCodec.tableKey(table)),
                 context -> submit(context, table, splits)));
       } else if (plan != null
-          && !Presplit.underWay(metadata, table)
+          && !Presplit.underWay(metadata, reports, table)
           && (table.status() == TableRecord.Status.DELETING
               || hasKeys.test(metadata.image(), table))) {
         var partitions = holding(metadata.image(), table.allRows());

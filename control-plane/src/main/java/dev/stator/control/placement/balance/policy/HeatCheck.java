@@ -78,8 +78,7 @@ final class HeatCheck {
           true);
     }
     // The measure is wall time, so a thread that waits for a core also looks busy.
-    if (load.applyBusy() > settings.splitBusy() * factor
-        && SplitGain.hasIdleCores(partition)) {
+    if (load.applyBusy() > settings.splitBusy() * factor && SplitGain.hasIdleCores(partition)) {
       return new Cause(
           "keeps its apply thread " + Figures.percent(load.applyBusy()) + " busy", true);
     }

@@ -1,10 +1,10 @@
 package dev.stator.control.placement.balance.policy;
 
-import dev.stator.control.core.reconcile.ReplicaCounts;
 import dev.stator.control.placement.balance.policy.state.JobKind;
 import dev.stator.control.placement.balance.policy.state.NodeView;
 import dev.stator.control.placement.balance.policy.state.PartitionView;
 import dev.stator.control.placement.balance.policy.state.Round;
+import dev.stator.model.cluster.ReplicasPerNode;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which nodes may receive a replica. Every move passes through it. */
 final class MoveTargets {
-  /** Only rebuilds may fill a node to the limit. */
-  private static final int REPLICAS_MAX = ReplicaCounts.PER_NODE_MAX * 9 / 10;
-
   /** Only rebuilds may fill a disk this close to the level at which it sheds replicas. */
   private static final double DISK_MARGIN = 0.05;
 
@@ -43,7 +40,8 @@ final class MoveTargets {
   /** Returns whether the node is below the replica limit and has disk space for a replica. */
   boolean hasRoom(JobKind kind, NodeView target, long bytes) {
     boolean rebuild = kind == JobKind.REBUILD;
-    return target.peakReplicas() < (rebuild ? ReplicaCounts.PER_NODE_MAX : REPLICAS_MAX)
+    int limit = target.state().replicasMax();
+    return target.peakReplicas() < (rebuild ? limit : ReplicasPerNode.withoutReserve(limit))
         && target.peakDiskUsed(bytes) <= round.settings().diskFull() - (rebuild ? 0 : DISK_MARGIN);
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.control.placement.balance.policy;
 
-import dev.stator.control.core.reconcile.ReplicaCounts;
 import dev.stator.control.placement.balance.policy.model.Action;
 import dev.stator.control.placement.balance.policy.model.Finding;
 import dev.stator.control.placement.balance.policy.model.KeyDistribution;
@@ -11,6 +10,7 @@ import dev.stator.control.placement.balance.policy.state.PartitionView;
 import dev.stator.control.placement.balance.policy.state.Round;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.runtime.text.Figures;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -185,8 +185,12 @@ final class SplitRule {
   }
 
   private @Nullable Obstacle replicaLimit(PartitionView partition) {
-    long limit = Math.min(settings.splitReplicasMax(), ReplicaCounts.PER_NODE_MAX);
     for (var node : partition.replicas()) {
+      int nodeLimit = node.state().replicasMax();
+      long limit =
+          settings.splitReplicasMax() == 0
+              ? ReplicasPerNode.withoutReserve(nodeLimit)
+              : Math.min(settings.splitReplicasMax(), nodeLimit);
       if (node.peakReplicas() >= limit) {
         return new Obstacle(
             Finding.Kind.CANNOT_SPLIT,

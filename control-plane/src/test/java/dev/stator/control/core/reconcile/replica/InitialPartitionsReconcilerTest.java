@@ -61,7 +61,8 @@ class InitialPartitionsReconcilerTest extends ControlPlaneFixture {
 
   private void assignPartition() throws InterruptedException {
     registerThree();
-    control.commit(new CutKeyspace(Placement.initial(List.copyOf(image().nodes().values()), 1, 3)));
+    control.commit(
+        new CutKeyspace(Placement.initial(List.copyOf(image().nodes().values()), 1, 3, _ -> 128)));
   }
 
   private void replace(int node) {

@@ -58,6 +58,17 @@ class PolicyBalancingTest {
   }
 
   @Test
+  void aNewNodeIsFilledOnlyToNineTenthsOfItsLimit() {
+    var simulation = idle(40);
+    simulation.cluster.addNodes("a", 1);
+    simulation.cluster.node("a1").replicasMax = 10;
+
+    simulation.runUntilQuiet();
+
+    assertEquals(9, simulation.cluster.replicas("a1"));
+  }
+
+  @Test
   void aNodeInANewZoneReceivesItsShare() {
     var simulation = idle(12);
     simulation.cluster.addNodes("d", 1);

@@ -87,13 +87,32 @@ class PolicySplitMergeTest {
     first.readUnits = 10_000;
 
     for (int i = 0; i < 100; i++) {
-      double cpu = i % 5 == 3 ? 0.3 : 0.95;
+      double cpu = i % 10 == 1 ? 0.3 : 0.95;
       cluster.nodes.values().forEach(node -> node.cpuBusy = cpu);
       simulation.round();
     }
 
     assertEquals(0, simulation.count(Rule.SPLIT_HEAT));
     assertTrue(simulation.finding(Kind.CPU_SATURATED).contains("on another machine"));
+  }
+
+  @Test
+  void burstsThatTheNodesOfOneMachineSampleAtDifferentTimesCauseNoSplit() {
+    Stream.of("a", "b", "c").forEach(zone -> cluster.addNodes(zone, 1));
+    simulation.set(BalancerSettings.SETTLE_TIME, "1h");
+    cluster.load.setHotRange(0, KEYS, 300);
+    simulation.set(BalancerSettings.SPLIT_READ_UNITS, "1000000");
+    first.readUnits = 1_500;
+
+    for (int i = 0; i < 300; i++) {
+      double leader = i % 2 == 0 ? 0.9 : 0.4;
+      cluster.nodes.values().forEach(node -> node.cpuBusy = 1.3 - leader);
+      cluster.node("a0").cpuBusy = leader;
+      simulation.round();
+    }
+
+    assertEquals(List.of(), simulation.actions);
+    assertEquals(List.of(), simulation.findings);
   }
 
   @Test
@@ -256,6 +275,20 @@ class PolicySplitMergeTest {
 
     assertEquals(5, cluster.partitions().size());
     assertTrue(simulation.finding(Kind.CANNOT_SPLIT).contains("a0 has 5 replicas"));
+  }
+
+  @Test
+  void splitsFillNineTenthsOfTheLowestNodeLimit() {
+    cluster.nodes.values().forEach(node -> node.replicasMax = 512);
+    cluster.node("b0").replicasMax = 192;
+    first.bytes = 500_000_000_000L;
+    simulation.set(BalancerSettings.SPLIT_BYTES, "1GB");
+    simulation.set(BalancerSettings.COOLDOWN, "2s");
+
+    simulation.run(ofMinutes(10));
+
+    assertEquals(172, cluster.partitions().size());
+    assertTrue(simulation.finding(Kind.CANNOT_SPLIT).contains("b0 has 172 replicas"));
   }
 
   @Test

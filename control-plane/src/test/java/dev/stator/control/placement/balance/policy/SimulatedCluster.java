@@ -1,7 +1,6 @@
 package dev.stator.control.placement.balance.policy;
 
 import dev.stator.control.core.nodes.NodeReports;
-import dev.stator.control.core.reconcile.ReplicaCounts;
 import dev.stator.control.placement.balance.policy.model.ClusterSnapshot;
 import dev.stator.control.placement.balance.policy.model.NodeState;
 import dev.stator.control.placement.balance.policy.model.PartitionState;
@@ -86,7 +85,7 @@ final class SimulatedCluster {
         String id;
         do {
           id = zone.get(random.nextInt(zone.size())).id;
-        } while (held.getOrDefault(id, 0) >= ReplicaCounts.PER_NODE_MAX);
+        } while (held.getOrDefault(id, 0) >= node(id).replicasMax);
         held.merge(id, 1, Integer::sum);
         replicas.add(id);
       }
@@ -173,7 +172,8 @@ final class SimulatedCluster {
               node.cpuBusy,
               node.diskBytes,
               node.diskBytes - bytes.get(node.id),
-              node.clockUntrusted));
+              node.clockUntrusted,
+              node.replicasMax));
     }
     int hotPartitions = (int) partitions().stream().filter(load::isInHotRange).count();
     var states = new ArrayList<PartitionState>();

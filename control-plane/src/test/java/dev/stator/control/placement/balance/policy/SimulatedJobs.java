@@ -3,7 +3,6 @@ package dev.stator.control.placement.balance.policy;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.control.core.reconcile.ReplicaCounts;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import java.util.ArrayList;
@@ -76,7 +75,7 @@ final class SimulatedJobs {
   }
 
   private void checkReplicaLimit(String nodeId) {
-    assertTrue(cluster.replicas(nodeId) < ReplicaCounts.PER_NODE_MAX, "the replica limit");
+    assertTrue(cluster.replicas(nodeId) < cluster.node(nodeId).replicasMax, "the replica limit");
   }
 
   private static List<String> after(SimulatedPartition partition, JobSpec.Move move) {

@@ -13,6 +13,7 @@ final class SimulatedNode {
 
   long lastHeartbeatMillis;
   double cpuBusy;
+  int replicasMax = 128;
   long diskBytes = 1_000_000_000_000L;
 
   /** Disk space that other programs use. */

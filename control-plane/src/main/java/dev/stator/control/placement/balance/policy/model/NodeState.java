@@ -12,6 +12,7 @@ package dev.stator.control.placement.balance.policy.model;
  * @param machineCpuBusy like {@code cpuBusy}, including other processes on the same cores
  * @param diskTotalBytes size of the data disk; 0 if unknown
  * @param clockUntrusted the node would reject writes as a leader
+ * @param replicasMax the limit that the node reports
  */
 public record NodeState(
     String nodeId,
@@ -23,4 +24,5 @@ public record NodeState(
     double machineCpuBusy,
     long diskTotalBytes,
     long diskFreeBytes,
-    boolean clockUntrusted) {}
+    boolean clockUntrusted,
+    int replicasMax) {}

@@ -34,7 +34,9 @@ public final class History {
     next.rebalancedMillis = rebalancedMillis;
     next.outageMillisByZone.putAll(outageMillisByZone);
     for (var node : snapshot.nodes()) {
-      next.nodes.put(node.nodeId(), NodeHistory.next(nodes.get(node.nodeId()), node, nowMillis, nowMillis - roundMillis));
+      next.nodes.put(
+          node.nodeId(),
+          NodeHistory.next(nodes.get(node.nodeId()), node, nowMillis, nowMillis - roundMillis));
     }
     double weight = Math.min(1, (double) (nowMillis - roundMillis) / settings.loadWindowMillis());
     for (var partition : snapshot.partitions()) {
