@@ -28,9 +28,9 @@ public interface ReplicatedLog<R> {
   CompletableFuture<Proposal<R>> propose(byte[] command);
 
   /**
-   * Like {@link #propose}, for a command that must not influence those of other groups in its
-   * entry. An entry has the commands of group 0 first, and then those of at most one other group.
-   * Commands keep their order only within a group.
+   * Like {@link #propose}, for a command that must be at the start of its entry. An entry has the
+   * commands of at most one such group, and then those of group 0. Each group therefore costs a
+   * Raft round. Commands keep their order only within a group.
    */
   default CompletableFuture<Proposal<R>> proposeInGroup(byte[] command, int group) {
     return propose(command);

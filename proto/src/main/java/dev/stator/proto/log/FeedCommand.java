@@ -44,8 +44,8 @@ public sealed interface FeedCommand extends LogCommand.Body {
   /**
    * Enforces the feed's limits. The leader reads the setting and the time.
    *
-   * @param backlogBytesMax consumers overflow, the one with the largest backlog first, until the
-   *     partition's unread records fit into this
+   * @param backlogBytesMax each consumer with a larger backlog overflows. Before semantics version
+   *     3, consumers overflow, the slowest first, until the partition's backlog fits into this
    * @param idleBeforeMillis consumers for which nothing is recorded any more are removed if they
    *     last read before this time. Those with unread records are marked as expired instead
    */

@@ -35,6 +35,17 @@ public final class DedupFeature implements PartitionFeature {
               "outcomes", Layout.METADATA, 0x05, OnSplit.COPIED, OnMerge.REWRITTEN, OnDrop.KEPT)
           .holdingItems();
 
+  /** The partition clock before the jump that has suspended the expiry of outcomes. */
+  static final RowFamily EXPIRY_HOLD =
+      RowFamily.of(
+              "expiry hold",
+              Layout.SINGLE_ROW,
+              0x4b,
+              OnSplit.COPIED,
+              OnMerge.REWRITTEN,
+              OnDrop.KEPT)
+          .since(3);
+
   private final ReplicaEnvironment environment;
   private final DedupHandoff handoff = new DedupHandoff();
   private @Nullable DedupTable table;
@@ -45,7 +56,7 @@ public final class DedupFeature implements PartitionFeature {
 
   @Override
   public List<RowFamily> rowFamilies() {
-    return List.of(OUTCOMES);
+    return List.of(OUTCOMES, EXPIRY_HOLD);
   }
 
   @Override
@@ -60,6 +71,7 @@ public final class DedupFeature implements PartitionFeature {
     var opened = table();
     commands.intercept(LogCommand.WriteItem.class, new WriteDeduplicator(opened));
     commands.atEntryEnd(entry -> {
+      opened.trackHold(entry);
       // A frozen partition's outcomes must not expire while they are copied.
       if (!core.ownership().frozen()) {
         opened.finish(entry);
@@ -122,7 +134,7 @@ public final class DedupFeature implements PartitionFeature {
       @Override
       public void importPage(Bytes page, ApplyContext entry) {
         entry.recordClockJump(); // these outcomes were dated by another clock
-        OutcomeRow.decode(page.toArray()).forEach(table()::importOutcome);
+        OutcomeRow.decode(page.toArray()).forEach(each -> table().importOutcome(each, entry));
       }
     };
   }

@@ -9,10 +9,12 @@ import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.dedup.OutcomeRow.Remembered;
 import dev.stator.storage.partition.ApplyContext;
 import dev.stator.storage.partition.HybridClock;
+import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.partition.environment.ReplicaEnvironment;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.StoreException;
+import dev.stator.storage.row.StoredLong;
 import dev.stator.storage.store.PartitionStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Only writes that took effect are remembered, so a failed condition is evaluated again.
  * Outcomes are stored as one row per log entry, and only an {@link OutcomeIndex} is in memory.
  * Apply removes the oldest row when all its outcomes have expired, so replicas hold the same rows.
+ *
+ * <p>An expired outcome can stay in the store because of other tables' outcomes. From {@link
+ * KeylessReplay#SINCE_VERSION}, lookups therefore ignore it.
  */
 final class DedupTable implements AutoCloseable {
   /**
@@ -60,6 +65,8 @@ final class DedupTable implements AutoCloseable {
    * ahead.
    */
   private static final long LIFETIME_MILLIS_MAX = 86_400_000;
+
+  private static final long NOT_HELD = -1;
 
   private record Id(long upper, long lower) {
     static Id of(Bytes requestId) {
@@ -85,6 +92,9 @@ final class DedupTable implements AutoCloseable {
   private final MemoryAccount account;
   private final OutcomeIndex index;
 
+  /** The time at which expiry was suspended for a clock jump, or {@link #NOT_HELD}. */
+  private long heldAtMillis;
+
   // The outcomes of the entry being applied.
   private final List<Remembered> fresh = new ArrayList<>();
   private final Map<Id, Remembered> freshById = new HashMap<>();
@@ -96,6 +106,8 @@ final class DedupTable implements AutoCloseable {
 
   private DedupTable(PartitionStore store, ReplicaEnvironment environment) {
     this.store = store;
+    this.heldAtMillis =
+        StoredLong.decode(store.get(Bytes.wrap(DedupFeature.EXPIRY_HOLD.key())), NOT_HELD);
     this.account = environment.deduplicationMemory();
     this.index = new OutcomeIndex(account, environment.folder().root());
   }
@@ -133,9 +145,9 @@ final class DedupTable implements AutoCloseable {
   }
 
   /** Returns the answer to a command that must not be applied, or null if it is a new write. */
-  @Nullable Outcome find(LogCommand command, Bytes rowKey) {
+  @Nullable Outcome find(LogCommand command, Bytes rowKey, ApplyContext entry) {
     var id = Id.of(command.requestId());
-    var found = remembered(id);
+    var found = remembered(id, entry);
     if (found == null) {
       return null;
     }
@@ -151,17 +163,17 @@ final class DedupTable implements AutoCloseable {
       // succeeded. An error is right for both, because nobody reads an abandoned response.
       return Refusals.FIRST_ATTEMPT_AFTER_RETRY;
     }
-    var replaced = remembered(id.replaced(first));
+    var replaced = remembered(id.replaced(first), entry);
     return replaced == null ? null : replaced.outcome();
   }
 
-  void remember(LogCommand command, long clock, Bytes rowKey, Outcome.Applied outcome) {
+  void remember(LogCommand command, Bytes rowKey, Outcome.Applied outcome, ApplyContext entry) {
     var id = Id.of(command.requestId());
     long until =
         command.notAfterMillis() != 0
             ? command.notAfterMillis() + CLIENT_RETRIES_MILLIS
-            : HybridClock.physicalMillis(clock) + UNBOUNDED_MILLIS;
-    var earlier = command.attempt() instanceof SdkAttempt.First ? remembered(id) : null;
+            : entry.clockMillis() + UNBOUNDED_MILLIS;
+    var earlier = command.attempt() instanceof SdkAttempt.First ? remembered(id, entry) : null;
     if (earlier != null) {
       // A lookup reaches the earlier outcome only through the ID, so the ID must last as long.
       until = Math.max(until, earlier.untilMillis());
@@ -177,18 +189,39 @@ final class DedupTable implements AutoCloseable {
    * Remembers another partition's outcome as one of the current entry. Skips outcomes that both
    * partitions know from before a split, which each split and merge would otherwise double.
    */
-  void importOutcome(Remembered outcome) {
-    var known = stored(Id.of(outcome));
+  void importOutcome(Remembered outcome, ApplyContext entry) {
+    var known = stored(Id.of(outcome), entry);
     if (known == null
         || (outcome.attempt() instanceof SdkAttempt.First
             && outcome.outcome().version() > known.outcome().version())) {
-      addFresh(outcome);
+      // The other partition's clock can be behind, so the outcome must not count as expired here.
+      addFresh(outcome.lastingUntil(expiredBeforeMillis(entry)));
     }
   }
 
   /** Returns the size of the item images that the current entry will store with its outcomes. */
   long freshImageBytes() {
     return freshImageBytes;
+  }
+
+  /** Records when a clock jump suspends expiry, and when it resumes. Runs after every entry. */
+  void trackHold(ApplyContext entry) {
+    boolean held = entry.clockJumpedWithin(JUMP_HOLD_MILLIS);
+    if (held && heldAtMillis == NOT_HELD) {
+      heldAtMillis = entry.startMillis();
+      entry.batch().put(DedupFeature.EXPIRY_HOLD, StoredLong.encode(heldAtMillis));
+    } else if (!held && heldAtMillis != NOT_HELD) {
+      heldAtMillis = NOT_HELD;
+      entry.batch().delete(DedupFeature.EXPIRY_HOLD, DedupFeature.EXPIRY_HOLD.key());
+    }
+  }
+
+  /** Returns the time before which outcomes may have been removed. */
+  private long expiredBeforeMillis(ApplyContext entry) {
+    if (entry.semanticsVersion() < KeylessReplay.SINCE_VERSION) {
+      return Long.MIN_VALUE;
+    }
+    return heldAtMillis == NOT_HELD ? entry.startMillis() : heldAtMillis;
   }
 
   /** Ends an entry: writes its outcomes and removes those that have expired. */
@@ -237,14 +270,15 @@ final class DedupTable implements AutoCloseable {
     cachedRow = Map.of();
   }
 
-  private @Nullable Remembered remembered(Id id) {
+  private @Nullable Remembered remembered(Id id, ApplyContext entry) {
     var found = freshById.get(id);
-    return found != null ? found : stored(id);
+    return found != null ? found : stored(id, entry);
   }
 
-  private @Nullable Remembered stored(Id id) {
+  private @Nullable Remembered stored(Id id, ApplyContext entry) {
     long logIndex = index.find(id.fingerprint(), candidate -> row(candidate).containsKey(id));
-    return logIndex == OutcomeIndex.ABSENT ? null : row(logIndex).get(id);
+    var found = logIndex == OutcomeIndex.ABSENT ? null : row(logIndex).get(id);
+    return found == null || found.untilMillis() < expiredBeforeMillis(entry) ? null : found;
   }
 
   private Map<Id, Remembered> row(long logIndex) {

@@ -52,6 +52,12 @@ final class OutcomeRow {
       long keyHash,
       Outcome.Applied outcome,
       SdkAttempt attempt) {
+    /** Returns this outcome with an expiry time of at least {@code millis}. */
+    Remembered lastingUntil(long millis) {
+      return new Remembered(
+          idUpper, idLower, Math.max(untilMillis, millis), keyHash, outcome, attempt);
+    }
+
     Remembered withId(long upper, long lower) {
       return new Remembered(upper, lower, untilMillis, keyHash, outcome, attempt);
     }

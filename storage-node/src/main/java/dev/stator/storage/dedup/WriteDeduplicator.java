@@ -4,6 +4,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.partition.ApplyContext;
 import dev.stator.storage.partition.CommandTable;
+import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.partition.Refusals;
 
 /**
@@ -16,7 +17,8 @@ record WriteDeduplicator(DedupTable outcomes)
   public Outcome apply(
       LogCommand command, LogCommand.WriteItem body, ApplyContext entry, CommandTable.Chain next) {
     int limit = command.entryItemBytesMax();
-    if (limit != 0 && outcomes.freshImageBytes() >= limit) {
+    boolean usesBudget = entry.semanticsVersion() >= KeylessReplay.SINCE_VERSION;
+    if (!usesBudget && limit != 0 && outcomes.freshImageBytes() >= limit) {
       return Refusals.ENTRY_FULL;
     }
     var requestId = command.requestId();
@@ -27,7 +29,7 @@ record WriteDeduplicator(DedupTable outcomes)
       return Refusals.MALFORMED_REQUEST_ID;
     }
     var rowKey = body.write().rowKey();
-    var earlier = outcomes.find(command, rowKey);
+    var earlier = outcomes.find(command, rowKey, entry);
     if (earlier != null) {
       return earlier;
     }
@@ -35,7 +37,17 @@ record WriteDeduplicator(DedupTable outcomes)
     var outcome = next.apply(command, entry);
     boolean effective = entry.clock() != clockBefore;
     if (effective && outcome instanceof Outcome.Applied applied) {
-      outcomes.remember(command, entry.clock(), rowKey, applied);
+      long imageBytesBefore = outcomes.freshImageBytes();
+      outcomes.remember(command, rowKey, applied, entry);
+      // The write is charged for the sizes of its items. Their encoded images can be larger.
+      long excess =
+          outcomes.freshImageBytes()
+              - imageBytesBefore
+              - applied.sizeBefore()
+              - applied.sizeAfter();
+      if (usesBudget && excess > 0) {
+        entry.budget().charge(rowKey, excess);
+      }
     }
     return outcome;
   }

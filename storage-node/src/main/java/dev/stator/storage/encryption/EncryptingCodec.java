@@ -67,11 +67,6 @@ public final class EncryptingCodec implements ValueCodec {
   }
 
   @Override
-  public int wrappingKeyOf(int tableId) {
-    return index().wrappingKeyOf(tableId);
-  }
-
-  @Override
   public byte[] encode(RowFamily family, int tableId, byte[] key, byte[] value) {
     var tableKey = tableId == NO_TABLE ? null : keys.tableKey(tableId);
     boolean keyspace = family.layout() == RowFamily.Layout.KEYSPACE;

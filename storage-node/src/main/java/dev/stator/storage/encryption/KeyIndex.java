@@ -12,7 +12,6 @@ import java.util.Set;
 final class KeyIndex {
   private final EncryptionState state;
   private final Map<Integer, Integer> tablesByKeyId = new HashMap<>();
-  private final Map<Integer, Integer> wrappingKeysByTableId = new HashMap<>();
   private final Set<Integer> tableIds = new HashSet<>();
   private final Set<Integer> underCustomerKeys = new HashSet<>();
   private final Set<Integer> retired;
@@ -23,9 +22,6 @@ final class KeyIndex {
     for (var table : state.tables().values()) {
       table.ring().versions().forEach(key -> tablesByKeyId.put(key.id(), table.tableId()));
       tableIds.add(table.tableId());
-      if (table.wrapperId() != WrappedKey.EXTERNAL && !table.dropped()) {
-        wrappingKeysByTableId.merge(table.tableId(), table.wrapperId(), Math::max);
-      }
       table.ring().versions().stream()
           .filter(key -> key.wrapperId() != WrappedKey.EXTERNAL)
           .forEach(key -> underCustomerKeys.add(key.id()));
@@ -40,12 +36,6 @@ final class KeyIndex {
   /** Returns the table that a key belongs to, or {@link ValueCodec#NO_TABLE}. */
   int tableOf(int keyId) {
     return tablesByKeyId.getOrDefault(keyId, ValueCodec.NO_TABLE);
-  }
-
-  int wrappingKeyOf(int tableId) {
-    return wrappingKeysByTableId.isEmpty()
-        ? ValueCodec.NO_KEY
-        : wrappingKeysByTableId.getOrDefault(tableId, ValueCodec.NO_KEY);
   }
 
   boolean hasKeys(int tableId) {

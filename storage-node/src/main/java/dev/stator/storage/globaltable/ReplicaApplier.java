@@ -5,7 +5,6 @@ import dev.stator.model.global.Stamp;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.Outcome;
-import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.ReplicaCommand;
 import dev.stator.proto.log.ReplicaCommand.RaiseBounds;
 import dev.stator.proto.log.ReplicaCommand.RemoveTombstones;
@@ -43,7 +42,7 @@ final class ReplicaApplier {
 
   void register(CommandTable commands) {
     commands.add(
-        CommandSpec.of(Replicate.class, this::replicate)
+        CommandSpec.of(Replicate.class, (_, body, entry) -> replicate(body, entry))
             .readingRows(body -> body.rows().stream().map(StampedRow::rowKey).toList()));
     commands.add(CommandSpec.of(RaiseBounds.class, (_, raise, entry) -> raise(raise, entry)));
     commands.add(
@@ -51,7 +50,7 @@ final class ReplicaApplier {
   }
 
   /** A command whose first row is skipped is rejected whole, so each repetition makes progress. */
-  private Outcome replicate(LogCommand command, Replicate replicate, ApplyContext entry) {
+  private Outcome replicate(Replicate replicate, ApplyContext entry) {
     var rows = replicate.rows();
     if (rows.isEmpty()) {
       return new Outcome.Each(List.of());
@@ -59,7 +58,7 @@ final class ReplicaApplier {
     if (!entry.range().contains(rows.getFirst().rowKey())) {
       return entry.moved();
     }
-    if (isFull(command, entry)) {
+    if (entry.budget().isFull(rows.getFirst().rowKey())) {
       return Refusals.ENTRY_FULL;
     }
     var table = table(replicate);
@@ -77,19 +76,25 @@ final class ReplicaApplier {
     }
     var outcomes = new ArrayList<Outcome>(rows.size());
     for (var row : rows) {
-      boolean skipped = !entry.range().contains(row.rowKey()) || isFull(command, entry);
-      outcomes.add(skipped ? entry.moved() : apply(table, row, entry));
+      var key = row.rowKey();
+      var outcome =
+          !entry.range().contains(key) || entry.budget().isFull(key)
+              ? Refusals.ENTRY_FULL
+              : apply(table, row, entry);
+      boolean skipped = outcome.equals(Refusals.ENTRY_FULL);
+      if (skipped && outcomes.isEmpty()) {
+        return outcome;
+      }
+      outcomes.add(skipped ? entry.moved() : outcome);
     }
     return new Outcome.Each(outcomes);
   }
 
-  private static boolean isFull(LogCommand command, ApplyContext entry) {
-    return command.entryItemBytesMax() != 0 && entry.itemBytes() >= command.entryItemBytesMax();
-  }
-
   private Outcome apply(TableSchema table, StampedRow change, ApplyContext entry) {
     var before = entry.row(change.rowKey());
-    entry.addItemBytes(before == null ? 0 : before.size());
+    if (!entry.budget().tryCharge(change.rowKey(), before == null ? 0 : before.size())) {
+      return Refusals.ENTRY_FULL;
+    }
     var current = stamps.stampOf(table, change.rowKey(), before);
     boolean expiresItem = change.item() == null && before != null && change.stamp().equals(current);
     var ignored = expiresItem ? null : whyIgnored(table, change.stamp(), current);
@@ -98,10 +103,12 @@ final class ReplicaApplier {
     }
     var mutation =
         Mutation.replicated(table, change.rowKey(), before, change.item(), change.stamp(), entry);
-    var plan = core.mutations().commit(mutation, entry);
     // Admission cannot weigh the replaced items, so all copies count against the entry's limit.
-    entry.addItemBytes(
-        (2L + table.indexes().size()) * (mutation.sizeBefore() + mutation.sizeAfter()));
+    long bytes = (2L + table.indexes().size()) * (mutation.sizeBefore() + mutation.sizeAfter());
+    if (!entry.budget().tryCharge(change.rowKey(), bytes)) {
+      return Refusals.ENTRY_FULL;
+    }
+    var plan = core.mutations().commit(mutation, entry);
     return Objects.requireNonNullElseGet(
         plan.refusal(),
         () ->

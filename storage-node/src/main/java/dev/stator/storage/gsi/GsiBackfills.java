@@ -111,6 +111,8 @@ final class GsiBackfills {
    * store.
    */
   Outcome reindex(LogCommand.Reindex command, ApplyContext entry) {
+    // A command that is not alone has no effect. Each row of a scan has at least one byte.
+    entry.reserveVersions(entry.alone() ? Math.clamp(command.itemsMax(), 1, BYTES_MAX) : 0);
     var backfill = byIndex.get(command.indexId());
     var table = backfill == null ? null : tables.get(backfill.tableId());
     var index =

@@ -11,6 +11,7 @@ import dev.stator.proto.log.RepairIndex;
 import dev.stator.storage.partition.ApplyContext;
 import dev.stator.storage.partition.CommandSpec;
 import dev.stator.storage.partition.CommandTable;
+import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.partition.MergeFactsBuilder;
 import dev.stator.storage.partition.MergeHooks;
 import dev.stator.storage.partition.Mutation;
@@ -178,7 +179,11 @@ public final class GsiFeature implements PartitionFeature {
 
   /** Appends a change to the queue. */
   public void enqueue(GsiChange change, ApplyContext entry) {
-    GsiQueue.append(entry.batch(), new GsiQueueKey(entry.position().index(), queued++), change);
+    // Each change has used a version, whose position does not depend on other tables' changes.
+    int ordinal =
+        entry.semanticsVersion() >= KeylessReplay.SINCE_VERSION ? entry.versionsUsed() - 1 : queued;
+    GsiQueue.append(entry.batch(), new GsiQueueKey(entry.position().index(), ordinal), change);
+    queued++;
     lastStamp = change.stamp();
   }
 

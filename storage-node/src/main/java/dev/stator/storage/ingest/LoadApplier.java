@@ -57,6 +57,7 @@ final class LoadApplier {
         || !entry.range().contains(rows.getLast().key())) {
       return entry.moved();
     }
+    entry.reserveVersions(rows.size());
     var table = core.tables().get(load.tableId());
     if (table == null) {
       return Refusals.NO_SUCH_TABLE;

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The store does not show the batch. Commands of one entry that use the same row see each
  * other's effect through {@link #row}. Other rows are not kept in memory, because an entry of small
  * commands can touch hundreds of megabytes.
+ *
+ * <p>From {@link KeylessReplay#SINCE_VERSION}, a command advances the clock by a number of versions
+ * that follows from the command alone: by default one for each row that it declares, whether or not
+ * the row changes. No table's items can then influence the versions of another's.
  */
 public final class ApplyContext {
   /** A row that the entry's commands have declared. */
@@ -47,6 +51,8 @@ public final class ApplyContext {
   private final boolean alone;
   private final int semanticsVersion;
   private final Map<Bytes, DeclaredRow> rows;
+  private final ItemBudget budget;
+  private final long startMillis;
   private final List<Runnable> afterCommit = new ArrayList<>(0);
   private final List<RowChange> changedRows = new ArrayList<>();
   private StoredRange range;
@@ -55,7 +61,13 @@ public final class ApplyContext {
   private long wallMillis;
   private List<SkewPeriod> skewPeriods;
   private boolean skewChanged;
-  private long itemBytes;
+
+  /** The versions that the entry has used, in all and before the current command. */
+  private int versionsUsed;
+
+  private int versionsBeforeCommand;
+  private int versionsReserved;
+  private int itemsEnded;
 
   /** The state of the replica before an entry. */
   record Start(
@@ -84,6 +96,8 @@ public final class ApplyContext {
     this.range = start.range;
     this.voters = start.voters;
     this.semanticsVersion = start.semanticsVersion;
+    this.budget = new ItemBudget(semanticsVersion);
+    this.startMillis = HybridClock.physicalMillis(start.applied.clock());
     this.clock = HybridClock.next(start.applied.clock(), physicalMillis);
     this.batch = store.begin(start.applied.digest(), families);
   }
@@ -151,7 +165,54 @@ public final class ApplyContext {
   /** Advances the clock for one change. */
   public long tick() {
     clock = nextVersion();
+    versionsUsed++;
     return clock;
+  }
+
+  /** Advances the clock for a change that got its version from {@link #nextVersion}. */
+  void useVersion(long version) {
+    raiseClock(version);
+    versionsUsed++;
+  }
+
+  /** Returns how many versions the entry has used or skipped so far. */
+  public int versionsUsed() {
+    return versionsUsed;
+  }
+
+  void beginCommand(LogCommand command, int declaredRows) {
+    budget.setLimit(command.entryItemBytesMax());
+    versionsBeforeCommand = versionsUsed;
+    versionsReserved = declaredRows;
+    itemsEnded = 0;
+  }
+
+  /**
+   * Sets the most versions that the command can use, if that is not one for each declared row. It
+   * must be called before the command looks at any item or revocation barrier.
+   */
+  public void reserveVersions(int count) {
+    versionsReserved = count;
+  }
+
+  /**
+   * Skips the version of an item that did not use it. A command that can name several tables calls
+   * this after each item.
+   */
+  public void endItem() {
+    skipVersionsUpTo(++itemsEnded);
+  }
+
+  void endCommand() {
+    skipVersionsUpTo(versionsReserved);
+  }
+
+  private void skipVersionsUpTo(int ofCommand) {
+    int unused = versionsBeforeCommand + ofCommand - versionsUsed;
+    if (unused > 0 && semanticsVersion >= KeylessReplay.SINCE_VERSION) {
+      clock += unused;
+      versionsUsed += unused;
+    }
   }
 
   /** Advances the clock to at least {@code time}. */
@@ -166,6 +227,11 @@ public final class ApplyContext {
   /** Returns {@link #clock} in milliseconds since 1970. */
   public long clockMillis() {
     return HybridClock.physicalMillis(clock);
+  }
+
+  /** Returns the partition's clock before this entry, in milliseconds since 1970. */
+  public long startMillis() {
+    return startMillis;
   }
 
   /** Records that the clock no longer tells the age of the rows that exist now. */
@@ -284,13 +350,9 @@ public final class ApplyContext {
     return declared;
   }
 
-  /** Returns the total size of the items that the entry's writes have read and written so far. */
-  public long itemBytes() {
-    return itemBytes;
-  }
-
-  public void addItemBytes(long bytes) {
-    itemBytes += bytes;
+  /** Returns the limit on the items that the entry's writes read and write. */
+  public ItemBudget budget() {
+    return budget;
   }
 
   /**

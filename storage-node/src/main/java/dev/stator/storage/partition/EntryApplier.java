@@ -125,14 +125,7 @@ final class EntryApplier {
     if (stamp.afterJump()) {
       entry.recordClockJump();
     }
-    entryCommands.forEach(command -> commands.rowKeys(command).forEach(entry::declare));
-    var outcomes = new ArrayList<Outcome>(entryCommands.size());
-    for (var command : entryCommands) {
-      outcomes.add(
-          command.body().minSemanticsVersion() > entry.semanticsVersion()
-              ? Refusals.NEEDS_UPGRADE
-              : commands.apply(command, entry));
-    }
+    var outcomes = applyCommands(entryCommands, entry);
     var batch = entry.batch();
     boolean rangeChanged = entry.range().rangeEpoch() != start.range().rangeEpoch();
     if (rangeChanged) {
@@ -155,6 +148,30 @@ final class EntryApplier {
     if (rangeChanged || core.ownershipChanged()) {
       core.publish(entry.range());
       environment.onReshape().run();
+    }
+    return outcomes;
+  }
+
+  private List<Outcome> applyCommands(List<LogCommand> entryCommands, ApplyContext entry) {
+    var declaredRows = new int[entryCommands.size()];
+    for (int i = 0; i < declaredRows.length; i++) {
+      var command = entryCommands.get(i);
+      var keys = commands.rowKeys(command);
+      keys.forEach(entry::declare);
+      if (command.entryItemBytesMax() != 0) {
+        entry.budget().declare(keys);
+      }
+      declaredRows[i] = keys.size();
+    }
+    var outcomes = new ArrayList<Outcome>(declaredRows.length);
+    for (int i = 0; i < declaredRows.length; i++) {
+      var command = entryCommands.get(i);
+      entry.beginCommand(command, declaredRows[i]);
+      outcomes.add(
+          command.body().minSemanticsVersion() > entry.semanticsVersion()
+              ? Refusals.NEEDS_UPGRADE
+              : commands.apply(command, entry));
+      entry.endCommand();
     }
     return outcomes;
   }

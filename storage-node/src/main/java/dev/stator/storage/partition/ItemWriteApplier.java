@@ -42,15 +42,15 @@ public final class ItemWriteApplier {
     if (notAfterMillis != 0 && entry.clockMillis() > notAfterMillis) {
       return new Outcome.Expired(entry.clockMillis());
     }
-    int limit = command.entryItemBytesMax();
-    if (limit != 0 && entry.itemBytes() >= limit) {
+    var key = body.write().rowKey();
+    if (entry.budget().isFull(key)) {
       return Refusals.ENTRY_FULL;
     }
     var outcome = next.apply(command, entry);
     if (outcome instanceof Outcome.Applied applied) {
-      entry.addItemBytes(applied.sizeBefore() + applied.sizeAfter());
+      entry.budget().charge(key, applied.sizeBefore() + applied.sizeAfter());
     } else if (outcome instanceof Outcome.ConditionFailed failed) {
-      entry.addItemBytes(failed.size());
+      entry.budget().charge(key, failed.size());
     }
     return outcome;
   }
@@ -69,6 +69,9 @@ public final class ItemWriteApplier {
       return Refusals.TABLE_INACCESSIBLE;
     }
     var before = entry.row(key);
+    if (before != null && !entry.budget().admits(key, before.size())) {
+      return Refusals.ENTRY_FULL;
+    }
     var item = before == null ? null : before.item();
     return switch (ItemDecider.decide(table, write, item)) {
       case Decision.Put(var after) ->
@@ -91,7 +94,9 @@ public final class ItemWriteApplier {
   }
 
   private Outcome commit(ItemWrite write, Mutation mutation, ApplyContext entry) {
-    return outcome(write, mutation, mutations.commit(mutation, entry));
+    return entry.budget().admits(mutation.key(), mutation.sizeBefore() + mutation.sizeAfter())
+        ? outcome(write, mutation, mutations.commit(mutation, entry))
+        : Refusals.ENTRY_FULL;
   }
 
   private static Outcome outcome(ItemWrite write, Mutation mutation, MutationPlan plan) {

@@ -9,15 +9,18 @@ import java.util.List;
  *
  * <p>A write reads the item that it replaces, so its replay needs the table's key. If that key is
  * lost, the survivor sets a permanent revocation barrier before the first entry that it replays.
- * The table's commands are then rejected, and all others have their original effect on items,
- * unless a transaction met the limit of locks or of an entry's size:
+ * The table's commands are then rejected. All others have exactly their original effect, because
+ * from {@link #SINCE_VERSION} nothing that depends on one table's items decides how a command is
+ * applied to another table (INV-10):
  *
  * <ul>
- *   <li>They do not depend on the sizes of the table's items, because the leader puts commands
- *       under a customer key at the end of their entry.
- *   <li>Their versions can be lower, because rejected writes do not advance the clock. A Finish
- *       therefore also accepts a lock whose version is lower than the one that it names. A global
- *       index can take such a change for one that it has already applied, and then needs a repair.
+ *   <li>A command uses a fixed number of versions ({@link ApplyContext}), which also number its
+ *       queued index changes. Stream records are numbered per table.
+ *   <li>Each table has its own part of the entry's size limit ({@link ItemBudget}).
+ *   <li>The leader enforces the limits of the whole partition before it proposes: it throttles
+ *       prepares if there are too many locks, and decides at which backlog a consumer overflows.
+ *   <li>A request ID expires at its own time, even if other outcomes keep its row.
+ *   <li>The permanent barrier is separate from that of a revocation, which prevents a freeze.
  * </ul>
  *
  * <p>The result depends on where the replay starts, and differs from the digests in the log. Only
@@ -44,7 +47,6 @@ public record KeylessReplay(List<Integer> tableIds, long beforeTerm) {
     for (int tableId : tableIds) {
       var schema = tables.get(tableId);
       if (schema != null
-          && tables.access().isAccessible(tableId)
           && Keyspace.allRanges(schema).stream().anyMatch(entry.range().keys()::overlaps)) {
         tables.access().discard(tableId, entry.batch());
       }

@@ -57,7 +57,7 @@ public final class MutationCommitter {
   }
 
   private void writeEffects(Mutation mutation, MutationPlan plan, ApplyContext entry) {
-    entry.raiseClock(mutation.version());
+    entry.useVersion(mutation.version());
     entry.rowChanged(mutation.key(), mutation.version());
     plan.runWrites();
     int items = (mutation.after() == null ? 0 : 1) - (mutation.before() == null ? 0 : 1);

@@ -249,11 +249,6 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     return codec.encrypts();
   }
 
-  /** See {@link ValueCodec#wrappingKeyOf}. */
-  public int wrappingKeyOf(int tableId) {
-    return codec.wrappingKeyOf(tableId);
-  }
-
   public LogKeys logKeys() {
     return logKeys;
   }

@@ -41,5 +41,9 @@ public final class Refusals {
   public static final Outcome NEEDS_UPGRADE =
       new Outcome.Stale("The command needs a later semantics version than the partition has.");
 
+  public static final Outcome TOO_MANY_LOCKS =
+      new Outcome.Rejected(
+          ErrorCode.THROTTLING, "The partition has too many transactions in progress");
+
   private Refusals() {}
 }

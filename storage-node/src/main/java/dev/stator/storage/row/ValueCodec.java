@@ -37,11 +37,6 @@ public interface ValueCodec {
     return true;
   }
 
-  /** Returns the ID of the wrapping key of a table under a customer key, or {@link #NO_KEY}. */
-  default int wrappingKeyOf(int tableId) {
-    return NO_KEY;
-  }
-
   /** Encodes a value with the table's key or, if the node does not have that, the cluster key. */
   default byte[] encode(RowFamily family, int tableId, byte[] key, byte[] value) {
     return value;

@@ -2,6 +2,7 @@ package dev.stator.storage.serving;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
+import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.transaction.LockRef;
 import dev.stator.model.write.ItemWrite;
@@ -15,11 +16,9 @@ import dev.stator.proto.log.TransactionCommand;
 import dev.stator.replication.Proposal;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.storage.partition.HybridClock;
-import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.row.StoreException;
-import dev.stator.storage.row.ValueCodec;
 import dev.stator.storage.serving.WriteRefusal.Kind;
 import dev.stator.storage.store.CacheMissException;
 import dev.stator.storage.store.StoreClosedException;
@@ -58,6 +57,7 @@ final class PartitionWrites {
   private final WriteRefusal refusal;
 
   private final WriteWeights weights;
+  private final LockAdmission locks;
 
   PartitionWrites(
       ReplicatedLog<Outcome> log,
@@ -72,6 +72,7 @@ final class PartitionWrites {
     this.gate = new WriteGate(state);
 
     this.weights = new WriteWeights(state.reader(), state.features());
+    this.locks = new LockAdmission(log, state.features());
   }
 
   CompletableFuture<StorageReply> write(Bytes command) {
@@ -91,24 +92,26 @@ final class PartitionWrites {
     if (held != null) {
       return CompletableFuture.completedFuture(refusedByLeader(held));
     }
-    int group =
-        state.encrypts() && state.semanticsVersion() >= KeylessReplay.SINCE_VERSION
-            ? groupOf(body)
-            : ValueCodec.NO_KEY;
     if (body instanceof LoadRows load) {
-      return propose(weights.of(load), Kind.LOAD, () -> throughGate(command, group));
+      return propose(weights.of(load), Kind.LOAD, () -> throughGate(command, body));
     }
     if (body instanceof ReplicaCommand.Replicate replicate) {
       return propose(
-          weights.of(replicate, command.length()), Kind.DATA, () -> throughGate(command, group));
+          weights.of(replicate, command.length()), Kind.DATA, () -> throughGate(command, body));
     }
-    if (!(body instanceof LogCommand.WriteItem(var write))) {
-      return propose(
-          command.length() + weights.ofReturnedItems(body.writes()),
-          body.addsData() ? Kind.DATA : Kind.DERIVED,
-          () -> throughGate(command, group));
+    if (body instanceof LogCommand.WriteItem item) {
+      return writeItem(command, item, true);
     }
-    return writeItem(command, group, write, true);
+    return body instanceof TransactionCommand.Prepare prepare
+        ? locks.admit(prepare, () -> proposeOther(command, body))
+        : proposeOther(command, body);
+  }
+
+  private CompletableFuture<StorageReply> proposeOther(Bytes command, LogCommand.Body body) {
+    return propose(
+        command.length() + weights.ofReturnedItems(body.writes()),
+        body.addsData() ? Kind.DATA : Kind.DERIVED,
+        () -> throughGate(command, body));
   }
 
   /**
@@ -149,15 +152,6 @@ final class PartitionWrites {
     return tablesOf(body).anyMatch(this::lacksKeyOf);
   }
 
-  /**
-   * Groups commands by their customer key. The sizes of a table's items count towards the entry's
-   * limit, and so decide which later commands are deferred. A replay without that table's key could
-   * not repeat the decision, so no command of another key may follow in the entry.
-   */
-  private int groupOf(LogCommand.Body body) {
-    return tablesOf(body).map(state::wrappingKeyOf).max().orElse(ValueCodec.NO_KEY);
-  }
-
   /** Returns the IDs of the tables whose items the command reads or writes. */
   private IntStream tablesOf(LogCommand.Body body) {
     if (!(body instanceof TransactionCommand.Finish finish)) {
@@ -175,13 +169,14 @@ final class PartitionWrites {
   }
 
   private CompletableFuture<StorageReply> writeItem(
-      Bytes command, int group, ItemWrite write, boolean cachedOnly) {
+      Bytes command, LogCommand.WriteItem body, boolean cachedOnly) {
+    var write = body.write();
     int bytes = command.length();
     long weight;
     try {
       weight = weights.of(write, bytes, cachedOnly);
     } catch (CacheMissException e) {
-      return resources.diskReads.submit(() -> writeItem(command, group, write, false));
+      return resources.diskReads.submit(() -> writeItem(command, body, false));
     } catch (StoreClosedException | ReplicaEmptyException | StoreException e) {
       weight = Limits.ITEM_BYTES_MAX; // the log refuses the write, or apply reports the failure
     }
@@ -190,15 +185,17 @@ final class PartitionWrites {
         weight,
         write.operation() instanceof ItemWrite.Operation.Delete ? Kind.DELETION : Kind.DATA,
         () -> {
-          var proposal = throughGate(command, group);
+          var proposal = throughGate(command, body);
           weights.proposed(rowKey, bytes);
           return proposal.whenComplete((_, _) -> weights.settled(rowKey, bytes));
         });
   }
 
-  private CompletableFuture<Proposal<Outcome>> throughGate(Bytes command, int group) {
-    return gate.pass(
-        () -> DeferredWrites.propose(() -> log.proposeInGroup(command.toArray(), group)));
+  private CompletableFuture<Proposal<Outcome>> throughGate(Bytes command, LogCommand.Body body) {
+    return gate.pass(() ->
+        DeferredWrites.propose(
+            group -> log.proposeInGroup(command.toArray(), group),
+            () -> tablesOf(body).findFirst().orElse(Keyspace.TABLE_ID_MIN)));
   }
 
   CompletableFuture<StorageReply> derived(Bytes command) {

@@ -11,6 +11,7 @@ import dev.stator.storage.partition.ApplyContext;
 import dev.stator.storage.partition.ClosedVersions;
 import dev.stator.storage.partition.CommandSpec;
 import dev.stator.storage.partition.CommandTable;
+import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.partition.PartitionCore;
 import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.row.StoredRange;
@@ -156,11 +157,19 @@ final class FeedApplier {
   }
 
   private Outcome limit(FeedCommand.Limit limit, ApplyContext entry) {
-    while (feed.shards().stream().mapToLong(StoredFeedShard::backlogBytes).sum()
-        > limit.backlogBytesMax()) {
-      var slowest = Collections.max(feed.consumers(), Comparator.comparingLong(this::backlogBytes));
-      deactivate(slowest, StoredConsumer.State.OVERFLOWED, entry);
-      overflows.increment();
+    if (entry.semanticsVersion() >= KeylessReplay.SINCE_VERSION) {
+      var backlogs = StoredFeedShard.backlogsByConsumer(feed.shards());
+      for (var consumer : feed.consumers()) {
+        if (backlogs.getOrDefault(consumer.key(), 0L) > limit.backlogBytesMax()) {
+          overflow(consumer, entry);
+        }
+      }
+    } else {
+      while (feed.shards().stream().mapToLong(StoredFeedShard::backlogBytes).sum()
+          > limit.backlogBytesMax()) {
+        overflow(
+            Collections.max(feed.consumers(), Comparator.comparingLong(this::backlogBytes)), entry);
+      }
     }
     for (var consumer : feed.consumers()) {
       if (consumer.activeButIdle(limit.idleBeforeMillis())
@@ -169,6 +178,11 @@ final class FeedApplier {
       }
     }
     return DONE;
+  }
+
+  private void overflow(StoredConsumer consumer, ApplyContext entry) {
+    deactivate(consumer, StoredConsumer.State.OVERFLOWED, entry);
+    overflows.increment();
   }
 
   /** The row of a consumer with a gap stays, or a merge with an active one would hide the gap. */

@@ -8,6 +8,8 @@ import dev.stator.storage.row.StoreException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,47 @@ public record StoredFeedShard(
   long backlogBytes(String name) {
     var cursor = cursors.get(name);
     return cursor == null ? 0 : bytes - cursor.bytes();
+  }
+
+  /** Returns the size of the records that each consumer has not read. */
+  static Map<StoredConsumer.Key, Long> backlogsByConsumer(Collection<StoredFeedShard> shards) {
+    var backlogs = new HashMap<StoredConsumer.Key, Long>();
+    for (var shard : shards) {
+      for (var name : shard.cursors.keySet()) {
+        backlogs.merge(
+            new StoredConsumer.Key(shard.tableId, name), shard.backlogBytes(name), Long::sum);
+      }
+    }
+    return backlogs;
+  }
+
+  /**
+   * Returns the highest limit for a single consumer's backlog at which the backlog of all consumers
+   * that stay fits into {@code totalBytesMax}.
+   */
+  public static long consumerLimit(Collection<StoredFeedShard> shards, long totalBytesMax) {
+    var backlogs = backlogsByConsumer(shards);
+    long fits = 0;
+    long tooHigh = Long.MAX_VALUE;
+    while (fits + 1 < tooHigh) {
+      long limit = fits + (tooHigh - fits) / 2;
+      if (shards.stream().mapToLong(shard -> shard.backlogWithin(limit, backlogs)).sum()
+          <= totalBytesMax) {
+        fits = limit;
+      } else {
+        tooHigh = limit;
+      }
+    }
+    return fits;
+  }
+
+  /** Like {@link #backlogBytes()}, without the consumers whose own backlog exceeds a limit. */
+  private long backlogWithin(long limit, Map<StoredConsumer.Key, Long> backlogs) {
+    return cursors.keySet().stream()
+        .filter(name -> backlogs.getOrDefault(new StoredConsumer.Key(tableId, name), 0L) <= limit)
+        .mapToLong(this::backlogBytes)
+        .max()
+        .orElse(0);
   }
 
   public byte[] encode() {

@@ -4,13 +4,19 @@ import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
 import dev.stator.model.write.Outcome;
 import dev.stator.storage.partition.ApplyContext;
+import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.row.StoredLong;
 import dev.stator.storage.store.PartitionStore;
+import java.util.HashMap;
+import java.util.Map;
 
-/** Numbers the records and shards of each entry. Used by the apply thread only. */
+/**
+ * Numbers the records and shards of each entry. From {@link KeylessReplay#SINCE_VERSION}, the
+ * records of each table are numbered separately. Used by the apply thread only.
+ */
 final class StreamSequence {
   private long offset;
-  private int records;
+  private final Map<Integer, Integer> recordsByTable = new HashMap<>();
   private int shards;
 
   StreamSequence(PartitionStore store) {
@@ -22,13 +28,19 @@ final class StreamSequence {
     return entry.position().index() + offset;
   }
 
-  /** Returns the sequence number that the entry's next record will get. */
-  SequenceNumber peek(ApplyContext entry) {
-    return new SequenceNumber(index(entry), records);
+  /** Returns the sequence number that a table's next record in the entry will get. */
+  SequenceNumber peek(int tableId, ApplyContext entry) {
+    return new SequenceNumber(
+        index(entry), recordsByTable.getOrDefault(counterOf(tableId, entry), 0));
   }
 
-  SequenceNumber nextRecord(ApplyContext entry) {
-    return new SequenceNumber(index(entry), records++);
+  SequenceNumber nextRecord(int tableId, ApplyContext entry) {
+    int records = recordsByTable.merge(counterOf(tableId, entry), 1, Integer::sum);
+    return new SequenceNumber(index(entry), records - 1);
+  }
+
+  private static int counterOf(int tableId, ApplyContext entry) {
+    return entry.semanticsVersion() >= KeylessReplay.SINCE_VERSION ? tableId : 0;
   }
 
   ShardId nextShard(long partitionId, ApplyContext entry) {
@@ -49,7 +61,7 @@ final class StreamSequence {
   }
 
   void endEntry() {
-    records = 0;
+    recordsByTable.clear();
     shards = 0;
   }
 }

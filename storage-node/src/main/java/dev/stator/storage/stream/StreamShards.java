@@ -109,11 +109,12 @@ final class StreamShards {
     if (label == null) {
       return;
     }
-    openOf(schema.tableId()).forEach(shard -> feed.addCursors(shard, sequence.peek(entry)));
+    var next = sequence.peek(schema.tableId(), entry);
+    openOf(schema.tableId()).forEach(shard -> feed.addCursors(shard, next));
     for (var slice : Keyspace.tableRanges(schema)) {
       var range = slice.intersection(entry.range().keys());
       for (var gap : range == null ? List.<KeyRange>of() : gaps(schema.tableId(), range)) {
-        open(schema.tableId(), label, gap, null, sequence.peek(entry), entry);
+        open(schema.tableId(), label, gap, null, next, entry);
       }
     }
   }
@@ -163,7 +164,7 @@ final class StreamShards {
       if (label == null || !shard.isOf(tableId, label)) {
         // Version 1 loses the trim position here. Its logs must replay to the same digests.
         var current = entry.semanticsVersion() >= 2 ? get(shard.id()) : shard;
-        close(current.closed(sequence.peek(entry), entry.clock()), entry);
+        close(current.closed(sequence.peek(tableId, entry), entry.clock()), entry);
       }
     }
   }
@@ -248,8 +249,9 @@ final class StreamShards {
       var shard = shards.get(id);
       if (shard != null && shard.open()) {
         // The end uses up a number, so that the child starts after any EndingSequenceNumber.
-        close(shard.closed(sequence.nextRecord(entry), entry.clock()), entry);
-        open(shard.tableId(), shard.label(), shard.range(), shard, sequence.peek(entry), entry);
+        close(shard.closed(sequence.nextRecord(shard.tableId(), entry), entry.clock()), entry);
+        var start = sequence.peek(shard.tableId(), entry);
+        open(shard.tableId(), shard.label(), shard.range(), shard, start, entry);
       }
     }
     return new Outcome.Done();
@@ -290,7 +292,7 @@ final class StreamShards {
             .put(
                 StreamRows.RECORD,
                 tableId,
-                StreamRows.recordKey(shard.id(), sequence.nextRecord(entry)),
+                StreamRows.recordKey(shard.id(), sequence.nextRecord(tableId, entry)),
                 record);
         feed.appended(shard.id(), record.length);
         return;

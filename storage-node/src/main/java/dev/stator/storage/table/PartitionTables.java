@@ -189,7 +189,7 @@ public final class PartitionTables {
   /** Whether a table with keys in a range has a barrier that a command has set. */
   public boolean hasRevokedTable(KeyRange range) {
     return access.inaccessible().stream()
-        .filter(tableId -> !access.isDiscarded(tableId))
+        .filter(access::isRevoked)
         .map(this::loaded)
         .anyMatch(schema -> schema != null && !sliceIds(schema, range).isEmpty());
   }

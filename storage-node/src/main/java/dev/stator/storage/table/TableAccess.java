@@ -11,20 +11,35 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The revocation barriers of a partition, as rows {@code format(1) accessible(1) mapVersion(8)} by
- * table ID. Apply reads no item of an inaccessible table, so nodes can drop its data keys. Only the
- * apply thread changes this; any thread may read it.
+ * The revocation barriers of a partition, as rows {@code format(1) flags(1) mapVersion(8)} by table
+ * ID. Apply reads no item of an inaccessible table, so nodes can drop its data keys. Only the apply
+ * thread changes this; any thread may read it.
  */
 public final class TableAccess {
   private static final Format FORMAT = Format.only(1);
   private static final int BYTES = 10;
 
-  /** The last barrier command of a table. */
-  record State(boolean accessible, long mapVersion) {
+  private static final int ACCESSIBLE = 1;
+  private static final int DISCARDED = 2;
+
+  /**
+   * The last barrier command of a table.
+   *
+   * @param discarded whether the table's key is lost, which overrides {@code accessible}
+   */
+  record State(boolean accessible, long mapVersion, boolean discarded) {
+    State(boolean accessible, long mapVersion) {
+      this(accessible, mapVersion, false);
+    }
+
+    boolean allowsAccess() {
+      return accessible && !discarded;
+    }
+
     byte[] encode() {
       return ByteBuffer.allocate(BYTES)
           .put(FORMAT.number())
-          .put((byte) (accessible ? 1 : 0))
+          .put((byte) ((accessible ? ACCESSIBLE : 0) | (discarded ? DISCARDED : 0)))
           .putLong(mapVersion)
           .array();
     }
@@ -33,7 +48,10 @@ public final class TableAccess {
       if (value.length != BYTES || !FORMAT.accepts(value[0])) {
         throw new StoreException("a table's access has a format that this version does not read");
       }
-      return new State(value[1] == 1, ByteBuffer.wrap(value).getLong(2));
+      return new State(
+          (value[1] & ACCESSIBLE) != 0,
+          ByteBuffer.wrap(value).getLong(2),
+          (value[1] & DISCARDED) != 0);
     }
   }
 
@@ -48,13 +66,13 @@ public final class TableAccess {
 
   public boolean isAccessible(int tableId) {
     var state = states.isEmpty() ? null : states.get(tableId);
-    return state == null || state.accessible;
+    return state == null || state.allowsAccess();
   }
 
   /** Like {@link #isAccessible(int)}, without the effects of the entry that is being applied. */
   public static boolean isAccessible(PartitionStore store, int tableId) {
     var state = store.get(CoreFamilies.TABLE_ACCESS.key(tableId), State::decode);
-    return state == null || state.accessible;
+    return state == null || state.allowsAccess();
   }
 
   /** Returns the IDs of the inaccessible tables, in order. */
@@ -66,20 +84,27 @@ public final class TableAccess {
   public void set(int tableId, boolean accessible, long mapVersion, StoreBatch batch) {
     var known = states.get(tableId);
     if (known == null || known.mapVersion < mapVersion) {
-      var state = new State(accessible, mapVersion);
-      states.put(tableId, state);
-      batch.put(CoreFamilies.TABLE_ACCESS, CoreFamilies.TABLE_ACCESS.key(tableId), state.encode());
+      save(tableId, new State(accessible, mapVersion, known != null && known.discarded), batch);
     }
   }
 
   /** Makes a table whose key is lost inaccessible until it is dropped. */
   public void discard(int tableId, StoreBatch batch) {
-    set(tableId, false, Long.MAX_VALUE, batch);
+    var known = states.getOrDefault(tableId, new State(true, Long.MIN_VALUE));
+    if (!known.discarded) {
+      save(tableId, new State(known.accessible, known.mapVersion, true), batch);
+    }
   }
 
-  public boolean isDiscarded(int tableId) {
+  /** Whether a command has set a table's barrier, regardless of {@link #discard}. */
+  boolean isRevoked(int tableId) {
     var state = states.get(tableId);
-    return state != null && state.mapVersion == Long.MAX_VALUE;
+    return state != null && !state.accessible;
+  }
+
+  private void save(int tableId, State state, StoreBatch batch) {
+    states.put(tableId, state);
+    batch.put(CoreFamilies.TABLE_ACCESS, CoreFamilies.TABLE_ACCESS.key(tableId), state.encode());
   }
 
   public void remove(int tableId, StoreBatch batch) {

@@ -4,11 +4,13 @@ import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.storage.partition.ApplyContext;
+import dev.stator.storage.partition.LockUsage;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.PartitionStore;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,21 +19,13 @@ import org.jspecify.annotations.Nullable;
  * further read. Only the apply thread changes the table; any thread may call {@link #all}.
  */
 final class LockTable {
-  /**
-   * Further prepares are throttled. The limit is equal on all replicas, because it decides
-   * outcomes.
-   */
-  private static final long MEMORY_BYTES_MAX = 4 << 20;
-
-  private static final int LOCK_OVERHEAD_BYTES = 192;
-
   /** A lock without its image. */
   record Holder(TransactionId id, long notAfterMillis, long version) {}
 
   private final PartitionStore store;
   private final EntryRows rows;
   private final Map<Bytes, Holder> holders = new ConcurrentHashMap<>();
-  private long memoryBytes;
+  private final AtomicLong memoryBytes = new AtomicLong();
 
   LockTable(PartitionStore store) {
     this.store = store;
@@ -77,7 +71,12 @@ final class LockTable {
   }
 
   boolean isFull() {
-    return memoryBytes >= MEMORY_BYTES_MAX;
+    return memoryBytes() >= LockUsage.BYTES_MAX;
+  }
+
+  /** Callable from any thread. */
+  long memoryBytes() {
+    return memoryBytes.get();
   }
 
   /** Reads the lock of a key that has a holder. */
@@ -107,11 +106,11 @@ final class LockTable {
   private void index(Bytes key, StoredLock lock) {
     var id = new TransactionId(Bytes.wrap(lock.id().ledgerKey().toArray()), lock.id().attempt());
     holders.put(Bytes.wrap(key.toArray()), new Holder(id, lock.notAfterMillis(), lock.version()));
-    memoryBytes += key.length() + LOCK_OVERHEAD_BYTES;
+    memoryBytes.addAndGet(LockUsage.bytesOf(key));
   }
 
   private void forget(Bytes key) {
     holders.remove(key);
-    memoryBytes -= key.length() + LOCK_OVERHEAD_BYTES;
+    memoryBytes.addAndGet(-LockUsage.bytesOf(key));
   }
 }

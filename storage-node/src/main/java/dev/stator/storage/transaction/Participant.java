@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Applies Prepare and Finish.
  *
  * <p>A command may name items that the partition no longer holds, or more than one entry may touch.
- * Such items are skipped, and the sender repeats them. A command whose first item is skipped is
+ * Such items are skipped, and the sender repeats them. A command whose items are all skipped is
  * rejected as a whole, so that each repetition makes progress.
  */
 final class Participant {
@@ -43,9 +43,6 @@ final class Participant {
   private static final Outcome SAME_TOKEN =
       new Outcome.Rejected(
           ErrorCode.TRANSACTION_IN_PROGRESS, "Another request with this token holds the item");
-  private static final Outcome TOO_MANY_LOCKS =
-      new Outcome.Rejected(
-          ErrorCode.THROTTLING, "The partition has too many transactions in progress");
 
   private final PartitionTables tables;
   private final MutationCommitter mutations;
@@ -70,37 +67,33 @@ final class Participant {
       return new Outcome.Expired(entry.clockMillis());
     }
     return forEach(
-        prepare.writes(),
-        ItemWrite::rowKey,
-        command,
-        entry,
-        write -> prepare(prepare, write, entry));
+        prepare.writes(), ItemWrite::rowKey, entry, write -> prepare(prepare, write, entry));
   }
 
-  Outcome finish(LogCommand command, TransactionCommand.Finish finish, ApplyContext entry) {
+  Outcome finish(TransactionCommand.Finish finish, ApplyContext entry) {
     // Later changes of these items, also of those that were only checked, follow the transaction.
     entry.raiseClock(finish.commitVersion());
-    return forEach(
-        finish.locks(), LockRef::rowKey, command, entry, lock -> finish(finish, lock, entry));
+    return forEach(finish.locks(), LockRef::rowKey, entry, lock -> finish(finish, lock, entry));
   }
 
   private static <T> Outcome forEach(
-      List<T> items,
-      Function<T, Bytes> key,
-      LogCommand command,
-      ApplyContext entry,
-      Function<T, Outcome> apply) {
+      List<T> items, Function<T, Bytes> key, ApplyContext entry, Function<T, Outcome> apply) {
     var outcomes = new ArrayList<Outcome>(items.size());
+    boolean allSkipped = !items.isEmpty();
     for (var item : items) {
-      boolean here = entry.range().contains(key.apply(item));
-      boolean full =
-          command.entryItemBytesMax() != 0 && entry.itemBytes() >= command.entryItemBytesMax();
-      if (outcomes.isEmpty() && (!here || full)) {
-        return here ? Refusals.ENTRY_FULL : entry.moved();
+      var rowKey = key.apply(item);
+      boolean here = entry.range().contains(rowKey);
+      if (outcomes.isEmpty() && !here) {
+        return entry.moved();
       }
-      outcomes.add(here && !full ? apply.apply(item) : entry.moved());
+      var outcome =
+          !here || entry.budget().isFull(rowKey) ? Refusals.ENTRY_FULL : apply.apply(item);
+      entry.endItem();
+      boolean skipped = outcome.equals(Refusals.ENTRY_FULL);
+      allSkipped &= skipped;
+      outcomes.add(skipped ? entry.moved() : outcome);
     }
-    return new Outcome.Each(outcomes);
+    return allSkipped ? Refusals.ENTRY_FULL : new Outcome.Each(outcomes);
   }
 
   private Outcome prepare(TransactionCommand.Prepare prepare, ItemWrite write, ApplyContext entry) {
@@ -120,11 +113,16 @@ final class Participant {
       conflicts.increment();
       return holder.id().ledgerKey().equals(prepare.id().ledgerKey()) ? SAME_TOKEN : CONFLICT;
     }
-    if (holder == null && locks.isFull()) {
-      return TOO_MANY_LOCKS;
+    // Later versions leave this limit to the leader, because it counts the locks of all tables.
+    if (holder == null
+        && entry.semanticsVersion() < KeylessReplay.SINCE_VERSION
+        && locks.isFull()) {
+      return Refusals.TOO_MANY_LOCKS;
     }
     var before = entry.row(key);
-    entry.addItemBytes(before == null ? 0 : before.size());
+    if (!entry.budget().tryCharge(key, before == null ? 0 : before.size())) {
+      return Refusals.ENTRY_FULL;
+    }
     if (holder != null) {
       return check(table, key, before, locks.read(key), entry);
     }
@@ -167,9 +165,11 @@ final class Participant {
   /** Asks the features what the write would cost, and whether they refuse it. */
   private Outcome check(
       TableSchema table, Bytes key, @Nullable Row before, StoredLock lock, ApplyContext entry) {
+    if (!entry.budget().tryCharge(key, lock.item().length())) {
+      return Refusals.ENTRY_FULL;
+    }
     var mutation = mutation(table, key, before, lock, Mutation.Cause.CLIENT, entry);
     var plan = mutations.plan(mutation, entry);
-    entry.addItemBytes(lock.item().length());
     return Objects.requireNonNullElseGet(
         plan.refusal(),
         () ->
@@ -192,8 +192,8 @@ final class Participant {
     if (holder == null || !holder.id().equals(finish.id())) {
       return new Outcome.Done();
     }
-    // Only a KeylessReplay gives the prepared lock a lower version. A later lock has a higher one,
-    // because the Finish before it has raised the clock.
+    // Only a KeylessReplay of version 2 entries gives the prepared lock a lower version. A later
+    // lock has a higher one, because the Finish before it has raised the clock.
     boolean prepared =
         entry.semanticsVersion() >= KeylessReplay.SINCE_VERSION
             ? holder.version() <= ref.version()
@@ -207,20 +207,22 @@ final class Participant {
     if (!tables.access().isAccessible(table.tableId())) {
       return Refusals.TABLE_INACCESSIBLE; // the lock stays, and recovery finishes it later
     }
-    locks.unlock(key, entry);
     var mutation = mutation(table, key, entry.row(key), lock, Mutation.Cause.TRANSACTION, entry);
     if (finish.commitVersion() != 0) {
       mutation = mutation.committedAt(finish.commitVersion());
-    }
-    if (mutations.commit(mutation, entry).refusal() != null) {
-      throw new IllegalStateException("A feature refused the write of a committed transaction");
     }
     // Admission cannot weigh a Finish, so the copies in indexes and the stream count against the
     // entry's limit.
     boolean recorded =
         table.stream() != null || features.recordedImages(table.tableId()) != RecordedImages.NONE;
     long copies = 1L + table.indexes().size() + (recorded ? 1 : 0);
-    entry.addItemBytes(copies * (mutation.sizeBefore() + mutation.sizeAfter()));
+    if (!entry.budget().tryCharge(key, copies * (mutation.sizeBefore() + mutation.sizeAfter()))) {
+      return Refusals.ENTRY_FULL;
+    }
+    locks.unlock(key, entry);
+    if (mutations.commit(mutation, entry).refusal() != null) {
+      throw new IllegalStateException("A feature refused the write of a committed transaction");
+    }
     return new Outcome.Applied(
         null, null, mutation.sizeBefore(), mutation.sizeAfter(), mutation.version());
   }

@@ -15,12 +15,12 @@ import dev.stator.proto.log.TransactionCommand;
 import dev.stator.storage.partition.ApplyContext;
 import dev.stator.storage.partition.CommandSpec;
 import dev.stator.storage.partition.CommandTable;
+import dev.stator.storage.partition.LockUsage;
 import dev.stator.storage.partition.MergeFactsBuilder;
 import dev.stator.storage.partition.MergeHooks;
 import dev.stator.storage.partition.Mutation;
 import dev.stator.storage.partition.MutationPlan;
 import dev.stator.storage.partition.PartitionCore;
-import dev.stator.storage.partition.PartitionFeature;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.partition.SplitHooks;
 import dev.stator.storage.partition.environment.Initializer;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the locks of items and the ledger of tokens, and protects locked items from other writers.
  */
-public final class TransactionFeature implements PartitionFeature {
+public final class TransactionFeature implements LockUsage {
 
   private final DeletionClock deletions = new DeletionClock();
   private final LongAdder conflicts = new LongAdder();
@@ -69,7 +69,9 @@ public final class TransactionFeature implements PartitionFeature {
         CommandSpec.of(TransactionCommand.Prepare.class, participant::prepare)
             .readingRows(prepare -> prepare.writes().stream().map(ItemWrite::rowKey).toList()));
     commands.add(
-        CommandSpec.of(TransactionCommand.Finish.class, participant::finish)
+        CommandSpec.of(
+                TransactionCommand.Finish.class,
+                (_, finish, entry) -> participant.finish(finish, entry))
             .readingRows(finish -> finish.locks().stream().map(LockRef::rowKey).toList()));
     commands.add(
         CommandSpec.of(
@@ -146,6 +148,12 @@ public final class TransactionFeature implements PartitionFeature {
 
   @Override
   public void close() {}
+
+  @Override
+  public long lockBytes() {
+    var current = locks;
+    return current == null ? 0 : current.memoryBytes(); // null until the replica has a store
+  }
 
   private void load(StoredRange range, long clock) {
     locks.load(range.keys());

@@ -33,7 +33,10 @@ final class ExpireApplier {
   }
 
   Outcome apply(LogCommand.Expire command, ApplyContext entry) {
-    command.items().forEach(expiring -> apply(expiring, entry));
+    for (var expiring : command.items()) {
+      apply(expiring, entry);
+      entry.endItem();
+    }
     return new Outcome.Done();
   }
 

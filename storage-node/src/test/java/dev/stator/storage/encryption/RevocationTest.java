@@ -319,7 +319,6 @@ class RevocationTest {
   void aSurvivorReplaysTheWritesOfOtherTablesWithoutALostKey() throws IOException {
     done(new LogCommand.RaiseSemanticsVersion(KeylessReplay.SINCE_VERSION));
     replica.store().flush();
-    // The clock stands still, so every skipped write lowers the later versions.
     apply(new LogCommand.WriteItem(Commands.add("a", 1)));
     apply(new LogCommand.WriteItem(putOther("plain")));
     var id = new TransactionId(TransactionId.ledgerKey("a", "r", "token"), 1);

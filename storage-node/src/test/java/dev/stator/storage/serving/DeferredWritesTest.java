@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.item.ItemWriter;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.ItemWrite.Operation;
 import dev.stator.model.write.Outcome;
 import dev.stator.model.write.SdkAttempt;
+import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -23,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -91,7 +94,7 @@ class DeferredWritesTest {
     var results = new ArrayList<CompletableFuture<Proposal<Outcome>>>();
     for (int i = 0; i < 2 * ITEMS; i++) {
       var command = increment(i);
-      results.add(DeferredWrites.propose(() -> enqueue(command)));
+      results.add(DeferredWrites.propose(_ -> enqueue(command), () -> 1));
     }
     while (!queue.isEmpty()) {
       var entry = List.copyOf(queue);
@@ -107,6 +110,28 @@ class DeferredWritesTest {
       var second = applied(results.get(ITEMS + i));
       assertEquals(first.after(), second.before());
       assertEquals(second.after(), leader.item("k" + i));
+    }
+  }
+
+  @Test
+  void manyTablesShareOneLimitBesideThatOfTheFirstTable() {
+    leader.apply(command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    var commands = new ArrayList<ByteBuffer>();
+    IntStream.range(0, ITEMS).forEach(i -> commands.add(increment(i)));
+    for (int i = 1; i <= 8; i++) {
+      var table = Commands.table(Commands.TABLE.tableId() + i, 1);
+      var large = Commands.putRandom("large", 300_000, new Random(i)).operation();
+      leader.apply(Commands.set(table), command(Commands.write(table, "large", large, null)));
+      for (var id : List.of("small", "large")) {
+        var update = Commands.write(table, id, add(id, 1).operation(), null);
+        commands.add(command(update, commands.size(), NOT_AFTER, new SdkAttempt.First(1)));
+      }
+    }
+    var outcomes = leader.apply(commands.toArray(ByteBuffer[]::new));
+    for (int i = 0; i < outcomes.size(); i++) {
+      // An update of a large item takes 600 KB, and the share of each later table is 512 KiB.
+      boolean fits = i < ITEMS ? i < 6 : i % 2 == 0;
+      assertEquals(fits, !outcomes.get(i).equals(Refusals.ENTRY_FULL), "command " + i);
     }
   }
 

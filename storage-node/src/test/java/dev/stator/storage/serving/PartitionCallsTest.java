@@ -11,6 +11,9 @@ import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.expression.UpdateExpression.Action;
 import dev.stator.model.expression.UpdateExpression.Value;
 import dev.stator.model.item.ItemWriter;
+import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TransactionId;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
 import dev.stator.model.write.Outcome;
@@ -19,11 +22,15 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.TransactionCommand;
+import dev.stator.replication.LogPosition;
+import dev.stator.replication.Proposal;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.Features;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.TestLog;
 import dev.stator.storage.fixture.TestReplica;
+import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.store.StoreResources;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -76,6 +83,37 @@ class PartitionCallsTest {
   void close() {
     replica.close();
     resources.close();
+  }
+
+  @Test
+  void onlyASkippedWriteIsProposedInAGroup() {
+    var skipped = new Proposal.Committed<>(new LogPosition(1, 1), Refusals.ENTRY_FULL);
+    log.fate(_ -> log.proposed().size() == 2 ? skipped : null);
+    write(Commands.put("a", 1));
+    write(Commands.put("b", 1));
+    assertEquals(List.of(0, 0, Commands.TABLE.tableId()), log.groups());
+    assertEquals(Commands.item("b", 1), replica.item("b"));
+  }
+
+  @Test
+  void theLeaderThrottlesPreparesWhileThereAreTooManyLocks() {
+    replica.apply(Commands.command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    var deletes =
+        IntStream.range(0, 2_000).mapToObj(i -> Commands.delete(i + "k".repeat(2_000))).toList();
+    var many = new TransactionId(TransactionId.ledgerKey("a", "r", "many"), 1);
+    replica.apply(Commands.command(new TransactionCommand.Prepare(many, Long.MAX_VALUE, deletes)));
+    var id = new TransactionId(TransactionId.ledgerKey("a", "r", "next"), 1);
+    var prepare = new TransactionCommand.Prepare(id, Long.MAX_VALUE, List.of(Commands.put("a", 1)));
+    var call = new StorageCall.Write(TestReplica.ID, CommandCodec.encode(LogCommand.of(prepare)));
+    assertEquals(
+        new StorageReply.Written(new Outcome.Each(List.of(Refusals.TOO_MANY_LOCKS))),
+        partition.call(call).join());
+    assertEquals(List.of(), log.proposed());
+
+    var discards = deletes.stream().map(write -> LockRef.discard(write.rowKey())).toList();
+    replica.apply(Commands.command(new TransactionCommand.Finish(many, discards)));
+    var outcome = (Outcome.Each) ((StorageReply.Written) partition.call(call).join()).outcome();
+    assertInstanceOf(Outcome.Applied.class, outcome.outcomes().getFirst());
   }
 
   private static Bytes ownBlockItem(String id) {

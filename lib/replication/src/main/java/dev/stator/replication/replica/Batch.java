@@ -28,25 +28,24 @@ final class Batch<R> {
   private final List<CompletableFuture<Proposal<R>>> waiting = new ArrayList<>();
   private int bytes;
 
-  /** The number of commands of group 0, which come first, and the group of the others. */
-  private int ungrouped;
+  /** The group whose commands come first, and their number. Those of group 0 follow. */
+  private int firstGroup;
 
-  private int otherGroup;
+  private int grouped;
 
   Batch(long releaseTerm) {
     this.releaseTerm = releaseTerm;
   }
 
   boolean accepts(int group) {
-    return group == 0 || otherGroup == 0 || group == otherGroup;
+    return group == 0 || firstGroup == 0 || group == firstGroup;
   }
 
   void add(byte[] command, int group, CompletableFuture<Proposal<R>> future) {
     int position = commands.size();
-    if (group == 0) {
-      position = ungrouped++;
-    } else {
-      otherGroup = group;
+    if (group != 0) {
+      firstGroup = group;
+      position = grouped++;
     }
     commands.add(position, command);
     waiting.add(position, future);

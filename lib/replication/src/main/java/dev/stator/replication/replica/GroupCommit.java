@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * before the queued commands, so that its proposer knows which entries precede it. Like all
  * commands, it is held back during a lease release.
  *
- * <p><b>Groups.</b> An entry has the commands of group 0, followed by those of the first other
- * group in the queue. The remaining groups stay at the head of the queue.
+ * <p><b>Groups.</b> Nearly all commands are in group 0. An entry starts with the commands of the
+ * first other group in the queue. The remaining groups stay at the head of the queue.
  *
  * <p><b>Memory.</b> Large commands wait while the log has no memory for their entry. Empty entries
  * are still sent, so that the lease is renewed.

@@ -83,7 +83,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void anEntryEndsWithTheCommandsOfOneGroup() {
+  void anEntryStartsWithTheCommandsOfOneGroup() {
     propose("first");
     commit.proposeInGroup("x1".getBytes(StandardCharsets.UTF_8), 7);
     var y1 = commit.proposeInGroup("y1".getBytes(StandardCharsets.UTF_8), 8);
@@ -98,7 +98,7 @@ class GroupCommitTest {
       List.copyOf(timers).forEach(Runnable::run);
     }
     assertEquals(
-        List.of(List.of("first"), List.of("x1"), List.of("a", "b", "y1", "y2"), List.of("x2")),
+        List.of(List.of("first"), List.of("x1"), List.of("y1", "y2", "a", "b"), List.of("x2")),
         entries);
     assertEquals(new Proposal.Committed<>(new LogPosition(1, 2), "y1"), y1.join());
   }

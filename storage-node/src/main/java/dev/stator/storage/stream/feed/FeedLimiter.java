@@ -1,6 +1,7 @@
 package dev.stator.storage.stream.feed;
 
 import dev.stator.coordination.tablebackup.BackupRequests;
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.settings.FeedSettings;
 import dev.stator.proto.log.CommandCodec;
@@ -12,6 +13,7 @@ import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.partition.HybridClock;
+import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.ReplicaMetrics;
@@ -114,8 +116,17 @@ public final class FeedLimiter implements FeatureService {
         && !hasAbandonedConsumer(replica.state().reader().store(), idleBeforeMillis)) {
       return;
     }
-    var limit = LogCommand.of(new FeedCommand.Limit(bytesMax, idleBeforeMillis));
-    var _ = partition.log().proposeBackground(CommandCodec.encode(limit).toArray());
+    var _ = partition.log().proposeBackground(limit(replica, bytesMax, idleBeforeMillis).toArray());
+  }
+
+  /** Returns the command that reduces the partition's backlog to {@code bytesMax}. */
+  private static Bytes limit(OpenReplica replica, long bytesMax, long idleBeforeMillis) {
+    var state = replica.state();
+    long limit =
+        state.semanticsVersion() >= KeylessReplay.SINCE_VERSION
+            ? StoredFeedShard.consumerLimit(FeedRows.shards(state.reader().store()), bytesMax)
+            : bytesMax;
+    return CommandCodec.encode(LogCommand.of(new FeedCommand.Limit(limit, idleBeforeMillis)));
   }
 
   /** Sends the limit to the partition's leader, because followers store the backlog too. */
@@ -123,8 +134,8 @@ public final class FeedLimiter implements FeatureService {
     var replica = replicas.get(partitionId);
     String leader = replica == null ? null : replica.partition().log().status().leader();
     var address = leader == null ? null : replicas.address(leader, partitionId);
-    if (address != null) {
-      var limit = CommandCodec.encode(LogCommand.of(new FeedCommand.Limit(bytesMax, 0)));
+    if (replica != null && address != null) {
+      var limit = limit(replica, bytesMax, 0);
       var result =
           new NodeClient(channels.apply(address.serviceAddress()), REPLY_TIMEOUT)
               .proposeCommand(partitionId, limit);

@@ -29,6 +29,7 @@ import dev.stator.storage.fixture.PartitionHistory;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.stream.FeedRows;
+import dev.stator.storage.stream.StoredFeedShard;
 import dev.stator.storage.stream.StreamRows;
 import dev.stator.storage.stream.StreamTrimPlanner;
 import dev.stator.testing.Seeds;
@@ -75,6 +76,25 @@ class FeedTest {
 
   private long backlogBytes() {
     return FeedLimiter.backlogBytes(partitions.first().store());
+  }
+
+  @Test
+  void fromVersion3TheLeaderSetsTheBacklogAtWhichAConsumerOverflows() throws Exception {
+    partitions.applyToAll(new LogCommand.RaiseSemanticsVersion(3));
+    var slow = partitions.register("slow", false);
+    var fast = partitions.register("quick", false);
+    put("a", 1);
+    partitions.drain(fast);
+    put("a", 2);
+    var shards = FeedRows.shards(partitions.first().store());
+    partitions.applyToAll(
+        new FeedCommand.Limit(StoredFeedShard.consumerLimit(shards, backlogBytes()), 0));
+    assertEquals(2, partitions.rows(StreamRows.RECORD));
+
+    partitions.applyToAll(
+        new FeedCommand.Limit(StoredFeedShard.consumerLimit(shards, backlogBytes() - 1), 0));
+    assertEquals(List.of(Commands.item("a", 2)), drainItems(fast));
+    assertLost(slow, "feed.backlog-limit");
   }
 
   @Test
