@@ -26,9 +26,14 @@ public final class JsonFactories {
   public static final JsonFactory TABLE_DEFINITION =
       JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
 
-  /** API requests: UTF-8 without a byte order mark. A map attribute takes two levels of nesting. */
+  /**
+   * API requests: UTF-8 without a byte order mark. A map attribute takes two levels of nesting. The
+   * buffers are pooled, because by default each connection's thread would keep its own.
+   */
   public static final JsonFactory REQUEST =
       JsonFactory.builder()
+          .recyclerPool(
+              JsonRecyclerPools.newBoundedPool(2 * Runtime.getRuntime().availableProcessors()))
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .disable(JsonFactory.Feature.CHARSET_DETECTION)
           .streamReadConstraints(limits().maxNameLength(1 << 20).maxNestingDepth(3_400).build())

@@ -6,7 +6,6 @@ import dev.stator.router.request.dispatch.OperationRunner;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
-import io.helidon.webserver.http.ServerResponse;
 import java.util.List;
 
 /** Serves the console's files and calls. No response has CORS headers, whatever --cors allows. */
@@ -68,7 +67,7 @@ final class ConsoleResponder {
     return accepted != null && accepted.contains("text/html");
   }
 
-  void answer(HttpRequest request, ServerResponse response) {
+  void answer(HttpRequest request, HttpResponse response) {
     request.disableCors();
     SECURITY_HEADERS.forEach(response::header);
     if (request.origin().tls()) {
@@ -90,7 +89,7 @@ final class ConsoleResponder {
     }
   }
 
-  private void call(String name, HttpRequest request, ServerResponse response) {
+  private void call(String name, HttpRequest request, HttpResponse response) {
     response.header(ResponseWriter.NO_STORE);
     var connection = request.connection();
     if (connection.isExcess()) {
@@ -100,7 +99,7 @@ final class ConsoleResponder {
     }
     var result = api.run(name, request);
     if (request.isCutOff()) {
-      response.header(HeaderValues.CONNECTION_CLOSE);
+      response.closeConnection();
     }
     var cookie = result.setCookie();
     if (cookie != null) {
@@ -111,7 +110,7 @@ final class ConsoleResponder {
   }
 
   /** Browsers revalidate each file, so a reload after an upgrade gets the new bundle. */
-  private void sendAsset(String name, HttpRequest request, ServerResponse response) {
+  private void sendAsset(String name, HttpRequest request, HttpResponse response) {
     var asset = assets.find(name);
     if (asset == null) {
       notFound(request, response);
@@ -133,7 +132,7 @@ final class ConsoleResponder {
     ResponseWriter.sendUnchanged(request, response, type, gzip ? asset.gzipped() : asset.plain());
   }
 
-  private static void notFound(HttpRequest request, ServerResponse response) {
+  private static void notFound(HttpRequest request, HttpResponse response) {
     ResponseWriter.sendText(
         request, response, 404, ResponseWriter.TYPE_TEXT, "The console has no such file.\n");
   }

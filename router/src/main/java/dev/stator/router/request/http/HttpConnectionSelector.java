@@ -1,6 +1,7 @@
 package dev.stator.router.request.http;
 
 import dev.stator.runtime.security.tls.ProcessTls;
+import io.helidon.common.Builder;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.buffers.DataWriter;
 import io.helidon.common.socket.HelidonSocket;
@@ -10,6 +11,7 @@ import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.ListenerContext;
 import io.helidon.webserver.ProxyProtocolData;
 import io.helidon.webserver.Router;
+import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
 import io.helidon.webserver.http1.Http1ConnectionSelector;
 import io.helidon.webserver.spi.ServerConnection;
@@ -31,16 +33,18 @@ final class HttpConnectionSelector implements ServerConnectionSelector {
   private final Http1ConnectionSelector http11;
   private final ClientConnections connections;
   private final @Nullable ProcessTls tls;
+  private final Router router;
 
   @SuppressWarnings("removal") // Helidon has no other way to make the Host header optional
-  HttpConnectionSelector(ClientConnections connections, @Nullable ProcessTls tls) {
+  HttpConnectionSelector(
+      ClientConnections connections, @Nullable ProcessTls tls, HttpRouting handler) {
+    this.router = Router.builder().addRouting(new ExistingRouting(handler)).build();
     this.tls = tls;
     this.connections = connections;
     var config =
         Http1Config.builder()
             .maxHeadersSize(HEADER_BYTES_MAX)
             .maxPrologueLength(REQUEST_LINE_BYTES_MAX)
-            .sendKeepAliveHeader(true) // HTTP/1.0 clients need it to reuse a connection
             .validateRequestHostHeader(false) // HttpVersionRules validates it
             .addReceiveListener(new HttpVersionRules())
             .build();
@@ -71,12 +75,18 @@ final class HttpConnectionSelector implements ServerConnectionSelector {
     var writer = https == null ? context.dataWriter() : SocketWriter.create(https);
     var http =
         http11.connection(
-            new ContextWithStreams(context, stream, new Http10Reader(stream, client), writer));
+            new ContextWithStreams(
+                context, router, stream, new Http10Reader(stream, client), writer));
     return new TrackedConnection(http, client, connections, https);
   }
 
+  /** Helidon accepts a routing only from a builder. */
+  private record ExistingRouting(HttpRouting build)
+      implements Builder<ExistingRouting, HttpRouting> {}
+
   private record ContextWithStreams(
       ConnectionContext delegate,
+      Router router,
       HelidonSocket serverSocket,
       Http10Reader dataReader,
       DataWriter dataWriter)
@@ -89,11 +99,6 @@ final class HttpConnectionSelector implements ServerConnectionSelector {
     @Override
     public ExecutorService executor() {
       return delegate.executor();
-    }
-
-    @Override
-    public Router router() {
-      return delegate.router();
     }
 
     @Override

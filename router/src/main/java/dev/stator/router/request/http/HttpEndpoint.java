@@ -5,7 +5,6 @@ import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.security.tls.ProcessTls;
 import io.helidon.webserver.WebServer;
-import io.helidon.webserver.http.HttpRouting;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -93,6 +92,7 @@ public final class HttpEndpoint implements AutoCloseable {
       CollectorRegistry registry)
       throws IOException {
     var connections = new ClientConnections(limits, memory, System::nanoTime);
+    var handler = new RequestHandler(operations, pages, access);
     var server =
         WebServer.builder()
             .host(host)
@@ -105,8 +105,7 @@ public final class HttpEndpoint implements AutoCloseable {
             .connectionOptions(options -> options.tcpNoDelay(true))
             .maxTcpConnections(limits.connectionsMax() + EXCESS_CONNECTIONS_MAX)
             .protocolsDiscoverServices(false)
-            .addConnectionSelector(new HttpConnectionSelector(connections, tls))
-            .routing(HttpRouting.builder().any(new RequestHandler(operations, pages, access)))
+            .addConnectionSelector(new HttpConnectionSelector(connections, tls, handler))
             .build();
     try {
       server.start();

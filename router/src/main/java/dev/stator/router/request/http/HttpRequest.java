@@ -9,6 +9,7 @@ import dev.stator.router.security.origin.TrustedProxies;
 import dev.stator.router.support.memory.RequestMemory;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
 import io.helidon.http.Method;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
@@ -57,6 +58,10 @@ final class HttpRequest implements ApiRequest {
   private final RequestMemory memory;
   private final HttpAccess access;
   private final String requestId = ResponseIds.next();
+
+  /** As announced, or -1. */
+  private final long contentLength;
+
   private @Nullable RequestOrigin origin;
   private @Nullable InputStream content;
   private byte @Nullable [] wireBody;
@@ -69,6 +74,7 @@ final class HttpRequest implements ApiRequest {
     this.request = request;
     this.connection = connection;
     this.memory = memory;
+    this.contentLength = request.headers().contentLength().orElse(-1);
   }
 
   ClientConnection connection() {
@@ -195,6 +201,11 @@ final class HttpRequest implements ApiRequest {
     return has(HttpVersionRules.HTTP_1_0_MARKER.headerName());
   }
 
+  /** Whether the client wants the connection to be closed after the response. */
+  boolean asksToClose() {
+    return request.headers().containsToken(HeaderValues.CONNECTION_CLOSE);
+  }
+
   boolean isGetOrHead() {
     return request.prologue().method().equals(Method.GET) || asksForHeadersOnly();
   }
@@ -204,11 +215,11 @@ final class HttpRequest implements ApiRequest {
   }
 
   boolean hasBody() {
-    return request.content().hasEntity() && request.headers().contentLength().orElse(1) != 0;
+    return contentLength != 0 && request.content().hasEntity();
   }
 
   boolean announcesTooMuch() {
-    return request.headers().contentLength().orElse(0) > Limits.REQUEST_BYTES_MAX;
+    return contentLength > Limits.REQUEST_BYTES_MAX;
   }
 
   @Override
@@ -240,7 +251,7 @@ final class HttpRequest implements ApiRequest {
     }
     connection.enter(ClientConnection.Phase.BODY);
     try {
-      return BodyReader.read(content(), request.headers().contentLength().orElse(-1), memory);
+      return BodyReader.read(content(), contentLength, memory);
     } catch (RequestException e) {
       // Clients send the whole body before they read the response.
       boolean complete = discardBody();
@@ -283,7 +294,7 @@ final class HttpRequest implements ApiRequest {
 
   /** Whether there is a body and none of it has been read. */
   boolean isUnread() {
-    return hasBody() && content == null;
+    return content == null && hasBody();
   }
 
   /** Whether the body was only partly read, so that the connection cannot be reused. */

@@ -17,6 +17,9 @@ final class HttpVersionRules implements Http1ConnectionListener {
   /** Added to a request that arrived as HTTP/1.0, because its request line no longer says so. */
   static final Header HTTP_1_0_MARKER = HeaderValues.createCached("x-stator-http-version", "1.0");
 
+  /** Nearly all requests have the same Host header, so it is validated only when it changes. */
+  private volatile String validAuthority = "";
+
   @Override
   public void headers(ConnectionContext context, Headers headers) {
     var reader = (Http10Reader) context.dataReader();
@@ -44,10 +47,13 @@ final class HttpVersionRules implements Http1ConnectionListener {
   }
 
   /** Helidon has already validated the port. */
-  private static void validateHost(Header header) {
+  private void validateHost(Header header) {
     var authority = header.get();
     if (header.valueCount() > 1 || authority.isEmpty()) {
       throw new BadRequestException("The Host header is empty or repeated");
+    }
+    if (authority.equals(validAuthority)) {
+      return;
     }
     int colon = authority.endsWith("]") ? -1 : authority.lastIndexOf(':');
     try {
@@ -55,5 +61,6 @@ final class HttpVersionRules implements Http1ConnectionListener {
     } catch (IllegalArgumentException e) {
       throw new BadRequestException("The Host header is invalid", e);
     }
+    validAuthority = authority;
   }
 }

@@ -7,7 +7,6 @@ import io.helidon.http.Header;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
-import io.helidon.webserver.http.ServerResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -31,7 +30,7 @@ final class PageResponder {
     this.guard = guard;
   }
 
-  void show(String path, HttpRequest request, ServerResponse response) {
+  void show(String path, HttpRequest request, HttpResponse response) {
     var page = pages.get(path);
     if (path.equals("/")) {
       var host = request.header(HeaderNames.HOST);
@@ -59,7 +58,7 @@ final class PageResponder {
     }
   }
 
-  private static void probe(Page.Probe probe, HttpRequest request, ServerResponse response) {
+  private static void probe(Page.Probe probe, HttpRequest request, HttpResponse response) {
     var az = probe.az();
     if (az != null) {
       response.header(AZ, URLEncoder.encode(az, StandardCharsets.UTF_8).replace("+", "%20"));
@@ -71,10 +70,10 @@ final class PageResponder {
   }
 
   /** Returns whether the request may see a page, and answers it if not. */
-  private boolean admit(String path, HttpRequest request, ServerResponse response) {
+  private boolean admit(String path, HttpRequest request, HttpResponse response) {
     var refusal = guard == null ? null : guard.check(path, request);
     if (request.isCutOff()) {
-      response.header(HeaderValues.CONNECTION_CLOSE);
+      response.closeConnection();
     }
     if (refusal != null) {
       if (refusal.httpStatus() == 401) {

@@ -6,12 +6,15 @@ import dev.stator.router.request.http.HttpEndpoint.Page;
 import dev.stator.router.security.iam.QueryReply;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
 import io.helidon.http.Method;
 import io.helidon.webserver.CloseConnectionException;
-import io.helidon.webserver.http.Handler;
+import io.helidon.webserver.ConnectionContext;
+import io.helidon.webserver.ServerConnectionException;
+import io.helidon.webserver.http.HttpRouting;
+import io.helidon.webserver.http.HttpSecurity;
+import io.helidon.webserver.http.RoutingRequest;
+import io.helidon.webserver.http.RoutingResponse;
 import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +27,16 @@ import org.slf4j.LoggerFactory;
  * origin that is not allowed is refused first.
  *
  * <p>Like DynamoDB, the APIs ignore the path of a POST.
+ *
+ * <p>Helidon only parses the request. This class takes the place of its routes, filters and error
+ * handlers, and {@link HttpResponse} takes that of its response.
  */
-final class RequestHandler implements Handler {
+final class RequestHandler implements HttpRouting {
   private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
   private static final Header TYPE_XML = ResponseWriter.contentType(QueryReply.CONTENT_TYPE);
+
+  private static final HttpSecurity UNUSED_SECURITY = HttpSecurity.create();
 
   private final OperationRunner operations;
   private final HttpAccess access;
@@ -45,32 +53,41 @@ final class RequestHandler implements Handler {
   }
 
   @Override
-  public void handle(ServerRequest server, ServerResponse response) {
+  public HttpSecurity security() {
+    return UNUSED_SECURITY;
+  }
+
+  @Override
+  public void route(ConnectionContext context, RoutingRequest server, RoutingResponse unused) {
     var connection = ClientConnection.CURRENT.get();
     try (var memory = connection.beginRequest()) {
-      if (connection.isExcess()) {
-        response.header(HeaderValues.CONNECTION_CLOSE);
+      var request = new HttpRequest(server, connection, memory, access);
+      var response = new HttpResponse(context.dataWriter(), request.requestId());
+      if (connection.isExcess() || request.asksToClose()) {
+        response.closeConnection();
       }
-      handle(server, new HttpRequest(server, connection, memory, access), response);
+      handle(server, request, response);
     } finally {
       connection.endRequest();
     }
   }
 
-  private void handle(ServerRequest server, HttpRequest request, ServerResponse response) {
+  private void handle(ServerRequest server, HttpRequest request, HttpResponse response) {
     try {
       answer(server, request, response);
-    } catch (UncheckedIOException | CloseConnectionException e) {
-      throw e; // the client is gone
+    } catch (CloseConnectionException e) {
+      throw e;
+    } catch (UncheckedIOException e) {
+      throw new ServerConnectionException("The client is gone", e);
     } catch (RuntimeException | Error e) {
       LOG.error("A request could not be answered", e);
-      if (response.isSent()) {
-        throw e;
+      if (response.isStarted()) {
+        throw new CloseConnectionException("The response is incomplete", e);
       }
       ResponseWriter.sendReply(
           request, response, ResponseWriter.TYPE_JSON_1_0, operations.failed());
     }
-    boolean last = endsConnection(server, response);
+    boolean last = response.closesConnection();
     // Closing a socket with unread bytes would discard the response. With Expect, reading would ask
     // the client for the body.
     if (request.isUnread()) {
@@ -81,16 +98,7 @@ final class RequestHandler implements Handler {
     }
   }
 
-  /**
-   * When the client asks to close the connection, the web server sets the header but does not close
-   * it.
-   */
-  private static boolean endsConnection(ServerRequest server, ServerResponse response) {
-    return server.headers().containsToken(HeaderValues.CONNECTION_CLOSE)
-        || response.headers().contains(HeaderValues.CONNECTION_CLOSE);
-  }
-
-  private void answer(ServerRequest server, HttpRequest request, ServerResponse response) {
+  private void answer(ServerRequest server, HttpRequest request, HttpResponse response) {
     var method = server.prologue().method();
     var queries = access.queries();
     if (console != null && ConsoleResponder.accepts(request)) {
@@ -102,12 +110,12 @@ final class RequestHandler implements Handler {
     } else if (method.equals(Method.POST)) {
       post(request, response);
     } else if (request.isGetOrHead()) {
-      pages.show(server.path().path(), request, response);
+      pages.show(server.prologue().uriPath().path(), request, response);
     } else if (method.equals(Method.OPTIONS) && request.has(HeaderNames.ORIGIN)) {
       ResponseWriter.preflight(request, response);
     } else if (method.equals(Method.OPTIONS) && request.isHttp10()) {
       // HAProxy's default health check. Over HTTP/1.1, OPTIONS gets DynamoDB's 404.
-      pages.show(server.path().path(), request, response);
+      pages.show(server.prologue().uriPath().path(), request, response);
     } else {
       ResponseWriter.sendUnknownOperation(request, response);
     }
@@ -122,10 +130,10 @@ final class RequestHandler implements Handler {
         : method.equals(Method.GET) && request.query("Action") != null;
   }
 
-  private static void query(QueryRunner queries, HttpRequest request, ServerResponse response) {
+  private static void query(QueryRunner queries, HttpRequest request, HttpResponse response) {
     var reply = queries.run(request);
     if (request.isCutOff()) {
-      response.header(HeaderValues.CONNECTION_CLOSE);
+      response.closeConnection();
     }
     response.header(ResponseWriter.NO_STORE);
     byte[] body = reply.body();
@@ -133,11 +141,11 @@ final class RequestHandler implements Handler {
     ResponseWriter.send(request, response, reply.httpStatus(), TYPE_XML, body, body.length);
   }
 
-  private void post(HttpRequest request, ServerResponse response) {
+  private void post(HttpRequest request, HttpResponse response) {
     var acceptedType = acceptedType(request);
     var jsonType = acceptedType == null ? ResponseWriter.TYPE_JSON : acceptedType;
     if (request.announcesTooMuch()) {
-      response.header(HeaderValues.CONNECTION_CLOSE);
+      response.closeConnection();
       ResponseWriter.sendReply(request, response, jsonType, operations.tooLarge());
     } else if (request.connection().isExcess()) {
       ResponseWriter.sendReply(
@@ -150,7 +158,7 @@ final class RequestHandler implements Handler {
     } else {
       var reply = operations.run(request);
       if (request.isCutOff()) {
-        response.header(HeaderValues.CONNECTION_CLOSE);
+        response.closeConnection();
       }
       ResponseWriter.sendReply(request, response, jsonType, reply);
     }

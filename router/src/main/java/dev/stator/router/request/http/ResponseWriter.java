@@ -1,6 +1,7 @@
 package dev.stator.router.request.http;
 
 import dev.stator.model.Bytes;
+import dev.stator.router.request.http.HttpResponse.Head;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Reply;
 import io.helidon.http.Header;
@@ -8,7 +9,6 @@ import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.webserver.ServerConnectionException;
-import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -41,30 +41,29 @@ final class ResponseWriter {
   /** Helidon copies what it is given at once, so larger bodies are written in pieces. */
   private static final int PIECE_BYTES = 64 << 10;
 
-  private static final Header SERVER = HeaderValues.createCached(HeaderNames.SERVER, "Stator");
   private static final Header EXPOSED =
       HeaderValues.createCached(
           HeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS,
           "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date");
   private static final Header MAX_AGE =
       HeaderValues.createCached(HeaderNames.ACCESS_CONTROL_MAX_AGE, "172800");
-  private static final HeaderName REQUEST_ID = HeaderNames.create("x-amzn-RequestId");
-  private static final HeaderName CRC = HeaderNames.create("x-amz-crc32");
 
   private ResponseWriter() {}
 
   static Header contentType(String type) {
-    return HeaderValues.create(HeaderNames.CONTENT_TYPE, type);
+    var header = HeaderValues.create(HeaderNames.CONTENT_TYPE, type);
+    header.validate();
+    return header;
   }
 
-  static void sendReply(HttpRequest request, ServerResponse response, Header type, Reply reply) {
+  static void sendReply(HttpRequest request, HttpResponse response, Header type, Reply reply) {
     reply.headers().forEach((name, value) -> response.header(HeaderValues.create(name, value)));
     sendJson(request, response, reply.httpStatus(), type, reply.body());
   }
 
   /** Charges the body to the request's memory, and renders large items while it sends them. */
   static void sendJson(
-      HttpRequest request, ServerResponse response, int status, Header type, JsonOutput body) {
+      HttpRequest request, HttpResponse response, int status, Header type, JsonOutput body) {
     request.memory().resize(body.heapBytes());
     if (body.isRendered()) {
       send(request, response, status, type, body.buffer(), body.length());
@@ -75,35 +74,29 @@ final class ResponseWriter {
 
   /** Sends a text that must not be cached. */
   static void sendText(
-      HttpRequest request,
-      ServerResponse response,
-      int status,
-      @Nullable Header type,
-      String text) {
+      HttpRequest request, HttpResponse response, int status, @Nullable Header type, String text) {
     response.header(NO_STORE);
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     request.memory().resize(body.length);
     send(request, response, status, type, body, body.length);
   }
 
-  static void sendRefusal(
-      HttpRequest request, ServerResponse response, int status, String message) {
+  static void sendRefusal(HttpRequest request, HttpResponse response, int status, String message) {
     response.header(NO_SNIFFING); // the message can quote the request
     sendText(request, response, status, TYPE_TEXT, message + "\n");
   }
 
-  static void sendUnknownOperation(HttpRequest request, ServerResponse response) {
+  static void sendUnknownOperation(HttpRequest request, HttpResponse response) {
     send(request, response, 404, null, UNKNOWN, UNKNOWN.length);
   }
 
-  static void sendNotModified(HttpRequest request, ServerResponse response) {
-    response.status(304);
+  static void sendNotModified(HttpRequest request, HttpResponse response) {
     common(request, response);
-    response.send();
+    response.send(new Head(304, null, 0, HttpResponse.NO_CRC));
   }
 
   /** Sends a body with status 200, without compressing it. */
-  static void sendUnchanged(HttpRequest request, ServerResponse response, Header type, Bytes body) {
+  static void sendUnchanged(HttpRequest request, HttpResponse response, Header type, Bytes body) {
     Consumer<OutputStream> source = out -> writeInPieces(body.array(), body.length(), out);
     sendLarge(request, response, 200, type, source, null);
   }
@@ -115,7 +108,7 @@ final class ResponseWriter {
    */
   static void send(
       HttpRequest request,
-      ServerResponse response,
+      HttpResponse response,
       int status,
       @Nullable Header type,
       byte[] body,
@@ -126,12 +119,12 @@ final class ResponseWriter {
     }
     var crc = new CRC32();
     crc.update(body, 0, length);
-    begin(request, response, status, length > 0 ? type : null, crc.getValue());
+    common(request, response);
+    var head = new Head(status, length > 0 ? type : null, length, crc.getValue());
     if (request.asksForHeadersOnly()) {
-      response.header(HeaderNames.CONTENT_LENGTH, Integer.toString(length));
-      response.send();
+      response.send(head);
     } else {
-      response.send(body, 0, length);
+      response.send(head, body);
     }
   }
 
@@ -148,7 +141,7 @@ final class ResponseWriter {
   /** Sends what {@code source} writes, which may be called twice; see {@link LargeBody}. */
   static void sendLarge(
       HttpRequest request,
-      ServerResponse response,
+      HttpResponse response,
       int status,
       @Nullable Header type,
       Consumer<OutputStream> source) {
@@ -157,28 +150,28 @@ final class ResponseWriter {
 
   private static void sendLarge(
       HttpRequest request,
-      ServerResponse response,
+      HttpResponse response,
       int status,
       @Nullable Header type,
       Consumer<OutputStream> source,
       @Nullable AcceptedEncoding encoding) {
     var body = new LargeBody(source, encoding, request);
-    begin(request, response, status, type, body.crc());
+    common(request, response);
     if (encoding != null) {
       response.header(HeaderNames.CONTENT_ENCODING, encoding.coding());
     }
-    response.header(HeaderNames.CONTENT_LENGTH, Long.toString(body.length()));
+    var head = new Head(status, type, body.length(), body.crc());
     if (request.asksForHeadersOnly()) {
-      response.send();
+      response.send(head);
       return;
     }
     try {
-      var out = response.outputStream();
+      var out = response.open(head);
       body.writeTo((bytes, offset, count) -> {
         out.write(bytes, offset, count);
         request.connection().progress(count);
       });
-      out.close();
+      out.flush();
     } catch (IOException | UncheckedIOException e) {
       throw new ServerConnectionException("Cannot write to the client", e);
     }
@@ -188,18 +181,8 @@ final class ResponseWriter {
     return AcceptedEncoding.of(request.lastHeader(HeaderNames.ACCEPT_ENCODING));
   }
 
-  private static void begin(
-      HttpRequest request, ServerResponse response, int status, @Nullable Header type, long crc) {
-    response.status(status);
-    common(request, response);
-    if (type != null) {
-      response.header(type);
-    }
-    response.header(HeaderValues.create(CRC, Long.toString(crc)));
-  }
-
   /** Answers a CORS preflight request. */
-  static void preflight(HttpRequest request, ServerResponse response) {
+  static void preflight(HttpRequest request, HttpResponse response) {
     common(request, response);
     echo(
         request,
@@ -212,26 +195,23 @@ final class ResponseWriter {
         HeaderNames.ACCESS_CONTROL_REQUEST_METHOD,
         HeaderNames.ACCESS_CONTROL_ALLOW_METHODS);
     response.header(MAX_AGE);
-    response.header(HeaderNames.CONTENT_LENGTH, "0");
-    response.send(new byte[0]);
+    response.send(new Head(200, null, 0, HttpResponse.NO_CRC));
   }
 
   private static void echo(
-      HttpRequest request, ServerResponse response, HeaderName asked, HeaderName allowed) {
+      HttpRequest request, HttpResponse response, HeaderName asked, HeaderName allowed) {
     var value = request.header(asked);
     if (value != null) {
       response.header(allowed, value);
     }
   }
 
-  private static void common(HttpRequest request, ServerResponse response) {
+  private static void common(HttpRequest request, HttpResponse response) {
     request.releaseBody();
     request.connection().enter(ClientConnection.Phase.RESPONSE);
-    response.header(SERVER);
     if (!request.connection().keepsAlive()) {
-      response.header(HeaderValues.CONNECTION_CLOSE);
+      response.closeConnection();
     }
-    response.header(HeaderValues.create(REQUEST_ID, request.requestId()));
     var origin = request.allowedOrigin();
     if (origin != null) {
       response.header(HeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);

@@ -202,6 +202,18 @@ class HttpEndpointTest {
   }
 
   @Test
+  void anInvalidHostIsRefusedEveryTime() throws Exception {
+    for (var host : new String[] {"localhost", "a^b", "a^b", "localhost"}) {
+      try (var socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
+        socket.getOutputStream().write(bytes("GET / HTTP/1.1\r\nHost: " + host + "\r\n\r\n"));
+        assertEquals(
+            host.equals("localhost") ? "HTTP/1.1 200" : "HTTP/1.1 400",
+            new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
+      }
+    }
+  }
+
+  @Test
   void withoutTheConsoleABrowserGetsTheHealthLine() throws Exception {
     var page =
         client.send(
