@@ -128,6 +128,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
             config.bind(),
             folder.servicePort(),
             config.security(),
+            ItemService.NON_BLOCKING_METHODS,
             // An operator may use any address of the node. The answers name the node and cluster.
             new NodeSurveyService(this::survey, this::map),
             target.check(new ItemService(this, config.memory().account(MemoryUse.STORAGE_CALLS))),

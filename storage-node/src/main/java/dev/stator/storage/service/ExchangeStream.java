@@ -2,6 +2,7 @@ package dev.stator.storage.service;
 
 import dev.stator.proto.item.CallBatchCodec;
 import dev.stator.proto.item.MessageSizes;
+import dev.stator.proto.item.NumberedCall;
 import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.ReplyBatchCodec;
 import dev.stator.proto.item.StorageCall;
@@ -9,28 +10,34 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.ReplyBatch;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.FlushScope;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.memory.SmallFirstQueue;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One router's stream of calls.
  *
- * <p>The first queued reply starts the stream's sender, which batches all replies that are queued
- * when it runs. Small replies are sent before large ones. Two cases need no sender thread: the
- * thread that handles a message sends the replies that it got at once, and the reply to the only
- * unanswered call is sent by the thread that completed it. That can be an apply thread, so it never
- * blocks.
+ * <p>Messages arrive on an event loop, which must not block. Reads start there, because they are
+ * answered from memory or queued for a thread pool. Other calls can wait for a partition's log, so
+ * those of each partition start on a thread of their own. Calls are therefore not ordered.
+ *
+ * <p>One thread at a time sends the queued replies, small ones first. A thread that starts calls,
+ * or completes the writes of a log entry, sends their replies in one message when it has finished
+ * ({@link FlushScope}). The reply to the only unanswered call is also sent by the thread that
+ * completed it. These threads never wait for the router. All other replies start a sender thread,
+ * which batches those that are queued when it runs.
  *
  * <p>Calls count against the node's memory until they are answered, and replies until they are
  * sent. A call or a read's reply that does not fit becomes Overloaded. A write's reply is always
@@ -44,10 +51,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   /** Messages up to this size are bounded by {@link #UNANSWERED_MAX} and are not counted. */
   private static final long UNCOUNTED_BYTES_MAX = 256;
 
-  /**
-   * Messages that gRPC may buffer before they are handled. Requesting each one would cost a round
-   * trip to the event loop, and writes would reach the log one by one.
-   */
+  /** Messages that gRPC may deliver before it is asked for more. */
   private static final int READ_AHEAD = 16;
 
   private static final int READ_AHEAD_AFTER_LARGE_MESSAGE = 4;
@@ -55,25 +59,26 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final long READY_POLL_NANOS = 200_000;
 
+  /** A call, and the bytes that are reserved for it. */
+  private record Admitted(long number, StorageCall call, long bytes) {}
+
   private record Queued(NumberedReply reply, long bytes) {}
 
   private final ItemExchange node;
   private final MemoryAccount memory;
   private final ServerCallStreamObserver<ReplyBatch> replies;
   private final SmallFirstQueue<Queued> queue = new SmallFirstQueue<>();
-  private final AtomicInteger queuedCount = new AtomicInteger();
+  private final AtomicBoolean sending = new AtomicBoolean();
+
+  /** One object, so that {@link FlushScope} runs it once. */
+  private final Runnable deferredFlush = this::flushHere;
+
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicInteger unanswered = new AtomicInteger();
   private final AtomicInteger requested = new AtomicInteger();
   private final AtomicBoolean completed = new AtomicBoolean();
   private volatile int readAhead = READ_AHEAD;
   private volatile boolean callerIsDone;
-
-  /** The thread that is starting the calls of a message. */
-  private volatile @Nullable Thread handler;
-
-  /** Whether that thread queued the first reply, and so must start the sending. */
-  private boolean handlerSends;
 
   private ExchangeStream(
       ItemExchange node, MemoryAccount memory, ServerCallStreamObserver<ReplyBatch> replies) {
@@ -95,45 +100,66 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   public void onNext(CallBatch batch) {
     var calls = CallBatchCodec.fromMessage(batch);
     unanswered.addAndGet(calls.size());
-    long bytes = 0;
-    handler = Thread.currentThread();
-    try {
-      for (var call : calls) {
-        bytes += start(call.number(), call.call());
-      }
-    } finally {
-      handler = null;
-      if (handlerSends) {
-        handlerSends = false;
-        sendHere();
-      }
-    }
-    readAhead = bytes > MemoryAccount.SMALL_BYTES_MAX ? READ_AHEAD_AFTER_LARGE_MESSAGE : READ_AHEAD;
+    FlushScope.run(() -> dispatch(calls), this::flushWithoutBlocking);
     requested.decrementAndGet();
     requestMore();
   }
 
-  /** Starts a call and returns its counted bytes. */
-  private long start(long number, StorageCall call) {
-    long bytes = counted(MessageSizes.of(call));
-    if (bytes > 0 && !memory.tryReserve(bytes)) {
-      enqueue(number, new StorageReply.Overloaded());
-      return bytes;
+  private void dispatch(List<NumberedCall> calls) {
+    var byPartition = new HashMap<Long, List<Admitted>>();
+    long messageBytes = 0;
+    for (var each : calls) {
+      var call = each.call();
+      var admitted = new Admitted(each.number(), call, counted(MessageSizes.of(call)));
+      messageBytes += admitted.bytes;
+      if (admitted.bytes > 0 && !memory.tryReserve(admitted.bytes)) {
+        enqueue(each.number(), new StorageReply.Overloaded());
+      } else if (isRead(call) && hasFewQueuedBytes()) { // large items would occupy the event loop
+        start(admitted);
+      } else {
+        byPartition.computeIfAbsent(call.partitionId(), _ -> new ArrayList<>()).add(admitted);
+      }
     }
+    for (var ofPartition : byPartition.values()) {
+      Thread.startVirtualThread(() -> FlushScope.run(() -> ofPartition.forEach(this::start)));
+    }
+    readAhead =
+        messageBytes > MemoryAccount.SMALL_BYTES_MAX ? READ_AHEAD_AFTER_LARGE_MESSAGE : READ_AHEAD;
+  }
+
+  private static boolean isRead(StorageCall call) {
+    return switch (call) {
+      case StorageCall.Get _, StorageCall.Range _, StorageCall.Observe _ -> true;
+      case StorageCall.Limited(var inner) -> isRead(inner);
+      default -> false;
+    };
+  }
+
+  /** A read can renew a lease, which appends to a log. */
+  private void flushWithoutBlocking(Runnable deferred) {
+    if (deferred.equals(deferredFlush)) {
+      deferred.run();
+    } else {
+      Thread.startVirtualThread(deferred);
+    }
+  }
+
+  private void start(Admitted admitted) {
     CompletableFuture<StorageReply> answer;
     try {
-      answer = node.call(call);
-    } catch (RuntimeException e) {
-      memory.release(bytes);
-      throw e;
+      answer = node.call(admitted.call);
+    } catch (RuntimeException | Error e) {
+      LOG.error("A call to partition {} failed", admitted.call.partitionId(), e);
+      answer = CompletableFuture.failedFuture(e);
     }
+    long number = admitted.number;
+    long bytes = admitted.bytes;
     answer.whenComplete((reply, _) -> {
       if (bytes > 0) {
         memory.release(bytes);
       }
       enqueue(number, reply != null ? reply : new StorageReply.Unknown(null));
     });
-    return bytes;
   }
 
   private static long counted(long bytes) {
@@ -147,23 +173,46 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
       return;
     }
     queue.add(new Queued(new NumberedReply(number, reply), bytes), bytes);
-    if (queuedCount.getAndIncrement() == 0) {
-      if (Thread.currentThread().equals(handler)) {
-        handlerSends = true;
-      } else if (unanswered.get() == 1) {
-        sendHere();
-      } else {
-        Thread.startVirtualThread(this::sendQueued);
-      }
+    if (!FlushScope.defer(deferredFlush)) {
+      flush(unanswered.get() == 1);
     }
   }
 
-  /** Sends one small message without blocking, and leaves everything else to a sender thread. */
-  private void sendHere() {
-    boolean quick = queuedBytes.get() <= MemoryAccount.SMALL_BYTES_MAX && replies.isReady();
-    if (!quick || queuedCount.addAndGet(-sendBatch()) > 0) {
-      Thread.startVirtualThread(this::sendQueued);
+  private void flushHere() {
+    flush(true);
+  }
+
+  /**
+   * Ensures that the queued replies are sent. Never blocks.
+   *
+   * @param here whether the calling thread may send one small message
+   */
+  private void flush(boolean here) {
+    if (!startSending()) {
+      return;
     }
+    if (here && hasFewQueuedBytes() && replies.isReady()) {
+      sendBatch();
+      if (!continueSending()) {
+        return;
+      }
+    }
+    Thread.startVirtualThread(this::sendQueued);
+  }
+
+  private boolean hasFewQueuedBytes() {
+    return queuedBytes.get() <= MemoryAccount.SMALL_BYTES_MAX;
+  }
+
+  /** Returns whether there are replies and the calling thread must send them. */
+  private boolean startSending() {
+    return !queue.isEmpty() && sending.compareAndSet(false, true);
+  }
+
+  /** Checks the queue after it releases the flag, because others do not send while that is set. */
+  private boolean continueSending() {
+    sending.set(false);
+    return startSending();
   }
 
   /** A router that stops reading gets at most half of the memory, so that others can continue. */
@@ -180,27 +229,26 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
 
   /** Runs on one thread at a time, until the queue is empty. */
   private void sendQueued() {
-    int sent;
     do {
       while (!replies.isReady() && !replies.isCancelled()) {
         LockSupport.parkNanos(READY_POLL_NANOS);
       }
-      sent = sendBatch();
-    } while (queuedCount.addAndGet(-sent) > 0);
+      sendBatch();
+    } while (continueSending());
   }
 
-  /** Sends only replies that are counted in {@link #queuedCount}, so that it stays positive. */
-  private int sendBatch() {
-    int repliesMax = Math.min(queuedCount.get(), BATCH_REPLIES_MAX);
-    var batch = new ArrayList<NumberedReply>(repliesMax);
+  private void sendBatch() {
+    var batch = new ArrayList<NumberedReply>();
     long bytes = 0;
     Queued next;
-    while (batch.size() < repliesMax && bytes < BATCH_BYTES_MAX && (next = queue.poll()) != null) {
+    while (batch.size() < BATCH_REPLIES_MAX
+        && bytes < BATCH_BYTES_MAX
+        && (next = queue.poll()) != null) {
       batch.add(next.reply);
       bytes += next.bytes;
     }
     try {
-      if (!replies.isCancelled()) {
+      if (!batch.isEmpty() && !replies.isCancelled()) {
         replies.onNext(ReplyBatchCodec.toMessage(batch));
       }
     } catch (RuntimeException e) {
@@ -211,7 +259,6 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     unanswered.addAndGet(-batch.size());
     requestMore();
     completeWhenDone();
-    return batch.size();
   }
 
   private void completeWhenDone() {

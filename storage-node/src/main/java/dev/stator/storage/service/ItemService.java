@@ -7,9 +7,14 @@ import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.memory.MemoryAccount;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Set;
 
 /** The data path over gRPC: one stream carries the calls of many clients of a router. */
 public final class ItemService extends ItemServiceGrpc.ItemServiceImplBase {
+  /** The methods that the server should run on its event loops. */
+  public static final Set<String> NON_BLOCKING_METHODS =
+      Set.of(ItemServiceGrpc.getExchangeMethod().getFullMethodName());
+
   private final ItemExchange node;
   private final MemoryAccount memory;
 

@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves the reads of one replica. The log's lease decides which may be answered. Thread-safe.
  *
- * <p>The calling thread carries all calls of a router's stream, so it never waits for the disk. It
- * answers a point read from memory. Cache misses and range reads run on {@link CallResources}'
- * pools.
+ * <p>The calling thread is an event loop, so it never waits for the disk or for the log. It answers
+ * a point read from memory. Cache misses and range reads run on {@link CallResources}' pools.
  */
 public final class PartitionReads {
   /**

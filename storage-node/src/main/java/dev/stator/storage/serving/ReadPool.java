@@ -10,8 +10,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
- * Platform threads for reads that must not run on a router's stream. A read in RocksDB would occupy
- * a virtual thread's carrier. What does not fit into the queue is refused. Thread-safe.
+ * Platform threads for reads that must not run on an event loop. A read in RocksDB would occupy a
+ * virtual thread's carrier. What does not fit into the queue is refused. Thread-safe.
  */
 final class ReadPool implements AutoCloseable {
   private final Executor executor;

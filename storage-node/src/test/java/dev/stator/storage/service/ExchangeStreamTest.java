@@ -6,68 +6,226 @@ import dev.stator.model.Bytes;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.CallBatchCodec;
 import dev.stator.proto.item.NumberedCall;
+import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.ReplyBatchCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.ReplyBatch;
+import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.FlushScope;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The memory and the message sizes of a router's stream, over real gRPC. */
+/** The memory and the messages of a router's stream, over real gRPC. */
 class ExchangeStreamTest {
   private static final Bytes ITEM = Bytes.wrap(new byte[400_000]);
+  private static final StorageReply DONE = new StorageReply.Written(new Outcome.Done());
 
   private final MemoryAccount memory = new MemoryAccount(64 << 20);
 
-  /** Sends the calls in one message, and returns their replies. */
-  private List<StorageReply> exchange(
-      List<StorageCall> calls, Function<StorageCall, StorageReply> node) throws Exception {
-    var replies = new ArrayList<StorageReply>();
-    var ended = new CompletableFuture<Void>();
-    var observer =
-        new StreamObserver<ReplyBatch>() {
-          @Override
-          public void onNext(ReplyBatch batch) {
-            ReplyBatchCodec.fromMessage(batch).forEach(reply -> replies.add(reply.reply()));
-          }
+  /** A stream on which one message of calls was sent. */
+  private final class Exchange implements StreamObserver<ReplyBatch>, AutoCloseable {
+    final BlockingQueue<List<NumberedReply>> messages = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final GrpcChannels channels = new GrpcChannels();
+    private final GrpcServer server;
 
-          @Override
-          public void onError(Throwable failure) {
-            ended.completeExceptionally(failure);
-          }
-
-          @Override
-          public void onCompleted() {
-            ended.complete(null);
-          }
-        };
-    var service =
-        new ItemService(call -> CompletableFuture.completedFuture(node.apply(call)), memory);
-    try (var server = GrpcServer.start("127.0.0.1", 0, service);
-        var channels = new GrpcChannels()) {
+    Exchange(List<StorageCall> calls, ItemExchange node) throws IOException {
+      server =
+          GrpcServer.start(
+              "127.0.0.1",
+              0,
+              Security.NONE,
+              ItemService.NON_BLOCKING_METHODS,
+              new ItemService(node, memory));
       var stream =
-          ItemServiceGrpc.newStub(channels.to("127.0.0.1:" + server.port())).exchange(observer);
+          ItemServiceGrpc.newStub(channels.to("127.0.0.1:" + server.port())).exchange(this);
       stream.onNext(
           CallBatchCodec.toMessage(
               IntStream.range(0, calls.size())
                   .mapToObj(i -> new NumberedCall(i, calls.get(i)))
                   .toList()));
       stream.onCompleted();
-      ended.get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
-    return replies;
+
+    @Override
+    public void onNext(ReplyBatch batch) {
+      messages.add(ReplyBatchCodec.fromMessage(batch));
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      ended.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      ended.complete(null);
+    }
+
+    /** Waits for the end of the stream, and returns all replies. */
+    List<NumberedReply> replies() throws Exception {
+      ended.get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      return messages.stream().flatMap(List::stream).toList();
+    }
+
+    @Override
+    public void close() {
+      channels.close();
+      server.close();
+    }
+  }
+
+  /** Sends the calls in one message, and returns their replies. */
+  private List<StorageReply> exchange(
+      List<StorageCall> calls, Function<StorageCall, StorageReply> node) throws Exception {
+    try (var exchange =
+        new Exchange(calls, call -> CompletableFuture.completedFuture(node.apply(call)))) {
+      return exchange.replies().stream().map(NumberedReply::reply).toList();
+    }
+  }
+
+  /**
+   * Sends writes, and returns when the node has started all of them. Adds their futures to {@code
+   * pending}.
+   */
+  private Exchange startWrites(int count, List<CompletableFuture<StorageReply>> pending)
+      throws Exception {
+    var started = new LinkedBlockingQueue<CompletableFuture<StorageReply>>();
+    var exchange =
+        new Exchange(
+            Collections.nCopies(count, new StorageCall.Write(1, Bytes.utf8("w"))),
+            _ -> {
+              var reply = new CompletableFuture<StorageReply>();
+              started.add(reply);
+              return reply;
+            });
+    // A future has a dependent once the stream waits for it.
+    Await.until(
+        "the writes start",
+        () -> started.stream().filter(reply -> reply.getNumberOfDependents() > 0).count() == count);
+    pending.addAll(started);
+    return exchange;
+  }
+
+  @Test
+  void theRepliesOfOneEntryShareAMessage() throws Exception {
+    var pending = new ArrayList<CompletableFuture<StorageReply>>();
+    try (var exchange = startWrites(500, pending)) {
+      FlushScope.run(() -> pending.forEach(reply -> reply.complete(DONE)));
+      assertEquals(500, exchange.replies().size());
+      assertEquals(1, exchange.messages.size());
+    }
+  }
+
+  @Test
+  void aThreadThatBlocksInItsBatchDelaysNoOtherReply() throws Exception {
+    var pending = new ArrayList<CompletableFuture<StorageReply>>();
+    try (var exchange = startWrites(2, pending)) {
+      FlushScope.run(() -> {
+        pending.getFirst().complete(DONE);
+        Thread.startVirtualThread(() -> pending.getLast().complete(DONE));
+        Await.until("the other thread's reply arrives", () -> !exchange.messages.isEmpty());
+      });
+      assertEquals(2, exchange.replies().size());
+    }
+  }
+
+  @Test
+  void aBlockedLogDelaysNoReadAndNoOtherPartition() throws Exception {
+    var unblocked = new CompletableFuture<Void>();
+    Runnable append = unblocked::join;
+    var calls =
+        List.<StorageCall>of(
+            new StorageCall.Write(1, Bytes.utf8("blocks")),
+            new StorageCall.Get(1, 1, Bytes.utf8("renews the lease"), true),
+            new StorageCall.Write(2, Bytes.utf8("w")),
+            new StorageCall.Get(2, 1, Bytes.EMPTY, true));
+    ItemExchange node =
+        call -> {
+          if (call.partitionId() == 1
+              && (call instanceof StorageCall.Write || !FlushScope.defer(append))) {
+            append.run();
+          }
+          return CompletableFuture.completedFuture(DONE);
+        };
+    try (var exchange = new Exchange(calls, node)) {
+      try {
+        Await.until(
+            "three calls are answered",
+            () -> exchange.messages.stream().mapToInt(List::size).sum() == 3);
+      } finally {
+        unblocked.complete(null);
+      }
+      assertEquals(0, exchange.replies().getLast().number());
+    }
+  }
+
+  @Test
+  void readsLeaveTheReceivingThreadOnceTheirRepliesAreLarge() throws Exception {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    var calls = Collections.<StorageCall>nCopies(10, new StorageCall.Get(1, 1, Bytes.EMPTY, true));
+    for (var item : List.of(Bytes.utf8("small"), ITEM)) {
+      threads.clear();
+      exchange(
+          calls,
+          _ -> {
+            threads.add(Thread.currentThread());
+            return new StorageReply.Found(item, item.length(), 1);
+          });
+      assertEquals(item.equals(ITEM) ? 2 : 1, threads.size());
+    }
+  }
+
+  @Test
+  void aCallThatThrowsHasAnUnknownOutcomeAndTheStreamContinues() throws Exception {
+    var replies =
+        exchange(
+            List.of(new StorageCall.Write(1, ITEM), new StorageCall.Write(1, Bytes.utf8("w"))),
+            call -> {
+              if (call instanceof StorageCall.Write write && write.command().equals(ITEM)) {
+                throw new IllegalArgumentException("not a command");
+              }
+              return DONE;
+            });
+    assertEquals(List.of(new StorageReply.Unknown(null), DONE), replies);
+    assertEquals(0, memory.usedBytes());
+  }
+
+  @Test
+  void repliesOfConcurrentThreadsAreEachSentOnce() throws Exception {
+    var pending = new ArrayList<CompletableFuture<StorageReply>>();
+    try (var exchange = startWrites(3_000, pending);
+        var threads = Executors.newFixedThreadPool(4)) {
+      for (int i = 0; i < pending.size(); i += 3) {
+        var three = pending.subList(i, i + 3);
+        Runnable complete = () -> three.forEach(reply -> reply.complete(DONE));
+        threads.execute(i % 2 == 0 ? complete : () -> FlushScope.run(complete));
+      }
+      assertEquals(
+          LongStream.range(0, pending.size()).boxed().toList(),
+          exchange.replies().stream().map(NumberedReply::number).sorted().toList());
+    }
   }
 
   @Test

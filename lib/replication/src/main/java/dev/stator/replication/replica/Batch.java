@@ -2,6 +2,7 @@ package dev.stator.replication.replica;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
+import dev.stator.runtime.concurrent.FlushScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,10 +64,13 @@ final class Batch<R> {
     return commands;
   }
 
+  /** Completes the futures as one batch, so that their replies can share a message. */
   void committed(LogPosition position, List<R> results) {
-    for (int i = 0; i < waiting.size(); i++) {
-      waiting.get(i).complete(new Proposal.Committed<>(position, results.get(i)));
-    }
+    FlushScope.run(() -> {
+      for (int i = 0; i < waiting.size(); i++) {
+        waiting.get(i).complete(new Proposal.Committed<>(position, results.get(i)));
+      }
+    });
   }
 
   void notLeader(@Nullable String leader) {

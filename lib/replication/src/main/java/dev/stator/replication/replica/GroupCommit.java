@@ -2,6 +2,7 @@ package dev.stator.replication.replica;
 
 import dev.stator.replication.Proposal;
 import dev.stator.replication.replica.EntryLog.Role;
+import dev.stator.runtime.concurrent.FlushScope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,6 +73,7 @@ final class GroupCommit<R> {
   private final ArrayDeque<Waiting<R>> queue = new ArrayDeque<>();
   private final Map<Long, Batch<R>> inFlight = new HashMap<>();
   private final ArrayDeque<Waiting<R>> alone = new ArrayDeque<>();
+  private final Runnable deferredPump = this::pump;
   private @Nullable Batch<R> release;
   private int queuedBytes;
 
@@ -144,8 +146,17 @@ final class GroupCommit<R> {
       queuedBytes += command.length;
       backgroundQueued += waiting.background ? 1 : 0;
     }
-    pump();
+    pumpAfterCalls();
     return waiting.future;
+  }
+
+  /**
+   * Calls that arrive together share an entry, and a network thread leaves the append to another.
+   */
+  private void pumpAfterCalls() {
+    if (!FlushScope.defer(deferredPump)) {
+      pump();
+    }
   }
 
   /** Returns the reason to reject a command, or null if it can be queued. */
@@ -164,7 +175,7 @@ final class GroupCommit<R> {
     synchronized (this) {
       emptyWanted = true;
     }
-    pump();
+    pumpAfterCalls();
   }
 
   /** Sends an entry unless one is in flight, which renews the lease just as well. */
@@ -175,7 +186,7 @@ final class GroupCommit<R> {
       }
       emptyWanted = true;
     }
-    pump();
+    pumpAfterCalls();
   }
 
   /**

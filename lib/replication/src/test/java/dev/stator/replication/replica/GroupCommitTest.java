@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
+import dev.stator.runtime.concurrent.FlushScope;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +102,35 @@ class GroupCommitTest {
         List.of(List.of("first"), List.of("x1"), List.of("y1", "y2", "a", "b"), List.of("x2")),
         entries);
     assertEquals(new Proposal.Committed<>(new LogPosition(1, 2), "y1"), y1.join());
+  }
+
+  @Test
+  void commandsThatArriveTogetherShareAnEntryAndAFlushOfTheirReplies() {
+    var events = new ArrayList<String>();
+    Runnable flush = () -> events.add("flush");
+    FlushScope.run(() -> {
+      for (var text : List.of("a", "b", "c")) {
+        var _ =
+            propose(text).thenRun(() -> events.add(FlushScope.defer(flush) ? text : "sent alone"));
+      }
+    });
+    assertEquals(List.of(List.of("a", "b", "c")), entries);
+    applied(0);
+    assertEquals(List.of("a", "b", "c", "flush"), events);
+  }
+
+  @Test
+  void aReadLeavesTheRenewalOfItsLeaseToTheExecutorOfItsBatch() {
+    var flushes = new ArrayList<Runnable>();
+    FlushScope.run(
+        () -> {
+          commit.sendEntryUnlessInFlight();
+          commit.sendEntry();
+        },
+        flushes::add);
+    assertEquals(List.of(), entries);
+    flushes.forEach(Runnable::run);
+    assertEquals(List.of(List.of()), entries);
   }
 
   @Test

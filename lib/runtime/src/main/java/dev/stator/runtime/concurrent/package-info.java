@@ -1,4 +1,4 @@
-/** Runs blocking calls concurrently. */
+/** Runs blocking calls concurrently, and coordinates the work of threads. */
 @NullMarked
 package dev.stator.runtime.concurrent;
 

@@ -2,7 +2,10 @@ package dev.stator.runtime.grpc;
 
 import dev.stator.runtime.security.Security;
 import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -12,14 +15,18 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A process's own gRPC services on one port. Services run on virtual threads, one per message, so
- * that they may block; a stream's messages keep their order.
+ * that they may block; a stream's messages keep their order. Methods that never block can run on
+ * the event loop instead.
  */
 public final class GrpcServer implements AutoCloseable {
   /** Room for the largest log command (1 MB) several times over. */
@@ -51,13 +58,31 @@ public final class GrpcServer implements AutoCloseable {
    */
   public static GrpcServer start(
       String host, int port, Security security, BindableService... services) throws IOException {
+    return start(host, port, security, Set.of(), services);
+  }
+
+  /**
+   * Like the method above, but runs some methods on their connection's event loop, which saves two
+   * thread hand-offs for each message. There is then an event loop for each core.
+   *
+   * @param nonBlockingMethods the full names of methods that never block
+   */
+  public static GrpcServer start(
+      String host,
+      int port,
+      Security security,
+      Set<String> nonBlockingMethods,
+      BindableService... services)
+      throws IOException {
     var definitions = Stream.of(services).map(BindableService::bindService).toList();
     if (security.enabled()) {
       definitions.forEach(RpcAuthorizer::requireRules);
     }
-    var events =
-        new NioEventLoopGroup(
-            GrpcChannels.eventLoops(), new DefaultThreadFactory("grpc-server", true));
+    int loops =
+        nonBlockingMethods.isEmpty()
+            ? GrpcChannels.eventLoops()
+            : Math.max(2, Runtime.getRuntime().availableProcessors());
+    var events = new NioEventLoopGroup(loops, new DefaultThreadFactory("grpc-server", true));
     var executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
     var builder =
@@ -72,6 +97,9 @@ public final class GrpcServer implements AutoCloseable {
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true);
     builder.addServices(definitions);
+    if (!nonBlockingMethods.isEmpty()) {
+      builder.callExecutor(new EventLoopMethods(nonBlockingMethods));
+    }
     if (security.enabled()) {
       GrpcTls.configure(builder, security);
     }
@@ -86,6 +114,13 @@ public final class GrpcServer implements AutoCloseable {
       events.shutdownGracefully(0, 1, TimeUnit.SECONDS);
       executor.shutdown();
       throw new IOException("cannot listen on " + host + ":" + port + ": " + rootMessage(e), e);
+    }
+  }
+
+  private record EventLoopMethods(Set<String> names) implements ServerCallExecutorSupplier {
+    @Override
+    public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+      return names.contains(call.getMethodDescriptor().getFullMethodName()) ? Runnable::run : null;
     }
   }
 
