@@ -39,6 +39,8 @@ def small_items(clusters: SharedClusters, options: Options, results: Results) ->
     results.add_fact("Resident memory of Stator, MiB", stator_mib)
     results.add_fact("Resident memory of etcd, MiB", etcd_mib)
     results.add_ratio("Resident memory / etcd", [stator_mib / etcd_mib], MEMORY_TARGET)
+    proportional = stator.processes.proportional_mib() / etcd.processes.proportional_mib()
+    results.add_ratio("Resident memory with shared pages counted once (PSS) / etcd", [proportional])
 
 
 def large_items(clusters: SharedClusters, options: Options, results: Results) -> None:

@@ -29,6 +29,11 @@ class Processes:
         pages = (int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pids in self.pids.values() for pid in pids)
         return sum(pages) * os.sysconf("SC_PAGE_SIZE") // 2**20
 
+    def proportional_mib(self) -> int:
+        """Unlike resident_mib(), divides each shared page among the processes that map it."""
+        lines = (line for pids in self.pids.values() for pid in pids for line in Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines())
+        return sum(int(line.split()[1]) for line in lines if line.startswith("Pss:")) // 2**10
+
     def arguments(self, role: str) -> list[list[str]]:
         return [Path(f"/proc/{pid}/cmdline").read_text().split("\0") for pid in self.pids[role]]
 

@@ -7,6 +7,7 @@ import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.sizing.ProcessSizing;
+import dev.stator.deploy.sizing.YoungGeneration;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.Watchdog;
@@ -54,6 +55,7 @@ final class RoleProcess implements AutoCloseable {
     this.environment = environment;
     this.audit = closing.add(new ProcessAudit(settings, environment)); // first, so it closes last
     this.securityDirectory = settings.find(SharedSettings.SECURITY_DIR).orElse(null);
+    closing.add(YoungGeneration.watch());
     var supported = ClusterVersion.supported();
     Gauge.build(
             "stator_supported_version_oldest", "Oldest cluster version that this process supports")

@@ -16,6 +16,8 @@ final class JvmOptions {
   private static final Pattern COLLECTOR =
       Pattern.compile("-XX:(\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)|-UseSerial)GC");
 
+  private static final long INITIAL_YOUNG_MIB = 24;
+
   private JvmOptions() {}
 
   /**
@@ -44,8 +46,14 @@ final class JvmOptions {
       if (kind == ServerKind.STORAGE_NODE || kind == ServerKind.ROUTER) {
         // Requests must end before a young collection: with 20 MB, it took a tenth of the CPU.
         long youngMib = Math.min(heapMib / 4, Math.clamp(heapMib / 8, 64, 128));
-        options.add("-Xmn" + youngMib + "m");
-        initialMib = youngMib + 64;
+        long initialYoungMib = Math.min(youngMib, INITIAL_YOUNG_MIB);
+        options.add("-XX:NewSize=" + initialYoungMib + "m");
+        options.add("-XX:MaxNewSize=" + youngMib + "m");
+        // The old generation starts at the young one's full size: see YoungGeneration.
+        options.add("-XX:NewRatio=1");
+        initialMib = initialYoungMib + youngMib;
+        // Class loading would otherwise cause full collections, and so grow the young generation.
+        options.add("-XX:MetaspaceSize=128m");
       }
     }
     // The heap starts small, so that a process only occupies memory that it has needed.

@@ -16,6 +16,12 @@ import java.util.List;
  * starts. It delays every start, so it loads neither the roles nor a library.
  */
 final class LauncherOptions {
+  /**
+   * Up to this size, a process regularly returns the memory that the JIT compiler and RocksDB have
+   * freed. That locks each malloc arena, for a time that grows with the arena.
+   */
+  private static final long TRIMMED_MIB_MAX = 4_096;
+
   private LauncherOptions() {}
 
   public static void main(String[] arguments) {
@@ -40,8 +46,23 @@ final class LauncherOptions {
     if (kind != ServerKind.CONTROL_PLANE) {
       words.addAll(SpeedOptions.of(machine.cores(), SpeedOptions.hugePageMode()));
     }
+    if (plan.totalMib() <= TRIMMED_MIB_MAX) {
+      words.add("-XX:TrimNativeHeapInterval=10000");
+    }
+    if (sharesAotCache(arguments, environment)) {
+      words.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
+    }
     words.addFirst(Long.toString(mallocArenas(plan, machine)));
     return words;
+  }
+
+  /**
+   * The servers of a cluster on one machine share half of the AOT cache's pages if they map it at a
+   * fixed address. A secure server keeps the random address, which makes exploits harder.
+   */
+  private static boolean sharesAotCache(List<String> arguments, Environment environment) {
+    return environment.parentCommand().isPresent()
+        && arguments.stream().noneMatch(argument -> argument.startsWith("--security-dir"));
   }
 
   /** glibc would use eight for each core, and each keeps the memory that RocksDB frees in it. */

@@ -2,6 +2,7 @@ package dev.stator.deploy.sizing;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.support.sizing.Machine;
@@ -47,11 +48,11 @@ class LauncherOptionsTest {
       delimiter = '|',
       textBlock =
           """
-          2g  | ''                                   | -Xmx512m -XX:+UseSerialGC -Xmn64m -Xms128m
+          2g  | ''                                   | -Xmx512m -XX:+UseSerialGC -XX:NewSize=24m -XX:MaxNewSize=64m -Xms88m
           32g | ''                                   | -Xmx8192m -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -Xms128m
-          32g | -Xmx256m                             | -Xmx256m -XX:+UseSerialGC -Xmn64m -Xms128m
-          2g  | -Xmx1g -XX:MaxHeapSize=96M           | -Xmx96m -XX:+UseSerialGC -Xmn24m -Xms88m
-          2g  | -Xms1g                               | -Xmx1024m -XX:+UseSerialGC -Xmn128m -Xms192m
+          32g | -Xmx256m                             | -Xmx256m -XX:+UseSerialGC -XX:NewSize=24m -XX:MaxNewSize=64m -Xms88m
+          2g  | -Xmx1g -XX:MaxHeapSize=96M           | -Xmx96m -XX:+UseSerialGC -XX:NewSize=24m -XX:MaxNewSize=24m -Xms48m
+          2g  | -Xms1g                               | -Xmx1024m -XX:+UseSerialGC -XX:NewSize=24m -XX:MaxNewSize=128m -Xms152m
           2g  | -Xmx4g -XX:-UseSerialGC -XX:+UseG1GC | -Xmx4096m -Xms128m
           32g | -XX:+UseZGC                          | -Xmx8192m -Xms128m
           """)
@@ -60,7 +61,23 @@ class LauncherOptionsTest {
     var options = options("storage-node --memory " + memory);
     assertEquals(
         List.of(expected.split(" ")),
-        options.stream().filter(option -> !option.matches(".*(Direct|HugePages).*")).toList());
+        options.stream().filter(option -> option.matches("-Xm.*|.*(GC|NewSize).*")).toList());
+  }
+
+  @Test
+  void onlySmallProcessesTrimTheNativeHeap() {
+    String trim = "-XX:TrimNativeHeapInterval=10000";
+    assertTrue(options("storage-node --memory 4g").contains(trim));
+    assertFalse(options("storage-node --memory 5g").contains(trim));
+  }
+
+  @Test
+  void onlyOpenServersOfOneMachineMapTheAotCacheAtAFixedAddress() {
+    String fixed = "-XX:ArchiveRelocationMode=0";
+    assertFalse(options("router").contains(fixed));
+    variables.put("STATOR_PARENT_COMMAND", "cluster");
+    assertTrue(options("router").contains(fixed));
+    assertFalse(options("router --security-dir keys").contains(fixed));
   }
 
   @ParameterizedTest
