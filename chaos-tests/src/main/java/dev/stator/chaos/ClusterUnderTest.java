@@ -17,14 +17,18 @@ import dev.stator.rpc.health.ClusterSnapshot;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
+import java.net.Proxy;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -131,6 +135,28 @@ final class ClusterUnderTest implements AutoCloseable {
   private URI router(int number) {
     var plain = driver.reach(topology.routerNames().get(number), Topology.HTTP_PORT);
     return security.directory() == null ? plain : URI.create("https://" + plain.getAuthority());
+  }
+
+  /**
+   * Returns the transactions that the routers of an open cluster have committed since they started,
+   * by protocol.
+   */
+  Map<String, Long> transactionCommits() throws IOException {
+    var counter = Pattern.compile("transaction_commits_total.*protocol=\"(\\w+)\".*} (\\S+)");
+    var commits = new TreeMap<String, Long>();
+    for (int i = 0; i < topology.routers(); i++) {
+      var connection = router(i).resolve("/metrics").toURL().openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(10_000);
+      connection.setReadTimeout(10_000);
+      try (var metrics = connection.getInputStream()) {
+        counter
+            .matcher(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+            .results()
+            .forEach(each ->
+                commits.merge(each.group(1), (long) Double.parseDouble(each.group(2)), Long::sum));
+      }
+    }
+    return commits;
   }
 
   /** Waits until every router writes and reads. */

@@ -149,6 +149,17 @@ final class Scenario implements AutoCloseable {
       reshaper.stop();
       clients.stop();
     }
+    if (!options.secure()) {
+      reportProtocols();
+    }
+  }
+
+  private void reportProtocols() {
+    try {
+      runLog.say("transactions since the routers last started: " + cluster.transactionCommits());
+    } catch (IOException e) {
+      runLog.say("the routers' metrics cannot be read: " + e);
+    }
   }
 
   /** Lets clients and jobs continue on a slow machine until there is enough work for a verdict. */

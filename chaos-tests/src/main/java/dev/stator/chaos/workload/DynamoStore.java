@@ -242,9 +242,13 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
     return tables.get(tableOf(key, tables.size()));
   }
 
-  /** Which of {@code tables} tables holds {@code key}. */
+  /**
+   * Returns which of {@code tables} tables holds {@code key}. Keys with the same text before a
+   * colon share a table.
+   */
   public static int tableOf(String key, int tables) {
-    return Math.floorMod(key.hashCode(), tables);
+    int colon = key.indexOf(':');
+    return Math.floorMod((colon < 0 ? key : key.substring(0, colon)).hashCode(), tables);
   }
 
   /** The key of its item, as the cluster encodes it. */

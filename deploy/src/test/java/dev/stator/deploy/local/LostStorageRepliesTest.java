@@ -13,6 +13,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryPlan;
+import dev.stator.model.transaction.TransactionId;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.RepairIndex;
@@ -35,7 +36,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Work on storage nodes takes effect once, and succeeds, when each first reply is lost. */
@@ -51,6 +54,9 @@ class LostStorageRepliesTest extends LostRepliesFixture {
     "transaction.decide",
     "transaction.finish",
     "transaction.complete",
+    "transaction.execute",
+    "transaction.claim",
+    "transaction.release",
     "DataTaskService/RunTask",
     "load_rows",
     "feed.add",
@@ -63,11 +69,7 @@ class LostStorageRepliesTest extends LostRepliesFixture {
         "PutItem",
         "{'TableName':'Items','Item':{'id':{'S':'a'}},'ConditionExpression':'attribute_not_exists(id)'}");
     cluster.call("UpdateItem", increment("a"));
-    cluster.call(
-        "TransactWriteItems",
-        "{'TransactItems':[{'Update':%s},{'Update':%s}]}"
-            .formatted(increment("a"), increment("b")));
-    awaitLoss("transaction.complete");
+    transactInEachProtocol(cluster);
 
     String arn =
         cluster
@@ -77,14 +79,50 @@ class LostStorageRepliesTest extends LostRepliesFixture {
     cluster.call("RestoreTableFromBackup", "{" + arn + ",'TargetTableName':'Restored'}");
     cluster.awaitActive("Restored");
     for (String table : List.of("Items", "Restored")) {
-      cluster.assertCounter(table, "a", 2);
-      cluster.assertCounter(table, "b", 1);
+      cluster.assertCounter(table, "a", 4);
+      cluster.assertCounter(table, "b", 3);
     }
     assertContains(cluster.call("DescribeBackup", "{" + arn + "}"), "'ItemCount':2");
     assertEquals(
         1,
         Pattern.compile("BackupArn").matcher(cluster.call("ListBackups", "{}")).results().count());
     awaitLoss("feed.remove");
+  }
+
+  private void transactInEachProtocol(TcpCluster cluster) throws Exception {
+    var table = cluster.table();
+    long items = partitionOf(cluster, cluster.rowKey("a")).partitionId();
+    var tokens =
+        IntStream.range(0, 100)
+            .mapToObj(n -> "token" + n)
+            .collect(
+                Collectors.partitioningBy(token -> {
+                  var key = TransactionId.ledgerKey(table.account(), table.region(), token);
+                  return partitionOf(cluster, key).partitionId() == items;
+                }));
+    String request =
+        "{'ClientRequestToken':'%%s','TransactItems':[{'Update':%s},{'Update':%s}%%s]}"
+            .formatted(increment("a"), increment("b"));
+    String remote = tokens.get(false).getFirst();
+    cluster.call("TransactWriteItems", request.formatted(remote, ""));
+    cluster.call("TransactWriteItems", request.formatted(tokens.get(true).getFirst(), ""));
+
+    String check =
+        ",{'ConditionCheck':{'TableName':'Items','Key':{'id':{'S':'%s'}},'ConditionExpression':'v %s :v','ExpressionAttributeValues':{':v':{'S':'%s'}}}}";
+    assertContains(
+        cluster.attempt(
+            "TransactWriteItems",
+            request.formatted(tokens.get(false).getLast(), check.formatted("c", "=", "x"))),
+        "[None, None, ConditionalCheckFailed]");
+    awaitLoss("transaction.release");
+
+    // These values do not fit into one command, so the transaction needs two-phase commit.
+    String large =
+        Stream.of("c", "d", "e")
+            .map(id -> check.formatted(id, "<>", "x".repeat(360_000)))
+            .collect(Collectors.joining());
+    cluster.call("TransactWriteItems", request.formatted("large", large));
+    awaitLoss("transaction.complete");
   }
 
   @Test

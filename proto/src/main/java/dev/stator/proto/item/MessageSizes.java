@@ -68,6 +68,7 @@ public final class MessageSizes {
               ? 0
               : elements(commit.locks())
                   + commit.locks().stream().mapToLong(lock -> lock.rowKey().length()).sum();
+      case Outcome.Claimed(var claim) -> claim.decision().ledgerKey().length();
       case Outcome.Rejected rejected -> rejected.message().length();
       case Outcome.Moved _, Outcome.Expired _, Outcome.Stale _, Outcome.Done _ -> 0;
     };

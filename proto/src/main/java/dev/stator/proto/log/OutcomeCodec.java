@@ -57,6 +57,8 @@ public final class OutcomeCodec {
         message.setDecided(
             commit == null ? decided : decided.setCommit(TransactionCodec.toMessage(commit)));
       }
+      case Outcome.Claimed(var claim) ->
+          message.setDone(true).setClaim(TransactionCodec.toMessage(claim));
       case Outcome.Done() -> message.setDone(true);
       case Outcome.Stale(var why) -> message.setStale(why);
     }
@@ -114,7 +116,10 @@ public final class OutcomeCodec {
               message.getDecided().hasCommit()
                   ? TransactionCodec.fromMessage(message.getDecided().getCommit())
                   : null);
-      case DONE -> new Outcome.Done();
+      case DONE ->
+          message.hasClaim()
+              ? new Outcome.Claimed(TransactionCodec.fromMessage(message.getClaim()))
+              : new Outcome.Done();
       case STALE -> new Outcome.Stale(message.getStale());
       case OUTCOME_NOT_SET -> throw UnreadableMessageException.unknownKind("outcome");
     };

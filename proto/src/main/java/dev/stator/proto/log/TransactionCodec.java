@@ -2,10 +2,12 @@ package dev.stator.proto.log;
 
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TokenClaim;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.wire.CommitRecordMessage;
 import dev.stator.proto.wire.LockRefMessage;
+import dev.stator.proto.wire.TokenClaimMessage;
 import dev.stator.proto.wire.TransactionCommandMessage;
 import java.util.List;
 
@@ -42,6 +44,18 @@ public final class TransactionCodec {
                       .setCommitVersion(commitVersion))
               .build();
       case TransactionCommand.Complete(var id) -> header(id).setComplete(true).build();
+      case TransactionCommand.Execute(var id, var notAfter, var fingerprint, var writes) -> {
+        var execute =
+            TransactionCommandMessage.Execute.newBuilder().setFingerprint(Wire.string(fingerprint));
+        writes.forEach(write -> execute.addWrites(CommandCodec.toMessage(write)));
+        yield header(id).setNotAfterMillis(notAfter).setExecute(execute).build();
+      }
+      case TransactionCommand.Claim(var ledgerKey, var claim) ->
+          TransactionCommandMessage.newBuilder()
+              .setLedgerKey(Wire.string(ledgerKey))
+              .setClaim(toMessage(claim))
+              .build();
+      case TransactionCommand.Release(var id) -> header(id).setRelease(true).build();
       case TransactionCommand.ExpireLedger(var keys) ->
           TransactionCommandMessage.newBuilder()
               .setExpireLedger(
@@ -74,6 +88,16 @@ public final class TransactionCodec {
               fromMessages(message.getFinish().getLocksList()),
               message.getFinish().getCommitVersion());
       case COMPLETE -> new TransactionCommand.Complete(id);
+      case EXECUTE ->
+          new TransactionCommand.Execute(
+              id,
+              message.getNotAfterMillis(),
+              Wire.bytes(message.getExecute().getFingerprint()),
+              message.getExecute().getWritesList().stream()
+                  .map(CommandCodec::fromMessage)
+                  .toList());
+      case CLAIM -> new TransactionCommand.Claim(id.ledgerKey(), fromMessage(message.getClaim()));
+      case RELEASE -> new TransactionCommand.Release(id);
       case EXPIRE_LEDGER ->
           new TransactionCommand.ExpireLedger(
               message.getExpireLedger().getLedgerKeysList().stream().map(Wire::bytes).toList());
@@ -96,6 +120,20 @@ public final class TransactionCodec {
         Wire.bytes(message.getFingerprint()),
         message.getItemSizesList(),
         fromMessages(message.getLocksList()));
+  }
+
+  static TokenClaimMessage toMessage(TokenClaim claim) {
+    return TokenClaimMessage.newBuilder()
+        .setDecisionKey(Wire.string(claim.decision().ledgerKey()))
+        .setAttempt(claim.decision().attempt())
+        .setNotAfterMillis(claim.notAfterMillis())
+        .build();
+  }
+
+  static TokenClaim fromMessage(TokenClaimMessage message) {
+    return new TokenClaim(
+        new TransactionId(Wire.bytes(message.getDecisionKey()), message.getAttempt()),
+        message.getNotAfterMillis());
   }
 
   private static TransactionCommandMessage.Builder header(TransactionId id) {

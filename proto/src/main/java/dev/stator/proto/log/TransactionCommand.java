@@ -3,6 +3,7 @@ package dev.stator.proto.log;
 import dev.stator.model.Bytes;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TokenClaim;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.ItemWrite;
 import java.util.List;
@@ -13,15 +14,18 @@ import org.jspecify.annotations.Nullable;
  * without a request ID.
  */
 public sealed interface TransactionCommand extends LogCommand.Body {
+  /** The cluster version that added Execute, Claim and Release. */
+  int EXECUTE_VERSION = 3;
+
   @Override
   default int minSemanticsVersion() {
     return 2;
   }
 
-  /** Every command but a prepare ends a transaction that holds locks. */
+  /** Only the commands that evaluate writes do. A full disk must not keep locks or tokens held. */
   @Override
   default boolean addsData() {
-    return this instanceof Prepare;
+    return this instanceof Prepare || this instanceof Execute;
   }
 
   /**
@@ -40,8 +44,8 @@ public sealed interface TransactionCommand extends LogCommand.Body {
 
   /**
    * Has the ledger decide an attempt. The first such command of an attempt wins. The outcome is
-   * Decided, or Expired for a commit that is so late that the ledger may have forgotten the
-   * attempt.
+   * Decided, Claimed, or Expired for a commit that is so late that the ledger may have forgotten
+   * the attempt.
    *
    * @param commit null to abort
    */
@@ -75,6 +79,59 @@ public sealed interface TransactionCommand extends LogCommand.Body {
     @Override
     public boolean background() {
       return true;
+    }
+  }
+
+  /**
+   * Decides an attempt and applies all its writes or none, without locks. The outcome is one of:
+   *
+   * <ul>
+   *   <li>Each with only Applied: the attempt has committed. A duplicate gets the same outcome.
+   *   <li>Each with only Moved: it is aborted, because one command cannot write these items.
+   *   <li>Any other Each: it is aborted for these reasons.
+   *   <li>Decided or Claimed: it is aborted, and its writes were not evaluated.
+   *   <li>Expired: this copy had no effect.
+   * </ul>
+   *
+   * @param fingerprint a hash of the request, which a replay of the token must match
+   */
+  record Execute(TransactionId id, long notAfterMillis, Bytes fingerprint, List<ItemWrite> writes)
+      implements TransactionCommand {
+    public Execute {
+      writes = List.copyOf(writes);
+    }
+
+    /**
+     * Whether its items and its ledger row belong to one table. An encrypted cluster requires this,
+     * because a replay without that table's key must not change the results of other tables.
+     */
+    public boolean isOfOneTable() {
+      return id.hasPrefix()
+          && writes.stream().allMatch(write -> write.tableId() == writes.getFirst().tableId());
+    }
+
+    @Override
+    public int minSemanticsVersion() {
+      return EXECUTE_VERSION;
+    }
+  }
+
+  /**
+   * Claims a token that is neither committed nor claimed. The outcome is Decided for a committed
+   * token, and otherwise Claimed with the claim that the ledger now holds.
+   */
+  record Claim(Bytes ledgerKey, TokenClaim claim) implements TransactionCommand {
+    @Override
+    public int minSemanticsVersion() {
+      return EXECUTE_VERSION;
+    }
+  }
+
+  /** Removes the claim of an attempt, which must be unable to commit. */
+  record Release(TransactionId id) implements TransactionCommand {
+    @Override
+    public int minSemanticsVersion() {
+      return EXECUTE_VERSION;
     }
   }
 

@@ -30,6 +30,7 @@ import dev.stator.model.table.ReplicaIdentity;
 import dev.stator.model.table.StreamView;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TokenClaim;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
@@ -107,6 +108,11 @@ class LogCommandGoldenTest {
     check("transaction finish", new TransactionCommand.Finish(id, locks));
     check("transaction finish with a commit version", new TransactionCommand.Finish(id, locks, 77));
     check("transaction complete", new TransactionCommand.Complete(id));
+    check(
+        "transaction execute",
+        new TransactionCommand.Execute(id, 3, DIGEST, write(new Operation.Check()).writes()));
+    check("transaction claim", new TransactionCommand.Claim(DIGEST, new TokenClaim(id, 3)));
+    check("transaction release", new TransactionCommand.Release(id));
     check("expire ledger", new TransactionCommand.ExpireLedger(List.of(START)));
   }
 

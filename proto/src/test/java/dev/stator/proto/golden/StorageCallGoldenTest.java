@@ -22,6 +22,8 @@ import dev.stator.model.stream.ShardId;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.LockRef;
 import dev.stator.model.transaction.Observation;
+import dev.stator.model.transaction.TokenClaim;
+import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.CallBatchCodec;
@@ -128,6 +130,7 @@ class StorageCallGoldenTest {
         "committed",
         new Outcome.Decided(
             new CommitRecord(1, VALUE, List.of(2), List.of(new LockRef(START, 3)))));
+    check("claimed", new Outcome.Claimed(new TokenClaim(new TransactionId(START, 1), 2)));
     golden.requireEveryCaseOf(Outcome.class);
     golden.verify();
   }

@@ -74,7 +74,7 @@ public final class LsiFeature implements PartitionFeature {
         mutation.sizeAfter()
             - mutation.sizeBefore()
             + deltas.stream().mapToLong(delta -> delta.growth().bytes()).sum();
-    long bytesAfter = collectionBytes(sizeKey) + growth;
+    long bytesAfter = collectionBytes(sizeKey) + plan.addCollectionGrowth(sizeKey, growth);
     // A collection that is already too large may still shrink.
     if (growth > 0 && bytesAfter > collectionBytesMax && mutation.cause().isRefusable()) {
       plan.refuse(Refusals.COLLECTION_TOO_LARGE);

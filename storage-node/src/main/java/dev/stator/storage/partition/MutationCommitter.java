@@ -7,6 +7,8 @@ import dev.stator.storage.row.RowFormat;
 import dev.stator.storage.table.StoredCount;
 import dev.stator.storage.table.TableCounters;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one path by which an item changes. It writes the item, its count and every feature's rows
@@ -23,7 +25,17 @@ public final class MutationCommitter {
 
   /** Asks every feature what the change would do. Writes nothing. */
   public MutationPlan plan(Mutation mutation, ApplyContext entry) {
-    var plan = new MutationPlan();
+    return plan(mutation, null, entry);
+  }
+
+  /**
+   * Plans one of several changes that will be applied together.
+   *
+   * @param collectionGrowth shared by their plans, so that a collection's limit counts all of them
+   */
+  public MutationPlan plan(
+      Mutation mutation, @Nullable Map<Bytes, Long> collectionGrowth, ApplyContext entry) {
+    var plan = new MutationPlan(collectionGrowth);
     for (var feature : features) {
       feature.onMutation(mutation, plan, entry);
     }

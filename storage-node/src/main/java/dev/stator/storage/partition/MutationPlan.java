@@ -1,5 +1,6 @@
 package dev.stator.storage.partition;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.global.Stamp;
 import dev.stator.model.index.IndexDelta;
 import dev.stator.model.table.IndexCount;
@@ -7,6 +8,7 @@ import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the features add to a {@link Mutation}: further writes, what they cost, or a refusal. */
@@ -18,7 +20,19 @@ public final class MutationPlan {
   private long collectionBytes;
   private @Nullable Stamp stamp;
 
-  MutationPlan() {}
+  private final @Nullable Map<Bytes, Long> collectionGrowth;
+
+  MutationPlan(@Nullable Map<Bytes, Long> collectionGrowth) {
+    this.collectionGrowth = collectionGrowth;
+  }
+
+  /**
+   * Adds the change's growth of an item collection, and returns the total of the changes that are
+   * planned together with it.
+   */
+  public long addCollectionGrowth(Bytes collection, long bytes) {
+    return collectionGrowth == null ? bytes : collectionGrowth.merge(collection, bytes, Long::sum);
+  }
 
   /** Adds a step that runs after the item is written, unless a feature refuses the change. */
   public void write(Runnable step) {

@@ -20,7 +20,11 @@ public final class OrderResults {
 
   public static OrderResult of(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Done(), Outcome.Applied _, Outcome.Each _, Outcome.Decided _ ->
+      case Outcome.Done(),
+          Outcome.Applied _,
+          Outcome.Each _,
+          Outcome.Decided _,
+          Outcome.Claimed _ ->
           new OrderResult.Done();
       case Outcome.Rejected(var _, var message) -> new OrderResult.Refused(message);
       case Outcome.ConditionFailed _ -> new OrderResult.Refused("The condition failed");

@@ -48,6 +48,11 @@ final class PartitionWrites {
           "The storage node has not loaded the table's encryption key. Run `stator keys status` to"
               + " see the state of the keys.");
 
+  /** For a router whose map does not show yet that the cluster is encrypted. */
+  private static final StorageReply NEEDS_TWO_PHASE_COMMIT =
+      new StorageReply.Written(
+          new Outcome.Stale("An encrypted partition executes transactions of one table only."));
+
   final WriteAdmission admission = new WriteAdmission(COMMANDS_WAITING_MAX, BYTES_WAITING_MAX);
   final WriteGate gate;
 
@@ -84,6 +89,11 @@ final class PartitionWrites {
     var body = decoded.body();
     if (state.encrypts() && needsMissingKey(body)) {
       return CompletableFuture.completedFuture(refusedByLeader(MISSING_KEY));
+    }
+    if (state.encrypts()
+        && body instanceof TransactionCommand.Execute execute
+        && !execute.isOfOneTable()) {
+      return CompletableFuture.completedFuture(NEEDS_TWO_PHASE_COMMIT);
     }
     if (body.background()) {
       return derived(command);
@@ -125,6 +135,7 @@ final class PartitionWrites {
     return switch (command.body()) {
       case LogCommand.WriteItem _ -> command.notAfterMillis();
       case TransactionCommand.Decide decide when decide.commit() != null -> decide.notAfterMillis();
+      case TransactionCommand.Execute execute -> execute.notAfterMillis();
       default -> 0;
     };
   }

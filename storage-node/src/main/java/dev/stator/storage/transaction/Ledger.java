@@ -2,16 +2,20 @@ package dev.stator.storage.transaction;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.log.OutcomeCodec;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.storage.partition.ApplyContext;
 import dev.stator.storage.row.StoredLong;
 import dev.stator.storage.store.PartitionStore;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +73,64 @@ final class Ledger {
         && entry.clockMillis() - command.notAfterMillis() > LATE_COMMIT_MILLIS) {
       return new Outcome.Expired(entry.clockMillis());
     }
-    return new Outcome.Decided(
-        update(key, entry, row -> row.decide(command, entry.clockMillis())).commit());
+    return update(key, entry, row -> row.decide(command, entry.clockMillis())).answer();
+  }
+
+  /**
+   * Decides an Execute whose ledger key is in the range.
+   *
+   * @param writes applies all writes or none, and returns Each. Any other outcome leaves the
+   *     attempt undecided
+   */
+  Outcome execute(
+      TransactionCommand.Execute command, ApplyContext entry, Supplier<Outcome> writes) {
+    var key = command.id().ledgerKey();
+    long attempt = command.id().attempt();
+    var stored = read(key);
+    var row = withoutExpired(stored, entry);
+    if (row.hasCommitted(attempt) && !row.outcomes().isEmpty()) {
+      return OutcomeCodec.decode(row.outcomes());
+    }
+    if (entry.clockMillis() > command.notAfterMillis()) {
+      return new Outcome.Expired(entry.clockMillis());
+    }
+    if (!row.mayCommit(attempt)) {
+      write(key, stored, row.abort(attempt, command.notAfterMillis()), entry);
+      return row.answer();
+    }
+    var result = writes.get();
+    if (!(result instanceof Outcome.Each each)) {
+      return result;
+    }
+    var itemSizes = new ArrayList<Integer>(each.outcomes().size());
+    for (var outcome : each.outcomes()) {
+      if (!(outcome instanceof Outcome.Applied applied)) {
+        write(key, stored, row.abort(attempt, command.notAfterMillis()), entry);
+        return each;
+      }
+      itemSizes.add(applied.sizeAfter());
+    }
+    var commit = new CommitRecord(attempt, command.fingerprint(), itemSizes, List.of());
+    var outcomes = Bytes.wrap(OutcomeCodec.encode(each));
+    write(key, stored, row.executed(commit, outcomes, entry.clockMillis()), entry);
+    return each;
+  }
+
+  Outcome claim(TransactionCommand.Claim command, ApplyContext entry) {
+    if (!entry.range().contains(command.ledgerKey())) {
+      return entry.moved();
+    }
+    return update(
+            command.ledgerKey(), entry, row -> row.claim(command.claim(), entry.clockMillis()))
+        .answer();
+  }
+
+  Outcome release(TransactionId id, ApplyContext entry) {
+    if (!entry.range().contains(id.ledgerKey())) {
+      return entry.moved();
+    }
+    update(id.ledgerKey(), entry, row -> row.release(id.attempt()));
+    return new Outcome.Done();
   }
 
   Outcome complete(TransactionId id, ApplyContext entry) {
@@ -88,15 +148,24 @@ final class Ledger {
 
   /** Changes a row, after removing what has expired in it. */
   private LedgerRow update(Bytes key, ApplyContext entry, UnaryOperator<LedgerRow> change) {
+    var before = read(key);
+    var after = change.apply(withoutExpired(before, entry));
+    write(key, before, after, entry);
+    return after;
+  }
+
+  private LedgerRow read(Bytes key) {
     byte[] value = rows.get(key);
-    var before = value == null ? LedgerRow.EMPTY : LedgerRow.decode(value);
-    var after =
-        change.apply(
-            entry.clockJumpedWithin(LedgerRow.TOKEN_MILLIS)
-                ? before
-                : before.at(entry.clockMillis()));
+    return value == null ? LedgerRow.EMPTY : LedgerRow.decode(value);
+  }
+
+  private static LedgerRow withoutExpired(LedgerRow row, ApplyContext entry) {
+    return entry.clockJumpedWithin(row.lifetimeMillis()) ? row : row.at(entry.clockMillis());
+  }
+
+  private void write(Bytes key, LedgerRow before, LedgerRow after, ApplyContext entry) {
     if (after.equals(before)) {
-      return after;
+      return;
     }
     if (after.equals(LedgerRow.EMPTY)) {
       rows.delete(key, entry);
@@ -106,7 +175,6 @@ final class Ledger {
       rows.put(key, after.encode(), entry);
     }
     trackIncomplete(key, before.incompleteAttempt(), after.incompleteAttempt(), entry);
-    return after;
   }
 
   private void trackIncomplete(

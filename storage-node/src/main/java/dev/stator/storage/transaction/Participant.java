@@ -5,6 +5,7 @@ import dev.stator.model.error.ErrorCode;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Decision;
 import dev.stator.model.write.ItemDecider;
 import dev.stator.model.write.ItemWrite;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -97,22 +99,13 @@ final class Participant {
   }
 
   private Outcome prepare(TransactionCommand.Prepare prepare, ItemWrite write, ApplyContext entry) {
+    var refusal = refusal(prepare.id(), write);
+    if (refusal != null) {
+      return refusal;
+    }
     var key = write.rowKey();
-    var table = tables.get(write.tableId());
-    if (table == null) {
-      return Refusals.NO_SUCH_TABLE;
-    }
-    if (!Keyspace.isOf(table, key)) {
-      return Refusals.KEY_OF_ANOTHER_TABLE;
-    }
-    if (!tables.access().isAccessible(table.tableId())) {
-      return Refusals.TABLE_INACCESSIBLE;
-    }
+    var table = tableOf(write);
     var holder = locks.holder(key);
-    if (holder != null && !holder.id().equals(prepare.id())) {
-      conflicts.increment();
-      return holder.id().ledgerKey().equals(prepare.id().ledgerKey()) ? SAME_TOKEN : CONFLICT;
-    }
     // Later versions leave this limit to the leader, because it counts the locks of all tables.
     if (holder == null
         && entry.semanticsVersion() < KeylessReplay.SINCE_VERSION
@@ -126,16 +119,55 @@ final class Participant {
     if (holder != null) {
       return check(table, key, before, locks.read(key), entry);
     }
+    return decide(
+        table,
+        write,
+        before,
+        (effect, item) -> lock(prepare, table, key, before, effect, item, entry));
+  }
+
+  /** Returns why an attempt cannot read the item of a write, or null. */
+  @Nullable Outcome refusal(TransactionId id, ItemWrite write) {
+    var table = tables.get(write.tableId());
+    if (table == null) {
+      return Refusals.NO_SUCH_TABLE;
+    }
+    if (!Keyspace.isOf(table, write.rowKey())) {
+      return Refusals.KEY_OF_ANOTHER_TABLE;
+    }
+    if (!tables.access().isAccessible(table.tableId())) {
+      return Refusals.TABLE_INACCESSIBLE;
+    }
+    var holder = locks.holder(write.rowKey());
+    if (holder != null && !holder.id().equals(id)) {
+      conflicts.increment();
+      return holder.id().tokenKey().equals(id.tokenKey()) ? SAME_TOKEN : CONFLICT;
+    }
+    return null;
+  }
+
+  /** Returns the table of a write that has no {@link #refusal}. */
+  TableSchema tableOf(ItemWrite write) {
+    return Objects.requireNonNull(tables.get(write.tableId()));
+  }
+
+  /**
+   * Evaluates a write's condition and update.
+   *
+   * @param accepted receives the effect and the new image of a write that has no objection
+   */
+  static Outcome decide(
+      TableSchema table,
+      ItemWrite write,
+      @Nullable Row before,
+      BiFunction<StoredLock.Effect, Bytes, Outcome> accepted) {
     var item = before == null ? null : before.item();
     return switch (ItemDecider.decide(table, write, item)) {
-      case Decision.Put(var after) ->
-          lock(prepare, table, key, before, StoredLock.Effect.PUT, after, entry);
-      case Decision.Remove() ->
-          lock(prepare, table, key, before, StoredLock.Effect.DELETE, Bytes.EMPTY, entry);
+      case Decision.Put(var after) -> accepted.apply(StoredLock.Effect.PUT, after);
+      case Decision.Remove() -> accepted.apply(StoredLock.Effect.DELETE, Bytes.EMPTY);
       case Decision.Unchanged() when ItemDecider.needsStamp(table, write, item) ->
-          lock(prepare, table, key, before, StoredLock.Effect.RESTAMP, Bytes.EMPTY, entry);
-      case Decision.Unchanged() ->
-          lock(prepare, table, key, before, StoredLock.Effect.NONE, Bytes.EMPTY, entry);
+          accepted.apply(StoredLock.Effect.RESTAMP, Bytes.EMPTY);
+      case Decision.Unchanged() -> accepted.apply(StoredLock.Effect.NONE, Bytes.EMPTY);
       case Decision.ConditionFailed() ->
           new Outcome.ConditionFailed(
               write.returns().onConditionFailure() ? item : null,
@@ -168,7 +200,8 @@ final class Participant {
     if (!entry.budget().tryCharge(key, lock.item().length())) {
       return Refusals.ENTRY_FULL;
     }
-    var mutation = mutation(table, key, before, lock, Mutation.Cause.CLIENT, entry);
+    var mutation =
+        mutation(table, key, before, lock.effect(), lock.item(), Mutation.Cause.CLIENT, entry);
     var plan = mutations.plan(mutation, entry);
     return Objects.requireNonNullElseGet(
         plan.refusal(),
@@ -207,16 +240,19 @@ final class Participant {
     if (!tables.access().isAccessible(table.tableId())) {
       return Refusals.TABLE_INACCESSIBLE; // the lock stays, and recovery finishes it later
     }
-    var mutation = mutation(table, key, entry.row(key), lock, Mutation.Cause.TRANSACTION, entry);
+    var mutation =
+        mutation(
+            table,
+            key,
+            entry.row(key),
+            lock.effect(),
+            lock.item(),
+            Mutation.Cause.TRANSACTION,
+            entry);
     if (finish.commitVersion() != 0) {
       mutation = mutation.committedAt(finish.commitVersion());
     }
-    // Admission cannot weigh a Finish, so the copies in indexes and the stream count against the
-    // entry's limit.
-    boolean recorded =
-        table.stream() != null || features.recordedImages(table.tableId()) != RecordedImages.NONE;
-    long copies = 1L + table.indexes().size() + (recorded ? 1 : 0);
-    if (!entry.budget().tryCharge(key, copies * (mutation.sizeBefore() + mutation.sizeAfter()))) {
+    if (!entry.budget().tryCharge(key, bytesWithCopies(mutation))) {
       return Refusals.ENTRY_FULL;
     }
     locks.unlock(key, entry);
@@ -227,17 +263,30 @@ final class Participant {
         null, null, mutation.sizeBefore(), mutation.sizeAfter(), mutation.version());
   }
 
-  private static Mutation mutation(
+  /**
+   * Admission cannot weigh the changes of a transaction, so their copies in indexes and the stream
+   * count against the entry's limit.
+   */
+  long bytesWithCopies(Mutation mutation) {
+    var table = mutation.table();
+    boolean recorded =
+        table.stream() != null || features.recordedImages(table.tableId()) != RecordedImages.NONE;
+    long copies = 1L + table.indexes().size() + (recorded ? 1 : 0);
+    return copies * (mutation.sizeBefore() + mutation.sizeAfter());
+  }
+
+  static Mutation mutation(
       TableSchema table,
       Bytes key,
       @Nullable Row before,
-      StoredLock lock,
+      StoredLock.Effect effect,
+      Bytes item,
       Mutation.Cause cause,
       ApplyContext entry) {
-    return switch (lock.effect()) {
+    return switch (effect) {
       case NONE -> Mutation.unchanged(table, key, before);
       case RESTAMP -> Mutation.restamp(table, key, before, cause, entry);
-      case PUT -> Mutation.put(table, key, before, lock.item(), cause, entry);
+      case PUT -> Mutation.put(table, key, before, item, cause, entry);
       case DELETE -> Mutation.delete(table, key, before, cause, entry);
     };
   }

@@ -84,6 +84,18 @@ public final class TransactionFeature implements LockUsage {
         CommandSpec.of(
             TransactionCommand.ExpireLedger.class,
             (_, expire, entry) -> ledger.expire(expire.ledgerKeys(), entry)));
+    commands.add(
+        CommandSpec.of(
+                TransactionCommand.Execute.class,
+                new ExecuteApplier(participant, core.mutations(), ledger)::apply)
+            .readingRows(execute -> execute.writes().stream().map(ItemWrite::rowKey).toList()));
+    commands.add(
+        CommandSpec.of(
+            TransactionCommand.Claim.class, (_, claim, entry) -> ledger.claim(claim, entry)));
+    commands.add(
+        CommandSpec.of(
+            TransactionCommand.Release.class,
+            (_, release, entry) -> ledger.release(release.id(), entry)));
     commands.intercept(LogCommand.WriteItem.class, this::rejectIfLocked);
     commands.atEntryEnd(_ -> {
       locks.endEntry();

@@ -2,23 +2,34 @@ package dev.stator.storage.encryption;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.stream.SequenceNumber;
+import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.TransactionCommand;
+import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.storage.Features;
+import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.GlobalSongs;
 import dev.stator.storage.fixture.TestKeys;
+import dev.stator.storage.fixture.TestLog;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.gsi.GsiChange;
 import dev.stator.storage.gsi.GsiQueue;
 import dev.stator.storage.gsi.GsiQueueKey;
 import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.row.RowFamily;
+import dev.stator.storage.serving.CallResources;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.store.resources.StoreSizes;
 import dev.stator.storage.stream.FeedRows;
@@ -32,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +58,37 @@ class KeylessReplayTest {
   void aReplayWithoutAKeyGivesOtherTablesTheirOriginalResults() throws Exception {
     for (int run = 0; run < Tier.choose(2, 40); run++) {
       compare(Seeds.get() + run);
+    }
+  }
+
+  @Test
+  void anEncryptedPartitionProposesNoExecuteThatAnotherTableDependsOn() throws Exception {
+    try (var resources = resources(new TestKeys(SharedPartitionHistory.tableIds()));
+        var replica = TestReplica.make(root, resources)) {
+      new SharedPartitionHistory(replica, new Random(0)).createTables(ClusterVersion.LATEST);
+      var partition =
+          Features.STANDARD.partition(
+              TestReplica.ID,
+              new TestLog(replica),
+              replica.current(),
+              CallResources.on(Runnable::run, new MemoryAccount(1 << 20)),
+              _ -> null);
+      var delete = new ItemWrite.Operation.Delete();
+      var lost = Commands.write(SharedPartitionHistory.LOST, "a", delete, null);
+      var kept = Commands.write(SharedPartitionHistory.KEPT.getFirst(), "a", delete, null);
+      var token = new TransactionId(TransactionId.ledgerKey("a", "r", "token"), 1);
+      BiFunction<TransactionId, List<ItemWrite>, Outcome> execute =
+          (id, writes) -> {
+            var body =
+                new TransactionCommand.Execute(id, replica.nowMillis + 1_000, Bytes.EMPTY, writes);
+            var call =
+                new StorageCall.Write(TestReplica.ID, CommandCodec.encode(LogCommand.of(body)));
+            return ((StorageReply.Written) partition.call(call).join()).outcome();
+          };
+      var besideItem = token.withPrefix(lost.rowKey());
+      assertInstanceOf(Outcome.Stale.class, execute.apply(token, List.of(lost)));
+      assertInstanceOf(Outcome.Stale.class, execute.apply(besideItem, List.of(lost, kept)));
+      assertInstanceOf(Outcome.Each.class, execute.apply(besideItem, List.of(lost)));
     }
   }
 
@@ -127,7 +170,11 @@ class KeylessReplayTest {
           });
       view.visit(
           TransactionRows.LEDGER,
-          (key, value) -> rows.put("ledger " + Bytes.wrap(key), Bytes.wrap(value)));
+          (key, value) -> {
+            if (Keyspace.sliceId(RowFamily.suffix(key)) != LOST) {
+              rows.put("ledger " + Bytes.wrap(key), Bytes.wrap(value));
+            }
+          });
       for (var shard : StreamRows.shards(store).values()) {
         if (shard.tableId() != LOST) {
           rows.put("shard " + shard.id(), shard);

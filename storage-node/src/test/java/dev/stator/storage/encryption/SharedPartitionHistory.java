@@ -14,6 +14,7 @@ import dev.stator.model.table.StreamView;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TokenClaim;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
@@ -184,7 +185,7 @@ final class SharedPartitionHistory {
     int tableId = table.tableId();
     String id = someId();
     var row = Commands.row(table, id);
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(16)) {
       case 0 -> new LogCommand.Expire(shuffledTables().stream().map(this::someExpiry).toList());
       case 1 -> {
         // A load never meets other writes of its keys.
@@ -203,6 +204,18 @@ final class SharedPartitionHistory {
       case 5 -> new FeedCommand.Limit(2_000 + random.nextInt(10_000), 0);
       case 6 ->
           new LogCommand.IndexesShipped(indexSender.cursor.index(), indexSender.cursor.ordinal());
+      case 7, 8, 9 ->
+          new TransactionCommand.Execute(
+              reusedTokenId().withPrefix(row),
+              Long.MAX_VALUE,
+              Bytes.EMPTY,
+              List.of(someWrite(table, id), someWrite(table, "second" + id)));
+      case 10 -> {
+        var token = reusedTokenId();
+        continuations.add(new TransactionCommand.Release(token));
+        yield new TransactionCommand.Claim(
+            token.ledgerKey(), new TokenClaim(token.withPrefix(row), Long.MAX_VALUE));
+      }
       default ->
           new TransactionCommand.Prepare(
               transactionId(),
@@ -268,6 +281,12 @@ final class SharedPartitionHistory {
 
   private TransactionId transactionId() {
     return new TransactionId(TransactionId.ledgerKey("a", "r", "token" + nextId++), 1);
+  }
+
+  /** Returns a new attempt with one of a few tokens, which all tables use. */
+  private TransactionId reusedTokenId() {
+    return new TransactionId(
+        TransactionId.ledgerKey("a", "r", "shared" + random.nextInt(VALUES)), nextId++);
   }
 
   private LogCommand.Expiring someExpiry(TableSchema table) {

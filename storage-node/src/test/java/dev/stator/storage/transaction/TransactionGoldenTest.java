@@ -3,6 +3,7 @@ package dev.stator.storage.transaction;
 import dev.stator.model.Bytes;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TokenClaim;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.testing.GoldenBytes;
 import java.io.IOException;
@@ -33,6 +34,17 @@ class TransactionGoldenTest {
     golden.check(
         "complete",
         new LedgerRow(List.of(), commit.withLocks(List.of()), 8),
+        LedgerRow::encode,
+        LedgerRow::decode);
+    golden.check(
+        "executed",
+        new LedgerRow(aborts, commit.withLocks(List.of()), 8, Bytes.utf8("outcomes"), null),
+        LedgerRow::encode,
+        LedgerRow::decode);
+    var claim = new TokenClaim(new TransactionId(ledgerKey, 1).withPrefix(Bytes.utf8("item")), 2);
+    golden.check(
+        "claimed",
+        new LedgerRow(aborts, null, 0, Bytes.EMPTY, new LedgerRow.StoredClaim(claim, 9)),
         LedgerRow::encode,
         LedgerRow::decode);
     golden.verify();

@@ -166,9 +166,15 @@ class RecoveryDuringJobsTest {
             .findFirst()
             .orElseThrow();
     var ids = halves.lower.stream().limit(2).collect(Collectors.toSet());
+    // These conditions do not fit into one command, so the transaction needs two-phase commit.
+    String condition =
+        "`ConditionExpression`:`v <> :a AND v <> :b`,`ExpressionAttributeValues`:{`:a`:{`S`:`%1$s`},`:b`:{`S`:`%1$s`}}"
+            .formatted("x".repeat(300_000));
     String deletes =
         ids.stream()
-            .map("{`Delete`:{`TableName`:`Ledger`,`Key`:{`id`:{`S`:`%s`}}}}"::formatted)
+            .map(id ->
+                "{`Delete`:{`TableName`:`Ledger`,`Key`:{`id`:{`S`:`%s`}},%s}}"
+                    .formatted(id, condition))
             .collect(Collectors.joining(","));
     restartWithout(halves.right, "n1", "n2", "n3");
     client.await("the items serve", () -> fixture.ids("Ledger", 0).equals(halves.lower));

@@ -6,6 +6,9 @@ import dev.stator.chaos.check.transaction.Operation;
 import dev.stator.chaos.check.transaction.TransactionCall;
 import dev.stator.chaos.check.transaction.TransactionCall.Result;
 import dev.stator.coordination.transaction.ReadValidation;
+import dev.stator.coordination.transaction.SinglePartitionCoordinator;
+import dev.stator.coordination.transaction.Step;
+import dev.stator.coordination.transaction.StepFunction;
 import dev.stator.coordination.transaction.TransactionResult;
 import dev.stator.coordination.transaction.WriteCoordinator;
 import dev.stator.coordination.transaction.WriteTransaction;
@@ -18,14 +21,19 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.transaction.TransactionCalls;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Does the router's part of each operation, with the real coordinator and read validation. */
 final class OperationRunner {
   private static final long DEADLINE_MILLIS = 1_000;
   private static final int CRASH_PERCENT = 3;
   private static final int ONE_IN_TEMPORARY_TABLE = 3;
+  private static final int ONE_FROM_EARLIER_RELEASE = 6;
+  private static final int ONE_ALWAYS_CLAIMS = 6;
 
   private final EventLoop loop;
   private final SimulatedTables tables;
@@ -51,8 +59,11 @@ final class OperationRunner {
               true,
               router,
               end,
-              first -> {
+              (first, onePartition) -> {
                 if (first.size() == 1) {
+                  then.accept(validate(read, first, first));
+                } else if (onePartition && bug.isSnapshotOfOnePartition(first)) {
+                  loop.count("snapshot in one round");
                   then.accept(validate(read, first, first));
                 } else {
                   observe(
@@ -60,7 +71,7 @@ final class OperationRunner {
                       false,
                       router,
                       end,
-                      second -> then.accept(validate(read, first, second)));
+                      (second, _) -> then.accept(validate(read, first, second)));
                 }
               });
     }
@@ -70,7 +81,7 @@ final class OperationRunner {
     var writes = new ArrayList<ItemWrite>();
     transact.actions().forEach(action -> writes.add(SimulatedTables.write(action)));
     if (loop.random().nextInt(ONE_IN_TEMPORARY_TABLE) == 0) {
-      writes.add(tables.temporaryWrite());
+      writes.add(loop.random().nextBoolean() ? 0 : writes.size(), tables.temporaryWrite());
     }
     long attempt = loop.random().nextLong();
     var id =
@@ -84,12 +95,41 @@ final class OperationRunner {
             loop.wallMillis() + DEADLINE_MILLIS,
             writes);
     coordinators.run(
-        new WriteCoordinator(transaction, router),
+        coordinator(transaction, router),
         router,
         result -> {
           result.ifPresent(known -> loop.count("result " + known.getClass().getSimpleName()));
           end.accept(result.map(OperationRunner::resultOf).orElse(Result.UNKNOWN));
         });
+  }
+
+  /** Mixes the protocols, so that they race for one token. */
+  private StepFunction<TransactionResult> coordinator(
+      WriteTransaction transaction, SimulatedRouter router) {
+    if (loop.random().nextInt(ONE_FROM_EARLIER_RELEASE) == 0) {
+      return new EarlierRelease(new WriteCoordinator(transaction, router));
+    }
+    var single =
+        SinglePartitionCoordinator.of(
+            transaction,
+            transaction.notAfterMillis(),
+            loop.random().nextInt(ONE_ALWAYS_CLAIMS) == 0,
+            router);
+    return single != null ? single : new WriteCoordinator(transaction, router);
+  }
+
+  /** A coordinator that does not know claims, and so decodes them as Done. */
+  private record EarlierRelease(WriteCoordinator real) implements StepFunction<TransactionResult> {
+    @Override
+    public Step<TransactionResult> start() {
+      return real.start();
+    }
+
+    @Override
+    public Step<TransactionResult> next(List<? extends @Nullable Outcome> outcomes) {
+      return real.next(
+          outcomes.getFirst() instanceof Outcome.Claimed ? List.of(new Outcome.Done()) : outcomes);
+    }
   }
 
   private static Result resultOf(TransactionResult result) {
@@ -134,19 +174,22 @@ final class OperationRunner {
       boolean withItems,
       SimulatedRouter router,
       Consumer<Result> end,
-      Consumer<List<Observation>> then) {
+      BiConsumer<List<Observation>, Boolean> then) {
+    var asked = new HashSet<Long>();
     var rowKeys = read.keys().stream().map(SimulatedTables::rowKey).toList();
     router.<Observation>callAll(
         rowKeys,
         i ->
-            (partition, responder) ->
-                responder.respond(
-                    TransactionCalls.observe(partition.state(), rowKeys.get(i), withItems)),
+            (partition, responder) -> {
+              asked.add(partition.id());
+              responder.respond(
+                  TransactionCalls.observe(partition.state(), rowKeys.get(i), withItems));
+            },
         round -> {
           if (round.contains(null)) {
             end.accept(Result.FAILED);
           } else {
-            then.accept(List.copyOf(round));
+            then.accept(List.copyOf(round), asked.size() == 1);
           }
         });
   }

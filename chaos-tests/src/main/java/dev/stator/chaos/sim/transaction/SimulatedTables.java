@@ -2,6 +2,7 @@ package dev.stator.chaos.sim.transaction;
 
 import dev.stator.chaos.check.transaction.Action;
 import dev.stator.chaos.check.transaction.ItemValue;
+import dev.stator.chaos.workload.DynamoStore;
 import dev.stator.model.Bytes;
 import dev.stator.model.expression.AttributePath;
 import dev.stator.model.expression.Condition;
@@ -199,7 +200,7 @@ final class SimulatedTables {
   }
 
   private static TableSchema tableOf(String key) {
-    return TABLES.get(Math.floorMod(key.hashCode(), TABLES.size()));
+    return TABLES.get(DynamoStore.tableOf(key, TABLES.size()));
   }
 
   private static Bytes keyItem(String key) {

@@ -1,6 +1,7 @@
 package dev.stator.chaos.sim.transaction;
 
 import dev.stator.chaos.planted.ForwardingFeature;
+import dev.stator.coordination.transaction.ReadValidation;
 import dev.stator.coordination.transaction.Recovery;
 import dev.stator.coordination.transaction.Step;
 import dev.stator.coordination.transaction.StepFunction;
@@ -18,6 +19,7 @@ import dev.stator.storage.partition.PartitionCore;
 import dev.stator.storage.partition.PartitionFeature;
 import dev.stator.storage.partition.SplitHooks;
 import dev.stator.storage.range.StoredChild;
+import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreBatch;
 import dev.stator.storage.transaction.StoredLock;
@@ -54,12 +56,36 @@ enum TransactionBug {
   READ_NOT_VALIDATED,
 
   /** Each attempt has its own ledger row. */
-  TOKEN_IGNORED;
+  TOKEN_IGNORED,
+
+  /** An Execute that is cancelled still applies the writes that had no objection. */
+  PARTIAL_EXECUTE,
+
+  /** A delayed duplicate of an aborted Execute is evaluated again. */
+  ABORTED_EXECUTE_REPEATED,
+
+  /** The ledger grants a claim without storing it. */
+  CLAIM_NOT_STORED,
+
+  /** An attempt that meets a claim only reads the claimant's decision, and does not abort it. */
+  CLAIMANT_NOT_ABORTED,
+
+  /** The claim of an attempt that has committed is released. */
+  COMMITTED_CLAIM_RELEASED,
+
+  /** A two-phase commit is granted although the token is claimed. */
+  CLAIM_IGNORED_BY_COMMIT,
+
+  /** The child of a split starts without ledger rows. */
+  LEDGER_LOST_IN_SPLIT,
+
+  /** A read of one partition accepts locked items, and items that changed during its one round. */
+  ONE_ROUND_READ_NOT_VALIDATED;
 
   Features features() {
     return switch (this) {
-      case LOCK_LOST_IN_SPLIT ->
-          ForwardingFeature.decorate(Features.STANDARD, "transaction", ChildWithoutLocks::new);
+      case LOCK_LOST_IN_SPLIT -> childWithout(TransactionRows.LOCK);
+      case LEDGER_LOST_IN_SPLIT -> childWithout(TransactionRows.LEDGER, TransactionRows.INCOMPLETE);
       case LOCK_LOST_IN_MERGE ->
           intercepting((_, commands) ->
               commands.intercept(
@@ -90,7 +116,14 @@ enum TransactionBug {
                         ? new Outcome.Each(List.of(core.itemWrites().apply(write, entry)))
                         : next.apply(command, entry);
                   }));
-      case NONE, PARTIAL_COMMIT, READ_NOT_VALIDATED, TOKEN_IGNORED -> Features.STANDARD;
+      case PARTIAL_EXECUTE -> intercepting(ExecuteBugs::partialExecute);
+      case ABORTED_EXECUTE_REPEATED -> intercepting(ExecuteBugs::abortedExecuteRepeated);
+      case CLAIM_NOT_STORED -> intercepting(ExecuteBugs::claimNotStored);
+      case CLAIMANT_NOT_ABORTED -> intercepting(ExecuteBugs::claimantNotAborted);
+      case COMMITTED_CLAIM_RELEASED -> intercepting(ExecuteBugs::committedClaimReleased);
+      case CLAIM_IGNORED_BY_COMMIT -> intercepting(ExecuteBugs::claimIgnoredByCommit);
+      case NONE, PARTIAL_COMMIT, READ_NOT_VALIDATED, TOKEN_IGNORED, ONE_ROUND_READ_NOT_VALIDATED ->
+          Features.STANDARD;
     };
   }
 
@@ -100,6 +133,15 @@ enum TransactionBug {
 
   List<Observation> secondRound(List<Observation> first, List<Observation> second) {
     return this == READ_NOT_VALIDATED ? first : second;
+  }
+
+  boolean isSnapshotOfOnePartition(List<Observation> round) {
+    return this == ONE_ROUND_READ_NOT_VALIDATED || ReadValidation.isSnapshotOfOnePartition(round);
+  }
+
+  private static Features childWithout(RowFamily... families) {
+    return ForwardingFeature.decorate(
+        Features.STANDARD, "transaction", real -> new ChildWithoutRows(real, List.of(families)));
   }
 
   String token(String token, long attempt) {
@@ -144,9 +186,12 @@ enum TransactionBug {
     }
   }
 
-  private static final class ChildWithoutLocks extends ForwardingFeature {
-    ChildWithoutLocks(PartitionFeature real) {
+  private static final class ChildWithoutRows extends ForwardingFeature {
+    private final List<RowFamily> families;
+
+    ChildWithoutRows(PartitionFeature real, List<RowFamily> families) {
       super(real);
+      this.families = families;
     }
 
     @Override
@@ -161,8 +206,7 @@ enum TransactionBug {
         @Override
         public void onChildBootstrap(PartitionStore base, StoredChild child, StoreBatch batch) {
           real.onChildBootstrap(base, child, batch);
-          batch.deleteRange(
-              TransactionRows.LOCK, TransactionRows.LOCK.key(), TransactionRows.LOCK.end());
+          families.forEach(family -> batch.deleteRange(family, family.key(), family.end()));
         }
 
         @Override

@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
  *
  * <p>Each operation stays within one small group of keys, so that clients collide. The group is
  * replaced after a number of operations, which keeps items small and spreads them over the
- * partitions.
+ * partitions. Half of a group's keys share a table, and in every second group all do. Transactions
+ * within one partition therefore race with two-phase commits for the same items and tokens.
  */
 public abstract class TransactionWorkload {
   private final String name;
@@ -73,7 +74,7 @@ public abstract class TransactionWorkload {
 
   private List<String> group(int group) {
     return IntStream.range(0, keysPerGroup)
-        .mapToObj(key -> name + "-" + group + "-" + key)
+        .mapToObj(key -> name + "-" + group + (group % 2 == 1 || key % 2 == 0 ? ":" : "-") + key)
         .toList();
   }
 

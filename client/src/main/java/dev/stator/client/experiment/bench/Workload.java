@@ -40,9 +40,14 @@ record Workload(Work generator, @Nullable Ledger ledger) {
     long firstSequence = System.currentTimeMillis() * WRITES_PER_MILLI_MAX % SEQUENCE_MAX;
     var transactions = plan.transactions();
     if (transactions != null) {
+      var partitions =
+          transactions.placement() == TransactionSettings.Placement.ANY
+              ? null
+              : TablePartitions.read(settings.routers(), settings.template().table());
       var work =
           new TransactWork(
-              transactionKeys(plan, transactions, settings),
+              transactionKeys(plan, transactions, partitions),
+              partitions,
               plan.connections(),
               plan.traffic().seed(),
               firstSequence);
@@ -98,13 +103,9 @@ record Workload(Work generator, @Nullable Ledger ledger) {
   }
 
   private static TransactionKeys transactionKeys(
-      BenchPlan plan, TransactionSettings transactions, DriverSettings settings)
-      throws InterruptedException {
-    LongUnaryOperator partitionOfKey = key -> 0;
-    if (transactions.placement() != TransactionSettings.Placement.ANY) {
-      var partitions = TablePartitions.read(settings.routers(), settings.template().table());
-      partitionOfKey = key -> partitions.partitionId(RequestTemplate.partitionKey(key));
-    }
+      BenchPlan plan, TransactionSettings transactions, @Nullable TablePartitions partitions) {
+    LongUnaryOperator partitionOfKey =
+        key -> partitions == null ? 0 : partitions.partitionId(RequestTemplate.partitionKey(key));
     return new TransactionKeys(
         transactions, Math.toIntExact(plan.table().keys()), plan.connections(), partitionOfKey);
   }

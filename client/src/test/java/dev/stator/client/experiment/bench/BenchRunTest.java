@@ -164,6 +164,8 @@ class BenchRunTest {
         "transact --items=101",
         "transact --contention=NaN",
         "transact --placement=x",
+        "transact --token-placement=x",
+        "transact --token-placement=same --placement=any",
         "transact --rows=10",
         "transact --distribution=hot",
         "transact --items=100 --size=100000",

@@ -8,7 +8,6 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCodec;
 import dev.stator.proto.log.TransactionCommand;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -145,7 +144,7 @@ final class LockAcquisition {
     for (var outcome : outcomes) {
       switch (outcome) {
         case null -> {
-          return new TransactionResult.Aborted("A partition did not answer in time.");
+          return TransactionResult.Aborted.NO_ANSWER;
         }
         case Outcome.Rejected rejected
             when rejected.error() == ErrorCode.TRANSACTION_IN_PROGRESS -> {
@@ -155,18 +154,16 @@ final class LockAcquisition {
         case Outcome.Stale(var why) -> {
           return new TransactionResult.Aborted(why);
         }
-        case Outcome.Expired(var clockMillis) when clockMillis != 0 -> {
-          return new TransactionResult.Aborted(
-              "The transaction's deadline has passed: a partition's clock shows %s. If that time is wrong, run 'stator doctor'."
-                  .formatted(Instant.ofEpochMilli(clockMillis)));
+        case Outcome.Expired(var clockMillis) -> {
+          return TransactionResult.Aborted.expired(clockMillis);
         }
         default -> {
-          return new TransactionResult.Aborted("The transaction's deadline has passed.");
+          return TransactionResult.Aborted.expired(0);
         }
       }
     }
     return outcomes.length > 0 && locked().size() == outcomes.length
-        ? new TransactionResult.Aborted("The transaction took too long and was aborted.")
+        ? TransactionResult.Aborted.BY_LEDGER
         : new TransactionResult.Cancelled(known);
   }
 }

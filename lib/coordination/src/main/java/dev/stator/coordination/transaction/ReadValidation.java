@@ -16,8 +16,17 @@ public final class ReadValidation {
   private ReadValidation() {}
 
   /**
-   * Returns the positions of the items that conflict with a write. For a single item, both lists
-   * can be the same round.
+   * Whether one round of observations from one partition needs no second round. They share a clock,
+   * so if no item changed after the earliest observation, all had these values at that moment.
+   */
+  public static boolean isSnapshotOfOnePartition(List<Observation> round) {
+    long earliest = round.stream().mapToLong(Observation::asOf).min().orElse(0);
+    return round.stream().allMatch(seen -> !seen.locked() && seen.changedAt() <= earliest);
+  }
+
+  /**
+   * Returns the positions of the items that conflict with a write. For a single item or a snapshot
+   * of one partition, both lists can be the same round.
    */
   public static List<Integer> conflicts(List<Observation> first, List<Observation> second) {
     return IntStream.range(0, first.size())

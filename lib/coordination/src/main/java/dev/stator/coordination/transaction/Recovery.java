@@ -4,7 +4,6 @@ import dev.stator.model.Bytes;
 import dev.stator.model.transaction.LockRef;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Outcome;
-import dev.stator.proto.log.TransactionCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +33,7 @@ public final class Recovery implements StepFunction<Boolean> {
 
   @Override
   public Step<Boolean> start() {
-    return new Step.Send<>(
-        List.of(
-            new Request(
-                open.id.ledgerKey(),
-                new TransactionCommand.Decide(open.id, open.notAfterMillis, null))));
+    return new Step.Send<>(List.of(AttemptSteps.abort(open.id, open.notAfterMillis)));
   }
 
   @Override
@@ -46,11 +41,14 @@ public final class Recovery implements StepFunction<Boolean> {
     var current = release;
     if (current != null) {
       current.accept(outcomes);
-    } else if (outcomes.getFirst() instanceof Outcome.Decided(var winner)) {
+    } else if (outcomes.getFirst() instanceof Outcome.Decided
+        || outcomes.getFirst() instanceof Outcome.Claimed) {
       // A lock that exists after its attempt is complete comes from a duplicate prepare, and is
       // discarded too.
       var locks =
-          winner != null && winner.attempt() == open.id.attempt()
+          outcomes.getFirst() instanceof Outcome.Decided(var winner)
+                  && winner != null
+                  && winner.attempt() == open.id.attempt()
               ? winner.locks()
               : List.<LockRef>of();
       completes = !locks.isEmpty();

@@ -1,6 +1,7 @@
 package dev.stator.coordination.transaction;
 
 import dev.stator.model.write.Outcome;
+import java.time.Instant;
 import java.util.List;
 
 /** The result of one attempt at a write transaction. */
@@ -27,10 +28,25 @@ public sealed interface TransactionResult {
   record InProgress() implements TransactionResult {}
 
   /**
-   * Nothing was written, because the attempt was too slow or a partition is not upgraded yet. A new
-   * attempt may succeed.
+   * Nothing was written, because the attempt was too slow, met another attempt with its token, or
+   * needs a partition that is not upgraded yet. A new attempt may succeed.
    */
-  record Aborted(String why) implements TransactionResult {}
+  record Aborted(String why) implements TransactionResult {
+    static final Aborted NO_ANSWER = new Aborted("A partition did not answer in time.");
+    static final Aborted BY_LEDGER =
+        new Aborted("The transaction took too long, or met another request with its token.");
+
+    /**
+     * @param clockMillis the clock of the partition that rejected the deadline, or 0 if not known
+     */
+    static Aborted expired(long clockMillis) {
+      return new Aborted(
+          clockMillis == 0
+              ? "The transaction's deadline has passed."
+              : "The transaction's deadline has passed: a partition's clock shows %s. If that time is wrong, run 'stator doctor'."
+                  .formatted(Instant.ofEpochMilli(clockMillis)));
+    }
+  }
 
   /** The transaction may commit or have committed. Only a retry with the same token can tell. */
   record Unknown() implements TransactionResult {}

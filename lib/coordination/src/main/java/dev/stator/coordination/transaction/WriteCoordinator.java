@@ -1,7 +1,6 @@
 package dev.stator.coordination.transaction;
 
 import dev.stator.model.transaction.CommitRecord;
-import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.TransactionCommand;
 import java.util.List;
@@ -68,21 +67,21 @@ import org.jspecify.annotations.Nullable;
  * learns in step 2 that an earlier attempt has committed. It then discards its own locks and, if
  * the two requests have the same fingerprint, finishes those of the earlier attempt.
  *
- * <p>Read transactions take no locks; see {@link ReadValidation}.
+ * <p>Items in one partition need no locks; see {@link SinglePartitionCoordinator}. The ledger
+ * aborts an attempt whose token such a transaction has claimed. Read transactions take no locks;
+ * see {@link ReadValidation}.
  */
 public final class WriteCoordinator implements StepFunction<TransactionResult> {
   private final WriteTransaction transaction;
   private final Partitioner partitioner;
   private final LockAcquisition locks;
-  private Function<List<? extends @Nullable Outcome>, Step<TransactionResult>> continuation =
-      _ -> {
-        throw new IllegalStateException("No request was sent");
-      };
+  private final AttemptSteps steps;
 
   public WriteCoordinator(WriteTransaction transaction, Partitioner partitioner) {
     this.transaction = transaction;
     this.partitioner = partitioner;
     this.locks = new LockAcquisition(transaction, partitioner);
+    this.steps = new AttemptSteps(transaction, partitioner);
   }
 
   @Override
@@ -92,13 +91,13 @@ public final class WriteCoordinator implements StepFunction<TransactionResult> {
 
   @Override
   public Step<TransactionResult> next(List<? extends @Nullable Outcome> outcomes) {
-    return continuation.apply(outcomes);
+    return steps.next(outcomes);
   }
 
   private Step<TransactionResult> prepare() {
     var requests = locks.requests();
     if (!requests.isEmpty()) {
-      return send(
+      return steps.send(
           requests,
           outcomes -> {
             locks.accept(outcomes);
@@ -113,87 +112,38 @@ public final class WriteCoordinator implements StepFunction<TransactionResult> {
     }
     return decide(
         commit,
-        winner ->
-            winner != null && winner.attempt() == commit.attempt()
-                ? finish(winner, new TransactionResult.Committed(locks.locked()))
-                : discardLocks(() -> afterAbort(winner)));
+        answer ->
+            answer instanceof Outcome.Decided(var winner)
+                    && winner != null
+                    && winner.attempt() == commit.attempt()
+                ? steps.finish(winner, new TransactionResult.Committed(locks.locked()))
+                : discardLocks(() -> afterAbort(answer)));
   }
 
   private Step<TransactionResult> decide(
-      @Nullable CommitRecord commit,
-      Function<@Nullable CommitRecord, Step<TransactionResult>> then) {
+      @Nullable CommitRecord commit, Function<Outcome, Step<TransactionResult>> then) {
     var request =
         new Request(
             transaction.id().ledgerKey(),
             new TransactionCommand.Decide(transaction.id(), transaction.notAfterMillis(), commit));
-    return send(
-        List.of(request),
-        outcomes ->
-            switch (outcomes.getFirst()) {
-              case Outcome.Decided(var winner) -> then.apply(winner);
+    return steps.send(
+        request,
+        answer ->
+            switch (answer) {
+              case Outcome.Decided _, Outcome.Claimed _ -> then.apply(answer);
               // The ledger's partition is not upgraded yet. A duplicate may still commit later, so
               // the locks are left to recovery.
               case Outcome.Stale(var why) when commit == null ->
-                  end(new TransactionResult.Aborted(why));
-              case null, default -> end(new TransactionResult.Unknown());
+                  AttemptSteps.end(new TransactionResult.Aborted(why));
+              case null, default -> AttemptSteps.end(new TransactionResult.Unknown());
             });
   }
 
-  /**
-   * Continues after the ledger has refused this attempt, with the attempt that has committed the
-   * token, if any.
-   */
-  private Step<TransactionResult> afterAbort(@Nullable CommitRecord winner) {
-    if (winner == null) {
-      return end(locks.failure());
-    }
-    return winner.fingerprint().equals(transaction.fingerprint())
-        ? finish(winner, new TransactionResult.Replayed(winner.itemSizes()))
-        : end(new TransactionResult.FingerprintMismatch());
-  }
-
-  private Step<TransactionResult> finish(CommitRecord winner, TransactionResult result) {
-    if (winner.locks().isEmpty()) {
-      return end(result);
-    }
-    var release =
-        new LockRelease(
-            new TransactionId(transaction.id().ledgerKey(), winner.attempt()),
-            winner.locks(),
-            partitioner);
-    return release(
-        release,
-        () ->
-            release.failed()
-                ? end(new TransactionResult.Unknown())
-                : new Step.Return<>(result, List.of(release.completion())));
+  private Step<TransactionResult> afterAbort(Outcome answer) {
+    return steps.afterAbort(answer, locks.failure());
   }
 
   private Step<TransactionResult> discardLocks(Supplier<Step<TransactionResult>> then) {
-    return release(new LockRelease(transaction.id(), locks.discards(), partitioner), then);
-  }
-
-  private Step<TransactionResult> release(
-      LockRelease release, Supplier<Step<TransactionResult>> then) {
-    var requests = release.requests();
-    return requests.isEmpty()
-        ? then.get()
-        : send(
-            requests,
-            outcomes -> {
-              release.accept(outcomes);
-              return release(release, then);
-            });
-  }
-
-  private Step<TransactionResult> send(
-      List<Request> requests,
-      Function<List<? extends @Nullable Outcome>, Step<TransactionResult>> then) {
-    continuation = then;
-    return new Step.Send<>(requests);
-  }
-
-  private static Step<TransactionResult> end(TransactionResult result) {
-    return new Step.Return<>(result, List.of());
+    return steps.unlock(new LockRelease(transaction.id(), locks.discards(), partitioner), then);
   }
 }

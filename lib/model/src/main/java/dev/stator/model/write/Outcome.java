@@ -3,6 +3,7 @@ package dev.stator.model.write;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.transaction.CommitRecord;
+import dev.stator.model.transaction.TokenClaim;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -90,4 +91,10 @@ public sealed interface Outcome {
    * @param commit null if no attempt has committed the token
    */
   record Decided(@Nullable CommitRecord commit) implements Outcome {}
+
+  /**
+   * An attempt has claimed the token, and another ledger row tells whether it has committed. Any
+   * other attempt that gets this answer is aborted.
+   */
+  record Claimed(TokenClaim claim) implements Outcome {}
 }

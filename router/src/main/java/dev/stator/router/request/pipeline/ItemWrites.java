@@ -57,7 +57,8 @@ final class ItemWrites {
           Outcome.Stale _,
           Outcome.Done _,
           Outcome.Each _,
-          Outcome.Decided _ ->
+          Outcome.Decided _,
+          Outcome.Claimed _ ->
           throw unknownOutcome();
     };
   }

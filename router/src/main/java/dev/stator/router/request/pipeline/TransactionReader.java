@@ -38,14 +38,19 @@ final class TransactionReader {
     long deadlineNanos = client.deadlineNanos();
     var backoff = Backoff.ofMillis(2, 16);
     for (int attempt = 1; ; attempt++) {
-      var first =
+      var round =
           (attempt == 1 ? firstRound : client)
               .observe(rowKeys, Limits.TRANSACTION_BYTES_MAX + 1L, deadlineNanos, memory);
+      var first = round.observations();
       if (first.stream().mapToLong(Observation::size).sum() > Limits.TRANSACTION_BYTES_MAX) {
         throw RequestException.validation(
             "The aggregate size of the items in the transaction cannot exceed 4 MB");
       }
-      var second = parts.size() == 1 ? first : client.observe(rowKeys, 0, deadlineNanos, memory);
+      var second =
+          parts.size() == 1
+                  || (round.onePartition() && ReadValidation.isSnapshotOfOnePartition(first))
+              ? first
+              : client.observe(rowKeys, 0, deadlineNanos, memory).observations();
       var conflicts = ReadValidation.conflicts(first, second);
       if (conflicts.isEmpty()) {
         return new TransactResult.Completed<>(

@@ -1,6 +1,8 @@
 package dev.stator.router.request.pipeline;
 
 import dev.stator.coordination.transaction.Request;
+import dev.stator.coordination.transaction.SinglePartitionCoordinator;
+import dev.stator.coordination.transaction.StepFunction;
 import dev.stator.coordination.transaction.TransactionResult;
 import dev.stator.coordination.transaction.WriteCoordinator;
 import dev.stator.coordination.transaction.WriteTransaction;
@@ -32,10 +34,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one write transaction, with a {@link WriteCoordinator} for each attempt. Belongs to the
- * request's thread.
+ * Executes one write transaction, with a {@link WriteCoordinator} or a {@link
+ * SinglePartitionCoordinator} for each attempt. Belongs to the request's thread.
  */
 final class TransactionWriter {
+  /** How an attempt commits. */
+  enum Protocol {
+    ONE_ROUND,
+    TWO_ROUNDS,
+    TWO_PHASE
+  }
+
   /**
    * The fingerprints of requests without a client token. They record whether an SDK's first attempt
    * or its retry committed.
@@ -51,16 +60,18 @@ final class TransactionWriter {
   private final List<ItemWrite> writes;
   private final TransactPlan.@Nullable ClientToken token;
   private final BooleanSupplier commitCondition;
+  private final boolean needsLocks;
   private final long deadlineNanos;
   private boolean commitConditionFailed;
+  private Protocol protocol = Protocol.TWO_PHASE;
 
   /**
-   * Why the router could not send a Prepare or check the commit condition. The request fails with
-   * this error after its locks are discarded.
+   * Why the router could not send a Prepare or an Execute, or check the commit condition. The
+   * request fails with this error after its locks are discarded.
    */
   private @Nullable RequestException failure;
 
-  /** The error of the last Prepare that was throttled. */
+  /** The error of the last Prepare or Execute that was throttled. */
   private volatile @Nullable RequestException throttled;
 
   /**
@@ -79,11 +90,17 @@ final class TransactionWriter {
     this.writes = parts.stream().map(ItemWrites::itemWrite).toList();
     this.token = plan.token();
     this.commitCondition = commitCondition;
+    this.needsLocks = plan.expected() != null;
     this.deadlineNanos = client.deadlineNanos();
   }
 
   TransactResult<WriteResult.Applied> write() {
     return translate(token == null ? runWithoutToken() : run(token.text(), token.fingerprint()));
+  }
+
+  /** Returns the protocol that last evaluated the writes. */
+  Protocol protocol() {
+    return protocol;
   }
 
   /** Returns why a cancellation has throttling reasons, or null if a capacity limit caused them. */
@@ -155,15 +172,24 @@ final class TransactionWriter {
       writes.forEach(write -> client.requireRetryIsSafe(write.rowKey()));
     }
     var end =
-        new WriteCoordinator(new WriteTransaction(id, fingerprint, notAfterMillis, writes), client)
-            .run(this::send);
+        coordinator(new WriteTransaction(id, fingerprint, notAfterMillis, writes)).run(this::send);
     end.followUp().forEach(client::sendOnce);
     return end.result();
   }
 
+  private StepFunction<TransactionResult> coordinator(WriteTransaction transaction) {
+    var single = needsLocks ? null : client.singlePartitionCoordinator(transaction);
+    return single != null ? single : new WriteCoordinator(transaction, client);
+  }
+
   /** Sends the requests of one step, which all have the same kind of command. */
   private List<@Nullable Outcome> send(List<Request> requests) {
+    if (requests.getFirst().command() instanceof TransactionCommand.Execute execute) {
+      protocol = execute.id().hasPrefix() ? Protocol.TWO_ROUNDS : Protocol.ONE_ROUND;
+      return Collections.<@Nullable Outcome>singletonList(execute(requests.getFirst()));
+    }
     if (requests.getFirst().command() instanceof TransactionCommand.Prepare) {
+      protocol = Protocol.TWO_PHASE;
       try {
         return client.prepare(requests, deadlineNanos, memory, error -> throttled = error);
       } catch (RequestException e) {
@@ -183,6 +209,23 @@ final class TransactionWriter {
       }
     }
     return outcomes;
+  }
+
+  private @Nullable Outcome execute(Request request) {
+    Outcome outcome;
+    try {
+      outcome = client.execute(request, deadlineNanos, memory, error -> throttled = error);
+    } catch (RequestException e) {
+      failure = e;
+      return new Outcome.Decided(null); // Nothing was sent, so the attempt cannot commit.
+    }
+    if (outcome instanceof Outcome.Each(var each)
+        && each.stream().allMatch(Outcome.Applied.class::isInstance)) {
+      for (int i = 0; i < parts.size(); i++) {
+        client.finished(parts.get(i).table().schema(), parts.get(i).rowKey(), each.get(i));
+      }
+    }
+    return outcome;
   }
 
   private List<@Nullable Outcome> commit(TransactionCommand.Decide decide) {

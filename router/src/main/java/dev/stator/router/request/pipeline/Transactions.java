@@ -5,6 +5,7 @@ import dev.stator.model.write.SdkAttempt;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.history.RequestKind;
 import dev.stator.router.request.history.TrafficRecorder;
+import dev.stator.router.request.pipeline.TransactionWriter.Protocol;
 import dev.stator.router.request.plan.CancellationReason;
 import dev.stator.router.request.plan.DataPlan;
 import dev.stator.router.request.plan.DataResult;
@@ -16,12 +17,19 @@ import dev.stator.router.request.routing.StorageClient;
 import dev.stator.router.request.routing.TransactionClient;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Executes transactions and counts the reasons of their cancellations. Thread-safe. */
+/**
+ * Executes transactions and counts their commits and the reasons of their cancellations.
+ * Thread-safe.
+ */
 final class Transactions {
   private final StorageClient storage;
   private final CapacityLimiter limiter;
@@ -29,6 +37,7 @@ final class Transactions {
   private final TransactionReader reader;
   private final TrafficRecorder traffic;
   private final Counter cancellations;
+  private final Map<Protocol, Counter.Child> commits = new EnumMap<>(Protocol.class);
 
   Transactions(
       StorageClient storage,
@@ -50,6 +59,13 @@ final class Transactions {
             CancellationReason.Code.CONDITIONAL_CHECK_FAILED,
             CancellationReason.Code.TRANSACTION_CONFLICT)
         .forEach(code -> cancellations.labels(code.wireName()));
+    var byProtocol =
+        Counter.build("stator_router_transaction_commits", "Committed write transactions")
+            .labelNames("protocol")
+            .register(registry);
+    for (var protocol : Protocol.values()) {
+      commits.put(protocol, byProtocol.labels(protocol.name().toLowerCase(Locale.ROOT)));
+    }
   }
 
   TransactResult<GetPlan.Result> read(TransactPlan.Get plan, RequestContext request) {
@@ -92,6 +108,9 @@ final class Transactions {
             request,
             () -> expected == null || expected.matches(reads.apply(expected.read())));
     var result = capacity.charge(() -> writeAndCountOverload(plan, writer));
+    if (result instanceof TransactResult.Completed<WriteResult.Applied>(_, var wrote) && wrote) {
+      Objects.requireNonNull(commits.get(writer.protocol())).inc();
+    }
     request.kind(RequestKind.WRITE); // the read of an expected item has replaced it
     return record(plan.parts(), result, request);
   }

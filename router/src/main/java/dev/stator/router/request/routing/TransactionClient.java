@@ -2,7 +2,10 @@ package dev.stator.router.request.routing;
 
 import dev.stator.coordination.transaction.Partitioner;
 import dev.stator.coordination.transaction.Request;
+import dev.stator.coordination.transaction.SinglePartitionCoordinator;
+import dev.stator.coordination.transaction.WriteTransaction;
 import dev.stator.model.Bytes;
+import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.table.TableSchema;
@@ -18,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -57,6 +62,27 @@ public final class TransactionClient implements Partitioner {
               + VERSION
               + ". Upgrade every process of the cluster, then run 'stator upgrade finalize'.");
     }
+  }
+
+  /**
+   * Returns the coordinator that runs an attempt without locks, or null if it needs two-phase
+   * commit. On an encrypted cluster, its Execute must be {@linkplain
+   * TransactionCommand.Execute#isOfOneTable of one table}.
+   */
+  public @Nullable SinglePartitionCoordinator singlePartitionCoordinator(
+      WriteTransaction transaction) {
+    var image = client.map.get();
+    var writes = transaction.writes();
+    if (image.clusterVersion() < TransactionCommand.EXECUTE_VERSION || writes.isEmpty()) {
+      return null;
+    }
+    var first = writes.getFirst();
+    boolean encrypted = EncryptionState.isEnabled(image);
+    if (encrypted && writes.stream().anyMatch(write -> write.tableId() != first.tableId())) {
+      return null;
+    }
+    return SinglePartitionCoordinator.of(
+        transaction, client.notAfterMillis(first.rowKey()), /* alwaysClaim= */ encrypted, this);
   }
 
   @Override
@@ -147,9 +173,35 @@ public final class TransactionClient implements Partitioner {
   }
 
   /**
-   * Sends Decide or Finish commands. Other requests wait for the locks that these release, so they
-   * get at least half a request timeout after the deadline, are retried when throttled, and are
-   * never refused memory. An outcome is Expired only if no copy of its command can take effect.
+   * Sends an Execute command. The outcome is Rejected if the partition throttled it. It is
+   * Rejected, Expired or Stale only if no copy of the command can take effect.
+   *
+   * @param throttled receives the error behind a Rejected outcome
+   * @throws RequestException if there is no memory for the command, which was not sent
+   */
+  public @Nullable Outcome execute(
+      Request request,
+      long deadlineNanos,
+      RequestMemory memory,
+      Consumer<RequestException> throttled) {
+    var command = request.encode();
+    memory.use(command.length());
+    var loop = loop(request.routingKey(), true, deadlineNanos, memory);
+    var outcome = prepareOutcome(() -> loop.run(write(command), true), throttled);
+    memory.release(command.length());
+    client.learnClock(request.routingKey(), outcome);
+    boolean unrecorded =
+        outcome instanceof Outcome.Rejected
+            || outcome instanceof Outcome.Expired
+            || outcome instanceof Outcome.Stale;
+    return unrecorded && loop.mayHaveBeenApplied() ? null : outcome;
+  }
+
+  /**
+   * Sends the commands that evaluate no writes. Other requests wait for the locks that these
+   * release, so they get at least half a request timeout after the deadline, are retried when
+   * throttled, and are never refused memory. An outcome is Expired only if no copy of its command
+   * can take effect.
    */
   public List<@Nullable Outcome> resolve(
       List<Request> requests, long deadlineNanos, RequestMemory memory) {
@@ -186,8 +238,11 @@ public final class TransactionClient implements Partitioner {
           boolean learned = client.learnClock(request.routingKey(), outcome);
           return learned && !repeated && !firstLoop.mayHaveBeenApplied() ? outcome : null;
         }
-        // Stale means that the leader has not raised its partition to the cluster version yet.
-        if (!(outcome instanceof Outcome.Stale) || !backoff.pause(false)) {
+        // Stale means that the leader has not raised its partition to the cluster version yet. A
+        // Claim need not wait for that, because two-phase commit can replace it.
+        if (!(outcome instanceof Outcome.Stale)
+            || request.command() instanceof TransactionCommand.Claim
+            || !backoff.pause(false)) {
           return outcome;
         }
       } catch (RequestException e) {
@@ -217,12 +272,19 @@ public final class TransactionClient implements Partitioner {
   }
 
   /**
-   * In local mode, makes the next read of the table's global indexes wait for the outcome of a
-   * lock's Finish.
+   * In local mode, makes the next read of the table's global indexes wait for the outcome of an
+   * item in a Finish or an Execute.
    */
   public void finished(TableSchema schema, Bytes rowKey, Outcome outcome) {
     client.trackGsiWrite(schema, rowKey, outcome);
   }
+
+  /**
+   * The observations of one round, in the order of their keys.
+   *
+   * @param onePartition whether one partition made all of them
+   */
+  public record Round(List<Observation> observations, boolean onePartition) {}
 
   /**
    * Observes each key at its partition's leader.
@@ -231,14 +293,18 @@ public final class TransactionClient implements Partitioner {
    *     total. 0 requests none
    * @throws RequestException if a partition is overloaded or unavailable
    */
-  public List<Observation> observe(
+  public Round observe(
       List<Bytes> rowKeys, long itemBytesMax, long deadlineNanos, RequestMemory memory) {
     var received = new AtomicLong();
+    Set<Long> asked = ConcurrentHashMap.newKeySet();
     var calls = new ConcurrentCalls(client.timeouts);
     for (var key : rowKeys) {
       calls.start(
           loop(key, false, deadlineNanos, memory),
-          partitionId -> new StorageCall.Observe(partitionId, key, received.get() < itemBytesMax));
+          partitionId -> {
+            asked.add(partitionId);
+            return new StorageCall.Observe(partitionId, key, received.get() < itemBytesMax);
+          });
     }
     var observations = new Observation[rowKeys.size()];
     calls.await((i, reply) -> {
@@ -254,7 +320,7 @@ public final class TransactionClient implements Partitioner {
       received.addAndGet(observation.size());
       observations[i] = observation;
     });
-    return List.of(observations);
+    return new Round(List.of(observations), asked.size() == 1);
   }
 
   /** Returns a list of nulls, in which several threads can set distinct elements. */

@@ -173,8 +173,7 @@ class CachedReadsTest {
       }
       return new StorageReply.Written(
           switch (CommandCodec.decode(write.command()).body()) {
-            case TransactionCommand.Prepare _, TransactionCommand.Finish _ -> applied;
-            case TransactionCommand.Decide decide -> new Outcome.Decided(decide.commit());
+            case TransactionCommand.Execute _ -> applied;
             default -> new Outcome.Done();
           });
     });

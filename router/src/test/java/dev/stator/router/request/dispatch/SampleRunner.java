@@ -155,7 +155,9 @@ final class SampleRunner {
           new StorageReply.Written(
               switch (CommandCodec.decode(write.command()).body()) {
                 case LogCommand.WriteItem _ -> applied;
-                case TransactionCommand.Prepare _, TransactionCommand.Finish _ ->
+                case TransactionCommand.Prepare _,
+                    TransactionCommand.Finish _,
+                    TransactionCommand.Execute _ ->
                     new Outcome.Each(List.of(applied));
                 case TransactionCommand.Decide decide -> new Outcome.Decided(decide.commit());
                 default -> new Outcome.Done();

@@ -124,7 +124,7 @@ class UsageRecordingTest {
         return new StorageReply.Observed(new Observation(null, 0, 1, 1, false));
       }
       return switch (CommandCodec.decode(write.command()).body()) {
-        case TransactionCommand.Prepare _ -> prepared;
+        case TransactionCommand.Prepare _, TransactionCommand.Execute _ -> prepared;
         case TransactionCommand.Decide decide ->
             new StorageReply.Written(new Outcome.Decided(decide.commit()));
         case TransactionCommand.Finish _ -> new StorageReply.Written(APPLIED);

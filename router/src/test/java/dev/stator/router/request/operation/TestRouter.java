@@ -80,7 +80,7 @@ public final class TestRouter {
     Supplier<ClusterImage> map = () -> cluster.image().withProperties(properties);
     var storage =
         new StorageClient(
-            cluster::image,
+            map,
             cluster,
             new RoutingLimits(Await.TIMEOUT.toMillis(), 1_200, 1, 4, 5, 8_192, 64L << 20),
             true,

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.coordination.transaction.Recovery;
 import dev.stator.coordination.transaction.Request;
+import dev.stator.coordination.transaction.SinglePartitionCoordinator;
 import dev.stator.coordination.transaction.Step;
+import dev.stator.coordination.transaction.StepFunction;
 import dev.stator.coordination.transaction.TransactionResult;
 import dev.stator.coordination.transaction.WriteCoordinator;
 import dev.stator.coordination.transaction.WriteTransaction;
@@ -69,11 +71,11 @@ class RandomFeedTest {
 
   /** A transaction that sends one request per step. */
   private static final class Transaction {
-    final WriteCoordinator coordinator;
+    final StepFunction<TransactionResult> coordinator;
     final List<Outcome> outcomes = new ArrayList<>();
     Step<TransactionResult> step;
 
-    Transaction(WriteCoordinator coordinator) {
+    Transaction(StepFunction<TransactionResult> coordinator) {
       this.coordinator = coordinator;
       this.step = coordinator.start();
     }
@@ -89,6 +91,7 @@ class RandomFeedTest {
   private long counter = 1;
   private long closed;
   private int completeRounds;
+  private int executed;
 
   @Test
   void everyChangeIsDeliveredAndNoneFollowsItsClosedVersion(@TempDir Path root) throws Exception {
@@ -109,6 +112,7 @@ class RandomFeedTest {
         assertEquals(List.of(), partitions.drain(reader.subscription));
       }
       assertTrue(completeRounds > 20, "rounds: " + completeRounds);
+      assertTrue(executed > 0, "no transaction committed without locks");
       assertTrue(changes.stream().anyMatch(change -> change.commitVersion() < change.version()));
       partitions.applyToAll(
           new LogCommand.SetTable(Commands.table(FeedPartitions.TABLE_ID, ++counter)));
@@ -227,11 +231,15 @@ class RandomFeedTest {
     if (transactions.size() < 3) {
       var id = new TransactionId(TransactionId.ledgerKey("a", "r", "token" + ++counter), counter);
       var writes = random.ints(0, KEYS).distinct().limit(3).mapToObj(this::randomWrite).toList();
+      var write = new WriteTransaction(id, Bytes.utf8("f"), Long.MAX_VALUE / 2, writes);
+      var single =
+          SinglePartitionCoordinator.of(
+              write, write.notAfterMillis(), random.nextBoolean(), partitions::idOf);
       transactions.add(
           new Transaction(
-              new WriteCoordinator(
-                  new WriteTransaction(id, Bytes.utf8("f"), Long.MAX_VALUE / 2, writes),
-                  partitions::idOf)));
+              single != null && random.nextBoolean()
+                  ? single
+                  : new WriteCoordinator(write, partitions::idOf)));
     }
     var transaction = pick(transactions);
     switch (transaction.step) {
@@ -261,6 +269,11 @@ class RandomFeedTest {
   private Outcome send(Request request) {
     var outcome = partitions.owner(request.routingKey()).applyOne(request.encode().buffer());
     var each = outcome instanceof Outcome.Each(var outcomes) ? outcomes : List.<Outcome>of();
+    if (request.command() instanceof TransactionCommand.Execute execute
+        && !each.isEmpty()
+        && each.stream().allMatch(Outcome.Applied.class::isInstance)) {
+      observe(execute, each.stream().map(Outcome.Applied.class::cast).toList());
+    }
     for (int i = 0; i < each.size(); i++) {
       if (each.get(i) instanceof Outcome.Applied applied) {
         if (request.command() instanceof TransactionCommand.Prepare prepare) {
@@ -272,6 +285,16 @@ class RandomFeedTest {
       }
     }
     return outcome;
+  }
+
+  /** The commit version is that of the first change. Deleting an absent item has no version. */
+  private void observe(TransactionCommand.Execute execute, List<Outcome.Applied> outcomes) {
+    long commitVersion =
+        outcomes.stream().mapToLong(Outcome.Applied::version).filter(v -> v != 0).min().orElse(0);
+    for (int i = 0; i < outcomes.size(); i++) {
+      observe(execute.writes().get(i).rowKey(), outcomes.get(i).version(), commitVersion);
+    }
+    executed++;
   }
 
   private void advanceRound(Reader reader) throws InterruptedException {

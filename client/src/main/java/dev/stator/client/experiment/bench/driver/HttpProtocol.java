@@ -3,6 +3,7 @@ package dev.stator.client.experiment.bench.driver;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import java.nio.ByteBuffer;
+import java.util.UUID;
 
 /** The JSON API over HTTP. */
 final class HttpProtocol implements LaneProtocol {
@@ -28,7 +29,8 @@ final class HttpProtocol implements LaneProtocol {
     var template = driver.template(operation.op);
     template.setFurtherKeys(operation.transactionKeys);
     template.setFieldAndLimit(operation.field, operation.limit);
-    template.write(request, driver.idHigh, invocation, operation.key, operation.sequence);
+    template.write(
+        request, driver.idHigh, idLow(operation, invocation), operation.key, operation.sequence);
     var bytes =
         driver.settings.routers().security().signs(router)
             ? template.signed(driver.signer, router, operation.op)
@@ -36,6 +38,18 @@ final class HttpProtocol implements LaneProtocol {
     return driver.settings.retries().numbersAttempts()
         ? RequestTemplate.withAttempt(bytes, operation.attempts)
         : bytes;
+  }
+
+  /** Varies the top byte of the invocation until its token is accepted, or no value is left. */
+  private long idLow(LaneOperation operation, long invocation) {
+    var filter = operation.tokenFilter;
+    for (long top = 0; filter != null && top < 256; top++) {
+      long candidate = invocation ^ (top << 56);
+      if (filter.test(new UUID(driver.idHigh, candidate).toString())) {
+        return candidate;
+      }
+    }
+    return invocation;
   }
 
   @Override

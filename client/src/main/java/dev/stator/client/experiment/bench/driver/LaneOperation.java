@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.bench.driver;
 
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /** A lane's current operation. One object per lane is reused for all of its operations. */
 public final class LaneOperation {
   public Op op = Op.GET;
@@ -8,6 +11,9 @@ public final class LaneOperation {
 
   /** All keys of a transaction. The first is also {@link #key}. */
   public long[] transactionKeys = {};
+
+  /** Accepts the tokens that a transaction may have; null for any token. */
+  public @Nullable Predicate<String> tokenFilter;
 
   /** The field that an update writes, if items have several. */
   public int field;

@@ -7,13 +7,13 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.key.Keyspace;
-import dev.stator.model.table.TableSchema;
+import dev.stator.model.transaction.TransactionId;
 import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.util.Objects;
 
 /** Finds the partition of a benchmark item in a cluster map. */
-public record TablePartitions(ClusterImage image, TableSchema schema) {
+public record TablePartitions(ClusterImage image, TableRecord table) {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /**
@@ -28,7 +28,7 @@ public record TablePartitions(ClusterImage image, TableSchema schema) {
           if (record.name().equals(table)
               && record.region().equals("us-east-1")
               && record.status() == TableRecord.Status.ACTIVE) {
-            return new TablePartitions(image, record.schema());
+            return new TablePartitions(image, record);
           }
         }
       } while (poll.pause());
@@ -53,9 +53,16 @@ public record TablePartitions(ClusterImage image, TableSchema schema) {
   }
 
   public long partitionId(String partitionKey) {
+    var schema = table.schema();
     var key = new ItemWriter().beginItem().name(schema.partitionKey().name());
     key.string(partitionKey);
     var row = Keyspace.baseRow(schema, key.endItem().take());
     return Objects.requireNonNull(image.partitionOf(row)).partitionId();
+  }
+
+  /** Returns the partition of a token's ledger row on an open cluster. */
+  public long partitionIdOfToken(String token) {
+    var key = TransactionId.ledgerKey(table.account(), table.region(), token);
+    return Objects.requireNonNull(image.partitionOf(key)).partitionId();
   }
 }

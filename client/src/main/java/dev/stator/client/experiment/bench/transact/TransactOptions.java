@@ -2,6 +2,7 @@ package dev.stator.client.experiment.bench.transact;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.transact.TransactionSettings.Placement;
+import dev.stator.client.experiment.bench.transact.TransactionSettings.TokenPlacement;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -19,6 +20,13 @@ public final class TransactOptions {
   private @Nullable String placement;
 
   @Option(
+      names = "--token-placement",
+      paramLabel = "NAME",
+      description =
+          "The partition of a transaction's token, compared with that of its first item: same, other or any (default: any). For open clusters only.")
+  private @Nullable String tokenPlacement;
+
+  @Option(
       names = "--contention",
       paramLabel = "PERCENT",
       description =
@@ -29,14 +37,28 @@ public final class TransactOptions {
   public @Nullable TransactionSettings settings(boolean isTransactWorkload) {
     if (isTransactWorkload) {
       return new TransactionSettings(
-          items == null ? 3 : items, placement(), contention == null ? 0 : contention);
+          items == null ? 3 : items,
+          placement(),
+          contention == null ? 0 : contention,
+          tokenPlacement());
     }
-    if (items != null || placement != null || contention != null) {
+    if (items != null || placement != null || tokenPlacement != null || contention != null) {
       throw CommandFailure.usage(
-          "--items, --placement and --contention apply only to transactions.",
+          "--items, --placement, --token-placement and --contention apply only to transactions.",
           "Use: stator bench transact");
     }
     return null;
+  }
+
+  private TokenPlacement tokenPlacement() {
+    try {
+      return tokenPlacement == null
+          ? TokenPlacement.ANY
+          : TokenPlacement.valueOf(tokenPlacement.toUpperCase(Locale.ROOT));
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage(
+          "Unknown token placement '" + tokenPlacement + "'.", "Use same, other or any.");
+    }
   }
 
   private Placement placement() {

@@ -2,24 +2,35 @@ package dev.stator.client.experiment.bench.transact;
 
 import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
+import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.bench.transact.TransactionSettings.TokenPlacement;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** The transact workload. A cancelled transaction is counted, and is not retried. */
 public final class TransactWork implements Work {
 
   private final TransactionKeys keys;
+  private final @Nullable TablePartitions partitions;
   private final SplittableRandom[] random;
   private final long[] sequences;
   private final LongAdder conflicts = new LongAdder();
 
   /**
+   * @param partitions null if neither items nor tokens are placed
    * @param writtenBefore sequence numbers start after it, so that every write changes its item
    */
-  public TransactWork(TransactionKeys keys, int laneCount, long seed, long writtenBefore) {
+  public TransactWork(
+      TransactionKeys keys,
+      @Nullable TablePartitions partitions,
+      int laneCount,
+      long seed,
+      long writtenBefore) {
+    this.partitions = partitions;
     this.keys = keys;
     this.random = new SplittableRandom[laneCount];
     Arrays.setAll(random, lane -> new SplittableRandom(seed + lane));
@@ -35,6 +46,13 @@ public final class TransactWork implements Work {
     keys.choose(lane, random[lane], operation.transactionKeys);
     sequences[lane] += sequences.length;
     operation.set(Op.TRANSACT, operation.transactionKeys[0], sequences[lane]);
+    var tokens = keys.settings().tokens();
+    if (partitions != null && tokens != TokenPlacement.ANY) {
+      long items = partitions.partitionId(RequestTemplate.partitionKey(operation.key));
+      operation.tokenFilter =
+          token ->
+              (partitions.partitionIdOfToken(token) == items) == (tokens == TokenPlacement.SAME);
+    }
     return true;
   }
 

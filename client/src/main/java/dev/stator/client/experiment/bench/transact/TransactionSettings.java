@@ -9,7 +9,17 @@ import java.util.Locale;
  * @param items per transaction
  * @param contentionPercent the share of transactions that include the one shared item
  */
-public record TransactionSettings(int items, Placement placement, double contentionPercent) {
+public record TransactionSettings(
+    int items, Placement placement, double contentionPercent, TokenPlacement tokens) {
+  /** Which partition holds a transaction's token. */
+  public enum TokenPlacement {
+    /** That of the first item. */
+    SAME,
+    /** Not that of the first item. */
+    OTHER,
+    ANY
+  }
+
   /** Which partitions hold the items of one transaction. */
   public enum Placement {
     /** As many different partitions as possible. */
@@ -21,6 +31,10 @@ public record TransactionSettings(int items, Placement placement, double content
   }
 
   public TransactionSettings {
+    if (tokens != TokenPlacement.ANY && placement == Placement.ANY) {
+      throw CommandFailure.usage(
+          "--token-placement needs the partitions of the items.", "Use --placement single.");
+    }
     if (items < 1 || items > 100) {
       throw CommandFailure.usage("--items must be between 1 and 100.", "See: stator bench --help");
     }

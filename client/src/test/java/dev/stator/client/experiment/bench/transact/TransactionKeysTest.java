@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.transact.TransactionSettings.Placement;
+import dev.stator.client.experiment.bench.transact.TransactionSettings.TokenPlacement;
 import dev.stator.testing.Seeds;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,7 +27,10 @@ class TransactionKeysTest {
       int items, Placement placement, double contention, int lane) {
     var keys =
         new TransactionKeys(
-            new TransactionSettings(items, placement, contention), 100, LANES, key -> key % 3);
+            new TransactionSettings(items, placement, contention, TokenPlacement.ANY),
+            100,
+            LANES,
+            key -> key % 3);
     var random = new SplittableRandom(Seeds.get());
     return Stream.generate(
             () -> {
@@ -69,7 +73,7 @@ class TransactionKeysTest {
   @Test
   void impossiblePlacementsAreRejected() {
     assertThrows(CommandFailure.class, () -> transactions(9, Placement.SINGLE, 0, 0));
-    var spread = new TransactionSettings(3, Placement.SPREAD, 0);
+    var spread = new TransactionSettings(3, Placement.SPREAD, 0, TokenPlacement.ANY);
     assertThrows(CommandFailure.class, () -> new TransactionKeys(spread, 100, LANES, key -> 7));
   }
 }

@@ -47,10 +47,16 @@ class TransactionFailuresTest {
   private final TestRouter router = new TestRouter().withMusic();
   private final List<LogCommand.Body> commands = new CopyOnWriteArrayList<>();
 
-  /** Answers commands with {@code replies}, or with success where it returns null. */
+  /**
+   * Answers commands with {@code replies}, or with success where it returns null. Every transaction
+   * falls back to two-phase commit.
+   */
   private void script(Function<LogCommand.Body, @Nullable StorageReply> replies) {
     router.cluster.script(call -> {
       var body = CommandCodec.decode(((StorageCall.Write) call).command()).body();
+      if (body instanceof TransactionCommand.Execute) {
+        return new StorageReply.Written(each(new Outcome.Moved(1)));
+      }
       commands.add(body);
       return Objects.requireNonNullElseGet(
           replies.apply(body), () -> new StorageReply.Written(success(body)));
@@ -225,6 +231,24 @@ class TransactionFailuresTest {
   void readIsRetriedAfterAConflict() {
     scriptLockedReads(2);
     assertEquals("{'Responses':[{},{}]}", router.call("TransactGetItems", READ));
+  }
+
+  /** Returns the number of observations of a read whose second item has this version. */
+  private int observations(long secondVersion) {
+    var calls = new AtomicInteger();
+    router.cluster.script(_ -> {
+      boolean second = calls.getAndIncrement() % 2 == 1;
+      return new StorageReply.Observed(
+          new Observation(null, 9, second ? secondVersion : 1, second ? 9 : 5, false));
+    });
+    assertEquals("{'Responses':[{},{}]}", router.call("TransactGetItems", READ));
+    return calls.get();
+  }
+
+  @Test
+  void readOfOnePartitionTakesOneRoundUnlessAnItemChangedDuringIt() {
+    assertEquals(2, observations(5));
+    assertEquals(4, observations(6));
   }
 
   @Test
