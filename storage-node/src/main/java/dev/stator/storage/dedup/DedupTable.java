@@ -191,9 +191,11 @@ final class DedupTable implements AutoCloseable {
    */
   void importOutcome(Remembered outcome, ApplyContext entry) {
     var known = stored(Id.of(outcome), entry);
-    if (known == null
-        || (outcome.attempt() instanceof SdkAttempt.First
-            && outcome.outcome().version() > known.outcome().version())) {
+    // From version 3, any attempt can have replaced an expired outcome that is still stored.
+    boolean mayReplace =
+        outcome.attempt() instanceof SdkAttempt.First
+            || entry.semanticsVersion() >= KeylessReplay.SINCE_VERSION;
+    if (known == null || (mayReplace && outcome.outcome().version() > known.outcome().version())) {
       // The other partition's clock can be behind, so the outcome must not count as expired here.
       addFresh(outcome.lastingUntil(expiredBeforeMillis(entry)));
     }

@@ -30,11 +30,15 @@ public final class DedupModel {
   private final Set<Bytes> expired = new HashSet<>();
   private long heldUntilMillis = -1;
 
+  /** From version 3, records that end before this time are ignored, even if they are stored. */
+  private long expiredBeforeMillis = Long.MIN_VALUE;
+
   void copyFrom(DedupModel parent) {
     byRequest.putAll(parent.byRequest);
     segments.addAll(parent.segments);
     addExpiredOf(parent);
     heldUntilMillis = parent.heldUntilMillis;
+    expiredBeforeMillis = parent.expiredBeforeMillis;
   }
 
   void addExpiredOf(DedupModel other) {
@@ -42,7 +46,37 @@ public final class DedupModel {
   }
 
   @Nullable Result get(Bytes requestId) {
-    return byRequest.get(requestId);
+    var result = byRequest.get(requestId);
+    if (result != null && result.untilMillis < expiredBeforeMillis) {
+      expired.add(requestId);
+      return null;
+    }
+    return result;
+  }
+
+  /** Starts an entry of version 3 or later, given the clock after the previous entry. */
+  void beginEntry(long previousMillis) {
+    if (previousMillis > heldUntilMillis) {
+      expiredBeforeMillis = previousMillis;
+    }
+  }
+
+  /** Adds a record of a merged neighbour, unless it is known and not newer. */
+  void importResult(Result theirs, long index) {
+    var own =
+        all().reversed().stream()
+            .filter(each -> each.requestId.equals(theirs.requestId))
+            .findFirst()
+            .orElse(null);
+    if (own == null || own.untilMillis < expiredBeforeMillis || isNewer(theirs, own)) {
+      long untilMillis = Math.max(theirs.untilMillis, expiredBeforeMillis);
+      add(new Result(theirs.requestId, index, untilMillis, theirs.rowKey, theirs.outcome));
+    }
+  }
+
+  private boolean isNewer(Result theirs, Result own) {
+    return expiredBeforeMillis != Long.MIN_VALUE
+        && ((Outcome.Applied) theirs.outcome).version() > ((Outcome.Applied) own.outcome).version();
   }
 
   void add(Result result) {

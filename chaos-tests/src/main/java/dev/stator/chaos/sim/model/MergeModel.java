@@ -174,9 +174,7 @@ public final class MergeModel {
     }
     var all = model.other(now.neighbour.partitionId()).dedup().all();
     for (var done : all.subList((int) now.outcomes, all.size())) {
-      if (model.dedup().all().stream().noneMatch(own -> own.requestId().equals(done.requestId()))) {
-        model.remember(done.requestId(), done.untilMillis(), done.rowKey(), done.outcome());
-      }
+      model.importRequest(done);
     }
     model.holdRequests();
     now.outcomes = all.size();

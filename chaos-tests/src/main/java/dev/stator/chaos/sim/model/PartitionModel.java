@@ -164,19 +164,44 @@ public final class PartitionModel {
         && !merging.inProgress()) {
       return List.of(split(position, physicalMillis, commands.getFirst().rangeEpoch(), split));
     }
-    tick(physicalMillis);
+    beginEntry(physicalMillis);
     index = position.index();
     var outcomes = new ArrayList<Outcome>();
     for (var command : commands) {
+      long before = clock;
       outcomes.add(
           merging.frozen() && !MergeModel.allowedWhileFrozen(command.operation())
               ? new Outcome.Moved(range.rangeEpoch())
               : applyCommand(command, position, physicalMillis));
+      skipVersionsUpTo(before + rowsOf(command.operation()));
     }
     if (!merging.frozen()) {
       expireRequests();
     }
     return outcomes;
+  }
+
+  private void beginEntry(long physicalMillis) {
+    if (semanticsVersion >= 3) {
+      dedup.beginEntry(clock >> 18);
+    }
+    tick(physicalMillis);
+  }
+
+  /** From version 3, each row that a command names uses a version, even if it does not change. */
+  private void skipVersionsUpTo(long version) {
+    if (semanticsVersion >= 3) {
+      raiseClock(version);
+    }
+  }
+
+  private static int rowsOf(ModelOperation operation) {
+    return switch (operation) {
+      case ModelOperation.Write _ -> 1;
+      case ModelOperation.Background(LogCommand.Expire expire) -> expire.items().size();
+      case ModelOperation.Background(LogCommand.IndexRows changed) -> changed.rows().size();
+      default -> 0;
+    };
   }
 
   private Outcome applyCommand(Invocation command, LogPosition position, long physicalMillis) {
@@ -234,12 +259,14 @@ public final class PartitionModel {
     }
     if (body instanceof LogCommand.Expire(var items)) {
       for (var item : items) {
+        long before = clock;
         var row = rows.get(item.rowKey());
         if (row != null && row.ttl == item.seconds() && isDue(item.rowKey(), row, physicalMillis)) {
           tick(physicalMillis);
           rows.remove(item.rowKey());
           changes.add(new Change(item.rowKey(), row.id, clock, row.item, null, true));
         }
+        skipVersionsUpTo(before + 1);
       }
     }
     return new Outcome.Done();
@@ -257,7 +284,7 @@ public final class PartitionModel {
       LogPosition position, long physicalMillis, long epoch, LogCommand.Split split) {
     var theirs = new StoredRange(split.at(), range.end(), range.rangeEpoch() + 1);
     var childModel = new PartitionModel(this, theirs);
-    tick(physicalMillis);
+    beginEntry(physicalMillis);
     expireRequests();
     if (epoch != range.rangeEpoch()) {
       return new Outcome.Moved(range.rangeEpoch());
@@ -305,8 +332,12 @@ public final class PartitionModel {
   }
 
   /** Adds a deduplication record to the current entry. */
-  void remember(Bytes requestId, long untilMillis, Bytes rowKey, Outcome outcome) {
+  private void remember(Bytes requestId, long untilMillis, Bytes rowKey, Outcome outcome) {
     dedup.add(new DedupModel.Result(requestId, index, untilMillis, rowKey, outcome));
+  }
+
+  void importRequest(DedupModel.Result theirs) {
+    dedup.importResult(theirs, index);
   }
 
   /** From version 3, records that another clock has dated delay all expiry. */
