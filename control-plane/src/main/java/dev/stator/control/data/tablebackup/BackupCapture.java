@@ -1,5 +1,6 @@
 package dev.stator.control.data.tablebackup;
 
+import org.jspecify.annotations.Nullable;
 import dev.stator.archive.cut.Base;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
@@ -56,8 +57,8 @@ public final class BackupCapture {
   private final Consumer<JobProgress> progress;
   private final FeedRounds rounds;
   private final ObjectStore store;
-  private final FileKey key;
   private final String roundsPrefix;
+  private @Nullable FileKey key;
   private volatile JobProgress copied = JobProgress.NONE;
 
   /**
@@ -78,7 +79,6 @@ public final class BackupCapture {
     this.progress = progress;
     this.rounds = new FeedRounds(services);
     this.store = services.stores().archive();
-    this.key = services.keys().open(key);
     this.roundsPrefix = prefix + "rounds/";
   }
 
@@ -88,13 +88,14 @@ public final class BackupCapture {
    * @param cut at least the subscription's version. The partitions' clocks must have reached it.
    */
   public Snapshot run(long cut) throws IOException, InterruptedException {
+    var fileKey = key();
     var base = copyBase();
     var changes = new ArrayList<>(readUntil(Math.max(cut, base.latestAsOf())).files());
     store.forEach(
         roundsPrefix,
         object ->
             changes.addAll(
-                ManifestFiles.read(store, object.name(), RoundFiles.class, key).files()));
+                ManifestFiles.read(store, object.name(), RoundFiles.class, fileKey).files()));
     return new Snapshot(source, capture.key(), base, changes, cut);
   }
 
@@ -103,7 +104,11 @@ public final class BackupCapture {
     return new BackupRecord.Size(copied.items(), copied.bytes());
   }
 
-  public FileKey key() {
+  /** Unwraps the key on first use, so that draining an idle table calls no key provider. */
+  public synchronized FileKey key() throws IOException {
+    if (key == null) {
+      key = services.keys().open(capture.key());
+    }
     return key;
   }
 
@@ -182,7 +187,7 @@ public final class BackupCapture {
   private void save(Round round) throws IOException, InterruptedException {
     if (!round.files().isEmpty()) {
       ManifestFiles.write(
-          store, roundsPrefix + UUID.randomUUID() + ".json", new RoundFiles(round.files()), key);
+          store, roundsPrefix + UUID.randomUUID() + ".json", new RoundFiles(round.files()), key());
     }
     rounds.acknowledge(round);
   }

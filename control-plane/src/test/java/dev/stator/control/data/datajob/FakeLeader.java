@@ -20,12 +20,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** A control plane without nodes, which applies changes of properties. */
-final class FakeLeader implements ReconcileContext {
+public final class FakeLeader implements ReconcileContext {
   private volatile ClusterImage image =
       new ClusterImage("cluster", 1, Map.of(), new TreeMap<>(), Map.of());
 
   /** Returns the services of a new process. */
-  DataServices services(Path store) {
+  public DataServices services(Path store) {
     return new DataServices(
         new MapChanges(() -> image),
         () -> null,
