@@ -3,7 +3,6 @@ package dev.stator.control.cluster.recovery;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryPlan;
@@ -16,15 +15,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which partitions can be recovered, and from which replica. Has no side effects. */
 final class RecoveryPlanner {
+  private static final String LOST_KEY_ADVICE =
+      " If the key is lost, delete its tables first. If it has none, name the partition and pass --refill or --empty.";
+
   private final Metadata metadata;
   private final ReplicaSurvey survey;
   private final String from;
+  private final boolean mayRefill;
   private final RefillPlanner refills;
 
   RecoveryPlanner(Metadata metadata, ReplicaSurvey survey, RecoveryOptions options) {
     this.metadata = metadata;
     this.survey = survey;
     this.from = options.from();
+    this.mayRefill = options.fallback() != RecoveryOptions.Fallback.REFUSE;
     this.refills = new RefillPlanner(metadata, survey, options);
   }
 
@@ -40,7 +44,8 @@ final class RecoveryPlanner {
       if (plans.containsKey(id) || !(partitionIds.isEmpty() || partitionIds.contains(id))) {
         continue;
       }
-      var plan = plan(partition);
+      // A provider's outage must not make --all replace every partition of its tables.
+      var plan = plan(partition, /* withoutKeys= */ mayRefill && !partitionIds.isEmpty());
       var survivor = plan.survivor();
       var children =
           survivor == null ? List.<PartitionRecord>of() : splitsToRepeat(partition, survivor);
@@ -53,7 +58,10 @@ final class RecoveryPlanner {
     return List.copyOf(plans.values());
   }
 
-  private RecoveryPlan plan(PartitionRecord partition) {
+  /**
+   * @param withoutKeys whether replicas that wait for a key count as lost
+   */
+  private RecoveryPlan plan(PartitionRecord partition, boolean withoutKeys) {
     long id = partition.partitionId();
     if (!partition.active()) {
       return refused(partition, "It is still being created.");
@@ -65,28 +73,34 @@ final class RecoveryPlanner {
         && survey.replicasByNode().containsKey(earlier.survivor())
         && (from.isEmpty() || from.equals(earlier.survivor()))) {
       return refills.planUnfinished(
-          partition, earlier, each -> missedRunningChild(partition, each));
+          partition, earlier, withoutKeys, each -> missedRunningChild(partition, each));
     }
     var all = survey.replicas(id);
     var valid =
         all.stream()
             .filter(each -> earlier == null || !earlier.abandoned().contains(each.nodeId()))
             .toList();
+    var waiting = valid.stream().filter(ReplicaState::waitsForKey).findFirst().orElse(null);
+    if (withoutKeys && waiting != null) {
+      valid = valid.stream().filter(each -> !each.waitsForKey()).toList();
+    }
     if (!unfinished && hasMajority(partition, valid)) {
-      boolean needsKey =
-          valid.stream().anyMatch(each -> KeyUnavailableException.isCauseOf(each.fault()));
       return RecoveryPlan.unchanged(
           id,
           Verdict.HAS_MAJORITY,
           "A majority of its replicas is running or about to resume."
-              + (needsKey
-                  ? " If the key that they wait for is lost, delete its tables first."
-                  : ""));
+              + (waiting == null || withoutKeys ? "" : LOST_KEY_ADVICE));
     }
     // The survivor of an unfinished recovery may lead, but it rejects client calls.
     String obstacle = transientObstacle(unfinished ? List.of() : valid);
     if (obstacle != null) {
       return refused(partition, obstacle);
+    }
+    if (withoutKeys && waiting != null && valid.stream().noneMatch(this::isEligible)) {
+      return withoutSurvivor(
+          partition,
+          "The replica on %s is intact and waits for a key. If the key belongs to a table, delete the table and recover instead: the other tables then keep all their writes."
+              .formatted(waiting.nodeId()));
     }
     return planWithoutMajority(partition, valid, unfinished);
   }
@@ -215,8 +229,8 @@ final class RecoveryPlanner {
       }
       if (replica.condition() == Condition.WAITING
           && (from.isEmpty() || from.equals(replica.nodeId()))) {
-        return "The replica on %s is intact, but does not run yet: %s"
-            .formatted(replica.nodeId(), replica.fault());
+        return "The replica on %s is intact, but does not run yet: %s%s"
+            .formatted(replica.nodeId(), replica.fault(), replica.waitsForKey() ? LOST_KEY_ADVICE : "");
       }
     }
     return null;

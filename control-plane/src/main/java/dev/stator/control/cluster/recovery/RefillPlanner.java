@@ -38,10 +38,11 @@ final class RefillPlanner {
   /**
    * Plans for a partition whose recovery has not finished, although its node answers.
    *
+   * @param withoutKeys whether a replica that waits for a key counts as stopped
    * @param missedSplit tests whether a replica lacks a split that cannot be repeated
    */
   RecoveryPlan planUnfinished(
-      PartitionRecord partition, PartitionRecovery recovery, Predicate<ReplicaState> missedSplit) {
+      PartitionRecord partition, PartitionRecovery recovery, boolean withoutKeys, Predicate<ReplicaState> missedSplit) {
     var inProgress = RecoveryPlan.unchanged(partition.partitionId(), Verdict.IN_PROGRESS, "");
     var replica =
         survey.replicas(partition.partitionId()).stream()
@@ -50,7 +51,7 @@ final class RefillPlanner {
             .orElse(null);
     boolean stopped =
         replica != null
-            && replica.condition() == ReplicaState.Condition.STOPPED
+            && (replica.condition() == ReplicaState.Condition.STOPPED || (withoutKeys && replica.waitsForKey()))
             && recovery.phase() != PartitionRecovery.Phase.CLEARING;
     if (recovery.refilling()) {
       var job = Refill.jobOf(metadata.image(), recovery);

@@ -1,5 +1,6 @@
 package dev.stator.control.cluster.recovery;
 
+import dev.stator.model.encryption.KeyUnavailableException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -160,6 +161,28 @@ class RecoveryPlannerTest {
     assertEquals(List.of("n1", "n2", "n3", "n5"), refill.abandoned());
     uncertain = List.of("n2");
     assertEquals(Verdict.REFUSED, plan("", stopped, other).verdict());
+  }
+
+  @Test
+  void replicasThatWaitForAKeyAreReplacedOnlyIfThePartitionIsNamed() {
+    String fault = new KeyUnavailableException(7).getMessage();
+    var waiting =
+        Stream.of("n1", "n2", "n3")
+            .map(node -> ReplicaState.closed(node, 1, Condition.WAITING, fault))
+            .toArray(ReplicaState[]::new);
+    var named = List.of(1L);
+    assertEquals(Verdict.HAS_MAJORITY, planner("", waiting).plan(named).getFirst().verdict());
+    fallback = RecoveryOptions.Fallback.REFILL;
+    assertEquals(Verdict.HAS_MAJORITY, plan("", waiting).verdict());
+    assertTrue(plan("", waiting).reason().contains("name the partition"));
+    assertEquals(Verdict.REFILLABLE, planner("", waiting).plan(named).getFirst().verdict());
+    var survivor = planner("", waiting[0], waiting[1], running("n3", 1, 9)).plan(named).getFirst();
+    assertEquals(Verdict.RECOVERABLE, survivor.verdict());
+    assertEquals("n3", survivor.survivorNode());
+
+    recordRecovery(Phase.PROMOTING);
+    assertEquals(Verdict.IN_PROGRESS, plan("", waiting).verdict());
+    assertEquals(Verdict.REFILLABLE, planner("", waiting).plan(named).getFirst().verdict());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.stator.model.recovery;
 
+import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,11 @@ public record ReplicaState(
       String nodeId, long partitionId, Condition condition, String fault) {
     return new ReplicaState(
         nodeId, partitionId, condition, fault, List.of(), 0, 0, -1, -1, 0, 0, 0, null);
+  }
+
+  /** Whether it has stopped for lack of a key that is not known to be lost. */
+  public boolean waitsForKey() {
+    return condition == Condition.WAITING && KeyUnavailableException.isCauseOf(fault);
   }
 
   /**
