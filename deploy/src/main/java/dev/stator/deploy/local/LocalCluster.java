@@ -244,6 +244,12 @@ public final class LocalCluster implements AutoCloseable {
     if (controlPlane.stoppedBecause() != null) {
       return "the control plane has stopped; see the log";
     }
+    for (var node : nodes) {
+      String missingKey = node.missingKey();
+      if (missingKey != null) {
+        return missingKey;
+      }
+    }
     var stopped = new HashSet<Long>();
     for (var node : nodes) {
       for (long partitionId : node.stoppedPartitions()) {

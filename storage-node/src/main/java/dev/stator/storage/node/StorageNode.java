@@ -48,6 +48,9 @@ public interface StorageNode extends AutoCloseable {
   /** Returns why it is not safe to restart another node yet, or null if this one has caught up. */
   @Nullable String notReadyBecause();
 
+  /** Returns which key the node lacks although it is in use and not revoked, or null. */
+  @Nullable String missingKey();
+
   /** Returns why this node needs a restart, or null. */
   @Nullable String notAliveBecause();
 

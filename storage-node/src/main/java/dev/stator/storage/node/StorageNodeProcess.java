@@ -394,8 +394,13 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
       return "waiting for the current cluster map";
     }
     String replicas = node.readiness().notReadyBecause(node.replicas().map());
-    String missingKey = keys == null ? null : keys.notReadyBecause();
+    String missingKey = missingKey();
     return missingKey == null ? replicas : missingKey;
+  }
+
+  @Override
+  public @Nullable String missingKey() {
+    return keys == null ? null : keys.notReadyBecause();
   }
 
   @Override

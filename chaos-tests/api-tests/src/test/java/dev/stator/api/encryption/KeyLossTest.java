@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.AdminException;
+import dev.stator.admin.doctor.Doctor;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRole;
@@ -15,19 +16,30 @@ import dev.stator.model.encryption.KeySource;
 import dev.stator.model.settings.EncryptionSettings;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.rpc.control.KeysClient;
+import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.pki.SecurityChoice;
 import dev.stator.testing.Await;
+import dev.stator.testing.LocalStator;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.VaultServer;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak
 class KeyLossTest {
   private static final int ITEMS = 40;
+
+  /** The time within which a health finding must appear, and clear. */
+  private static final Duration FINDING_TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
 
@@ -141,6 +156,7 @@ class KeyLossTest {
       servers.kill();
       Files.delete(keyFile);
       servers.restart();
+      awaitKeyFinding(client, "lacks the key mine|The key is revoked");
       Await.until(
           "a partition has lost its majority",
           () ->
@@ -168,6 +184,7 @@ class KeyLossTest {
       Await.until(
           "the table is deleted",
           () -> !client.attempt("DescribeTable", "{`TableName`:`Mine`}").ok());
+      awaitNoKeyFinding(client);
       Await.until(
           "the partitions have three replicas",
           () ->
@@ -187,10 +204,7 @@ class KeyLossTest {
     try (var vault = VaultServer.start(directory.resolve("vault"))) {
       vault.createKey("k");
       Path tokenFile = Files.writeString(directory.resolve("token"), vault.createToken("k"));
-      var source =
-          new KeySource.Vault(
-              vault.address(), "transit", "k", tokenFile.toString(), vault.caFile().toString(), "");
-      try (var servers = startWithTable(source)) {
+      try (var servers = startWithTable(vaultKey(vault, tokenFile))) {
         var client = servers.client();
         String token = vault.createToken("k", "'ttl':'1h'");
         String named = "{'token':'" + token + "'";
@@ -200,25 +214,33 @@ class KeyLossTest {
             "the token is renewed",
             () -> vault.post("auth/token/lookup", named + "}").matches("(?s).*\"ttl\":3\\d{3},.*"));
         Files.writeString(tokenFile, vault.createToken("k", "'no_default_policy':true"));
-        Await.until(
-            "the status warns of a token that cannot be renewed",
-            () ->
-                TestProcess.run(client.stator("keys", "status"))
-                    .output()
-                    .contains("cannot be renewed"));
+        awaitKeyFinding(client, "WARNING .*cannot be renewed");
+        assertTrue(
+            TestProcess.run(client.stator("keys", "status"))
+                .output()
+                .contains("cannot be renewed"));
         Files.writeString(tokenFile, token);
+        awaitNoKeyFinding(client);
+        // The warning starts a second before this token expires, and must then stay.
+        Files.writeString(tokenFile, vault.createToken("k", "'ttl':'8s','renewable':false"));
+        awaitKeyFinding(client, "WARNING .*(expires at about|has expired)");
+        Files.writeString(tokenFile, token);
+        awaitNoKeyFinding(client);
         assertThrows(
             AdminException.class,
             () -> client.keys().change(leader -> leader.revokeCustomerKey("mine")));
 
         vault.post("auth/token/revoke", named + "}");
+        awaitKeyFinding(client, "WARNING .*has expired or is invalid");
         var node = servers.cluster().processes(ServerRole.STORAGE_NODE).getLast();
         node.stop(Await.TIMEOUT);
         node.start();
         awaitReadiness(node, 1, "lacks the customer key mine");
+        awaitKeyFinding(client, "FAILURE .*lacks the key mine");
         assertTrue(keyState(client).customerKeys().get("mine").accessible());
 
         Files.writeString(tokenFile, vault.createToken("k"));
+        awaitNoKeyFinding(client);
         awaitReadiness(node, 0, "");
 
         Files.writeString(tokenFile, token);
@@ -235,6 +257,87 @@ class KeyLossTest {
     }
   }
 
+  @Test
+  void statorLocalIsNotReadyWithoutAKey() throws Exception {
+    try (var vault = VaultServer.start(directory.resolve("vault"))) {
+      vault.createKey("k");
+      Path tokenFile = Files.writeString(directory.resolve("token"), vault.createToken("k"));
+      Path data = directory.resolve("local");
+      try (var servers = Servers.local(data, true)) {
+        createTableUnder(servers.client(), vaultKey(vault, tokenFile));
+      }
+      Files.delete(tokenFile);
+      try (var servers = (Servers.Local) Servers.local(data, true)) {
+        awaitReadiness(servers.server(), 503, "lacks the customer key mine");
+        Files.writeString(tokenFile, vault.createToken("k"));
+        awaitReadiness(servers.server(), 200, "");
+        awaitCounters(servers.client(), "Mine", 1);
+      }
+    }
+  }
+
+  private static KeySource vaultKey(VaultServer vault, Path tokenFile) {
+    return new KeySource.Vault(
+        vault.address(), "transit", "k", tokenFile.toString(), vault.caFile().toString(), "");
+  }
+
+  private static void createTableUnder(TestClient client, KeySource source) {
+    client.keys().change(leader -> leader.putCustomerKey("mine", source));
+    Await.until("the key is usable", () -> keyState(client).customerKeys().get("mine").usable());
+    create(
+        client,
+        "Mine",
+        ",`SSESpecification`:{`Enabled`:true,`SSEType`:`KMS`,`KMSMasterKeyId`:`alias/mine`}");
+    increment(client, "Mine");
+  }
+
+  /** The pattern must occur in "LEVEL message" of a finding about keys. */
+  private static void awaitKeyFinding(TestClient client, String pattern) {
+    var expected = Pattern.compile(pattern).asPredicate();
+    awaitKeyFindings(
+        client, "include " + pattern, findings -> findings.stream().anyMatch(expected));
+  }
+
+  private static void awaitNoKeyFinding(TestClient client) {
+    awaitKeyFindings(
+        client,
+        "clear",
+        findings ->
+            !findings.isEmpty() && findings.stream().allMatch(each -> each.startsWith("OK ")));
+  }
+
+  private static void awaitKeyFindings(
+      TestClient client, String what, Predicate<List<String>> condition) {
+    Await.until(
+        "the findings about keys " + what,
+        FINDING_TIMEOUT,
+        Duration.ofMillis(500),
+        () -> {
+          var findings =
+              Doctor.examine(client.admin(), List.of()).findings().stream()
+                  .filter(finding -> finding.check() == Finding.Check.KEYS)
+                  .map(finding -> finding.level() + " " + finding.message())
+                  .toList();
+          System.out.println(LocalTime.now(ZoneOffset.UTC) + " " + findings);
+          return condition.test(findings);
+        });
+  }
+
+  private static void awaitReadiness(LocalStator local, int status, String reason)
+      throws GeneralSecurityException {
+    var tls = SSLContext.getInstance("TLS");
+    tls.init(null, local.trustManagers(), null);
+    var request = HttpRequest.newBuilder(local.endpoint().resolve("/ready")).build();
+    try (var http = HttpClient.newBuilder().sslContext(tls).build()) {
+      Await.until(
+          "/ready answers " + status,
+          () -> {
+            var response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() == status && response.body().contains(reason);
+          });
+    }
+  }
+
   private Servers.Processes startWithTable(KeySource source) {
     var spec =
         new ClusterSpec(1, 3, 1, directory.resolve("cluster"))
@@ -243,14 +346,7 @@ class KeyLossTest {
             .withSettings(Map.of(EncryptionSettings.KEY_CHECK_INTERVAL.name(), "1s"));
     var servers = new Servers.Processes(ThrowawayCluster.start(spec));
     try {
-      var client = servers.client();
-      client.keys().change(leader -> leader.putCustomerKey("mine", source));
-      Await.until("the key is usable", () -> keyState(client).customerKeys().get("mine").usable());
-      create(
-          client,
-          "Mine",
-          ",`SSESpecification`:{`Enabled`:true,`SSEType`:`KMS`,`KMSMasterKeyId`:`alias/mine`}");
-      increment(client, "Mine");
+      createTableUnder(servers.client(), source);
       return servers;
     } catch (RuntimeException | AssertionError e) {
       servers.close();

@@ -230,7 +230,8 @@ final class RecoveryPlanner {
       if (replica.condition() == Condition.WAITING
           && (from.isEmpty() || from.equals(replica.nodeId()))) {
         return "The replica on %s is intact, but does not run yet: %s%s"
-            .formatted(replica.nodeId(), replica.fault(), replica.waitsForKey() ? LOST_KEY_ADVICE : "");
+            .formatted(
+                replica.nodeId(), replica.fault(), replica.waitsForKey() ? LOST_KEY_ADVICE : "");
       }
     }
     return null;

@@ -42,7 +42,10 @@ final class RefillPlanner {
    * @param missedSplit tests whether a replica lacks a split that cannot be repeated
    */
   RecoveryPlan planUnfinished(
-      PartitionRecord partition, PartitionRecovery recovery, boolean withoutKeys, Predicate<ReplicaState> missedSplit) {
+      PartitionRecord partition,
+      PartitionRecovery recovery,
+      boolean withoutKeys,
+      Predicate<ReplicaState> missedSplit) {
     var inProgress = RecoveryPlan.unchanged(partition.partitionId(), Verdict.IN_PROGRESS, "");
     var replica =
         survey.replicas(partition.partitionId()).stream()
@@ -51,7 +54,8 @@ final class RefillPlanner {
             .orElse(null);
     boolean stopped =
         replica != null
-            && (replica.condition() == ReplicaState.Condition.STOPPED || (withoutKeys && replica.waitsForKey()))
+            && (replica.condition() == ReplicaState.Condition.STOPPED
+                || (withoutKeys && replica.waitsForKey()))
             && recovery.phase() != PartitionRecovery.Phase.CLEARING;
     if (recovery.refilling()) {
       var job = Refill.jobOf(metadata.image(), recovery);

@@ -1,6 +1,5 @@
 package dev.stator.control.data.tablebackup;
 
-import org.jspecify.annotations.Nullable;
 import dev.stator.archive.cut.Base;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
@@ -36,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to store a backup's base and changes.

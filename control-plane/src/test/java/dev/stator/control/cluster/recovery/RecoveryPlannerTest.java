@@ -1,6 +1,5 @@
 package dev.stator.control.cluster.recovery;
 
-import dev.stator.model.encryption.KeyUnavailableException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +9,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.RecoveryOptions;

@@ -19,7 +19,8 @@ class BackupCaptureTest {
     var unavailable = new ArchiveKey(ArchiveKey.Wrapper.CUSTOMER, "gone", "ciphertext");
     var subscription = new FeedSubscription(1, "backup", List.of(KeyRange.ALL), 1);
     var capture =
-        new BackupCapture(new FakeLeader().services(store), null, subscription, unavailable, "backup/", _ -> {});
+        new BackupCapture(
+            new FakeLeader().services(store), null, subscription, unavailable, "backup/", _ -> {});
     assertFalse(capture.drain());
     assertThrows(IOException.class, capture::key);
   }

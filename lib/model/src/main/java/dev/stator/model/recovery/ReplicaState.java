@@ -1,7 +1,7 @@
 package dev.stator.model.recovery;
 
-import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.Bytes;
+import dev.stator.model.encryption.KeyUnavailableException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
