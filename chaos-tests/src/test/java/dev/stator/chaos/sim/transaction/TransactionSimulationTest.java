@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Slow
 class TransactionSimulationTest {
   private static final int SEEDS = Integer.getInteger("sim.transactionSeeds", Tier.choose(8, 500));
-  private static final int SEEDS_PER_BUG_MAX = 100;
+  private static final int SEEDS_PER_BUG_MAX = 300;
 
   /**
    * What the seeds must include together, so that a change of the simulation cannot silently weaken
