@@ -12,6 +12,8 @@ import dev.stator.replication.ReplicatedState;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.partition.environment.ApplyMeter;
 import dev.stator.storage.partition.environment.ReplicaEnvironment;
+import dev.stator.storage.partition.file.LogKeys;
+import dev.stator.storage.partition.file.StoreOpener;
 import dev.stator.storage.read.PartitionReader;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.row.StoreException;

@@ -1,4 +1,4 @@
-package dev.stator.storage.partition;
+package dev.stator.storage.partition.file;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -14,11 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Opens the store in a replica's directory, or replaces it with a fetched snapshot. */
-final class StoreOpener {
+public final class StoreOpener {
   private final ReplicaEnvironment environment;
   private final ReplicaFolder folder;
 
-  StoreOpener(ReplicaEnvironment environment) {
+  public StoreOpener(ReplicaEnvironment environment) {
     this.environment = environment;
     this.folder = environment.folder();
   }
@@ -27,7 +27,7 @@ final class StoreOpener {
    * Opens whichever store is further ahead, because a crash may have interrupted the installation
    * of a snapshot.
    */
-  PartitionStore open() throws IOException {
+  public PartitionStore open() throws IOException {
     folder.undoAdoption();
     return fetchedIsAhead() ? openFetched() : openCurrent();
   }
@@ -47,7 +47,7 @@ final class StoreOpener {
     }
   }
 
-  PartitionStore openFetched() throws IOException {
+  public PartitionStore openFetched() throws IOException {
     folder.importBases(folder.fetched());
     folder.adopt(folder.fetched());
     return openCurrent();
@@ -59,7 +59,7 @@ final class StoreOpener {
   }
 
   /** Fetches another replica's store and returns its position. */
-  LogPosition fetch(Peer source) throws IOException {
+  public LogPosition fetch(Peer source) throws IOException {
     environment.snapshots().fetch(environment.partitionId(), source, folder.incoming());
     DurableFile.delete(folder.fetched());
     DurableFile.rename(folder.incoming(), folder.fetched());

@@ -1,4 +1,4 @@
-package dev.stator.storage.partition;
+package dev.stator.storage.partition.file;
 
 import dev.stator.runtime.file.MirroredFile;
 import dev.stator.storage.row.StoreException;
@@ -24,14 +24,14 @@ public final class LogKeys {
   private int oldestAfterPurge;
   private long seenIndex = -1;
 
-  LogKeys(ReplicaFolder folder) {
+  public LogKeys(ReplicaFolder folder) {
     this.file = MirroredFile.ofReplica(folder.root().resolve("log-key"));
   }
 
   /**
    * @param newLog whether the replica was created on an encrypting node and has applied nothing
    */
-  synchronized void open(boolean newLog, int currentKeyId) throws IOException {
+  public synchronized void open(boolean newLog, int currentKeyId) throws IOException {
     if (file.exists()) {
       String text = file.readString().strip();
       oldestKeyId = text.matches("\\d{1,9}") ? Integer.parseInt(text) : ValueCodec.NO_KEY;
@@ -44,7 +44,7 @@ public final class LogKeys {
     return oldestKeyId;
   }
 
-  synchronized void applying(long index, int keyId) {
+  public synchronized void applying(long index, int keyId) {
     seenIndex = index;
     if (index > purgeIndex) {
       oldestAfterPurge = Math.min(oldestAfterPurge, keyId);
