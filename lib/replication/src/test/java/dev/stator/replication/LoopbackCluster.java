@@ -87,7 +87,7 @@ public final class LoopbackCluster implements AutoCloseable {
    * Makes leadership change only when the test asks for it, even on a slow machine. The empty
    * states count as released bases, so the first leader does not wait for a lease.
    */
-  LoopbackCluster manualElections() {
+  public LoopbackCluster manualElections() {
     disks.values().forEach(ListState.Disk::releaseBase);
     return electionTimeout(LONG_ELECTION_TIMEOUT);
   }

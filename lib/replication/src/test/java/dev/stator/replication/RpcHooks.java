@@ -1,6 +1,7 @@
 package dev.stator.replication;
 
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Ratis has one injection point per request type for the whole JVM. This class shares it between
  * concurrent tests.
  */
-final class RpcHooks implements AutoCloseable {
+public final class RpcHooks implements AutoCloseable {
   private static final List<RpcHooks> OPEN = new CopyOnWriteArrayList<>();
 
   static {
@@ -49,13 +50,17 @@ final class RpcHooks implements AutoCloseable {
   private volatile BiConsumer<String, AppendEntriesRequestProto> append = (_, _) -> {};
   private volatile VoteFilter countedVotes = (_, _, _) -> false;
 
-  RpcHooks() {
+  public RpcHooks() {
     OPEN.add(this);
   }
 
   /** Calls the hook with the receiver's id and each AppendEntries request of the cluster. */
-  void onAppend(LoopbackCluster cluster, BiConsumer<String, AppendEntriesRequestProto> hook) {
-    var group = RaftGroupId.valueOf(cluster.groupId()).toByteString();
+  public void onAppend(LoopbackCluster cluster, BiConsumer<String, AppendEntriesRequestProto> hook) {
+    onAppend(cluster.groupId(), hook);
+  }
+
+  public void onAppend(UUID groupId, BiConsumer<String, AppendEntriesRequestProto> hook) {
+    var group = RaftGroupId.valueOf(groupId).toByteString();
     append =
         (follower, request) -> {
           if (request.getServerRequest().getRaftGroupId().getId().equals(group)) {

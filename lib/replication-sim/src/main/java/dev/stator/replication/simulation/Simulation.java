@@ -2,6 +2,7 @@ package dev.stator.replication.simulation;
 
 import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.replica.ReplicaContext;
+import dev.stator.replication.replica.SharedLinger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -339,7 +340,8 @@ public final class Simulation {
                     process.execute(task);
                   }
                 }),
-        random::nextLong);
+        random::nextLong,
+        SharedLinger.none());
   }
 
   /** A replica's state threw: in a simulation that is always a bug. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * limit is admitted when it is the only large one. Thread-safe.
  */
 public final class BufferPool {
-  /** Heartbeats, votes and lease renewals never wait. The number of threads bounds them. */
+  /** Heartbeats, votes and lease renewals never wait. The threads and lanes bound them. */
   private static final long EXEMPT_BYTES_MAX = 4 << 10;
 
   private final MemoryAccount limit;

@@ -4,9 +4,11 @@ import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.ratis.leader.DepartingVoterLimit;
 import dev.stator.replication.ratis.leader.FollowerPacing;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
+import dev.stator.replication.ratis.leader.LaneSender;
 import dev.stator.replication.ratis.message.FollowerDisks;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.retention.LogHolds;
+import dev.stator.replication.transport.Lane;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -23,7 +25,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.CommitBridge;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -32,13 +36,17 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.raftlog.segmented.SegmentReader;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates a leader's log to one follower on its own thread: sends everything that the follower
- * lacks, waits for the reply, and repeats. With one request in flight, every reply belongs to the
- * latest request, and entries logged meanwhile are batched.
+ * Replicates a leader's log to one follower: sends everything that the follower lacks, waits for the
+ * reply, and repeats. With one request in flight, every reply belongs to the latest request, and
+ * entries logged meanwhile are batched.
+ *
+ * <p>Small requests to a voter that keeps up go through {@link LaneSender}. The appender's own thread
+ * sends all others. Both paths build requests and handle replies with the same methods.
  *
  * <p>A follower learns of a commit from the next request, or from a heartbeat if no entry follows
  * soon. During a slow request, heartbeats are sent in parallel so that neither side times out. An
@@ -96,6 +104,19 @@ final class Appender extends LogAppenderBase {
   private final BatchedHeartbeat batched =
       new BatchedHeartbeat(this, () -> answers && !installs && !hasUnsentCommit(), woken::release);
 
+  private final LaneSender lane;
+
+  /** Held while a reply from the lane is recorded, so that none is after the thread has ended. */
+  private final Object laneReplyLock = new Object();
+
+  /**
+   * A request in flight.
+   *
+   * @param committed the leader's commit index when the request was sent
+   */
+  private record Sent(
+      AppendEntriesRequestProto request, boolean paced, long committed, long sentNanos) {}
+
   Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
     super(division, leader, follower);
     calls = (PeerCalls) getServerRpc();
@@ -110,11 +131,16 @@ final class Appender extends LogAppenderBase {
     pacing =
         division.getStateMachine() instanceof RatisStateMachine<?> own
             ? own.log().pacing()
-            : new FollowerPacing(() -> false);
+            : new FollowerPacing(() -> false, () -> false);
     disks =
         division.getStateMachine() instanceof RatisStateMachine<?> own
             ? own.log().notices().disks()
             : new FollowerDisks();
+    lane =
+        new LaneSender(
+            new LaneFollower(),
+            () -> calls.laneTo(follower.getId()),
+            calls.scheduler());
   }
 
   @Override
@@ -124,7 +150,9 @@ final class Appender extends LogAppenderBase {
       replicate();
     } finally {
       calls.heartbeats().remove(getFollowerId().toString(), batched);
-      disks.disconnected(getFollowerId().toString());
+      synchronized (laneReplyLock) {
+        disks.disconnected(getFollowerId().toString());
+      }
     }
   }
 
@@ -135,7 +163,9 @@ final class Appender extends LogAppenderBase {
       long idleNanos = idleNanos();
       if (idleNanos > 0) {
         var _ = woken.tryAcquire(idleNanos, TimeUnit.NANOSECONDS);
-      } else if (step()) {
+      } else if (!lane.tryAcquire()) {
+        var _ = woken.tryAcquire(PAUSE_MILLIS_MAX, TimeUnit.MILLISECONDS); // until the reply
+      } else if (stepAndRelease()) {
         failedSteps = 0;
       } else {
         TimeUnit.MILLISECONDS.sleep(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_STEP * failedSteps++));
@@ -143,24 +173,38 @@ final class Appender extends LogAppenderBase {
     }
   }
 
-  /** Returns how long there is nothing to send, unless the log or the commit index advances. */
+  private boolean stepAndRelease() throws InterruptedException {
+    boolean progressed = false;
+    try {
+      progressed = step();
+      return progressed;
+    } finally {
+      lane.release(progressed);
+    }
+  }
+
+  /** Returns how long the thread has nothing to send, unless it is woken. */
   private long idleNanos() {
+    long due = lane.tryAdvance() ? LaneSender.NEVER : dueInNanos();
     long heartbeat = TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs());
+    return due == LaneSender.NEVER ? batched.sleepNanos(heartbeat) : Math.min(heartbeat, due);
+  }
+
+  /** See {@link LaneSender.Follower#dueInNanos}. */
+  private long dueInNanos() {
     long paused = pausedNanos();
     if (paused > 0) {
-      return Math.min(heartbeat, paused);
+      return paused;
     }
     if (waitsForDiskSpace()) {
-      return Math.min(heartbeat, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS_MAX));
+      return TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS_MAX);
     }
     if (hasAppendEntries()) {
-      return waitsForRemainingVoters() ? Math.min(heartbeat, SOON_NANOS) : 0;
+      return waitsForRemainingVoters() ? SOON_NANOS : 0;
     }
     long nudge = nudgeAtNanos - System.nanoTime();
     boolean mayBeDue = nudge > 0 && commitSent < getFollower().getNextIndex() - 1;
-    return mayBeDue || hasUnsentCommit()
-        ? Math.min(heartbeat, nudge)
-        : batched.sleepNanos(heartbeat);
+    return mayBeDue || hasUnsentCommit() ? nudge : LaneSender.NEVER;
   }
 
   /** A triggered heartbeat ends the pause, because the group waits for all followers. */
@@ -178,14 +222,14 @@ final class Appender extends LogAppenderBase {
     return commitSent < getRaftLog().getLastCommittedIndex();
   }
 
-  /** Ratis also calls this after every commit, which rarely needs to wake the thread. */
+  /** Ratis also calls this after every commit, which rarely needs a request. */
   @Override
   public void notifyLogAppender() {
     if (pausedNanos() > 0) {
-      return; // the thread wakes by itself when the pause ends
+      return; // a timer or the thread waits for the end of the pause
     }
     if (shouldSendAppendEntries() || (hasUnsentCommit() && System.nanoTime() - nudgeAtNanos >= 0)) {
-      woken.release();
+      lane.advance();
     }
   }
 
@@ -221,11 +265,11 @@ final class Appender extends LogAppenderBase {
         return false;
       }
       boolean probe = !answers;
-      long committed = getRaftLog().getLastCommittedIndex();
       boolean withEntries = !probe && hasRoom && hasAppendEntries() && !waitsForRemainingVoters();
       boolean taken = withEntries ? append() : heartbeat();
-      long next = getFollower().getNextIndex();
-      holds.replicating(getFollowerId().toString(), next, taken && next > committed);
+      if (withEntries && taken) {
+        calls.openLane(getFollowerId());
+      }
       return taken && !probe;
     } catch (RaftLogIOException | ExecutionException own) {
       if (isRunning()) {
@@ -236,12 +280,16 @@ final class Appender extends LogAppenderBase {
       }
       return false;
     } catch (IOException failed) {
-      LOGGER.debug("{}: {}", this, failed.toString());
-      answers = false;
-      disks.disconnected(getFollowerId().toString());
-      checkLearnerTimeout();
+      recordFailure(failed);
       return false;
     }
+  }
+
+  private void recordFailure(IOException failed) {
+    LOGGER.debug("{}: {}", this, failed.toString());
+    answers = false;
+    disks.disconnected(getFollowerId().toString());
+    checkLearnerTimeout();
   }
 
   /**
@@ -257,86 +305,240 @@ final class Appender extends LogAppenderBase {
   }
 
   private boolean heartbeat() throws IOException {
-    return send(newAppendEntriesRequest(getCallId(), true));
+    return send(beginHeartbeat());
   }
 
   /** Sends the next entries, or a heartbeat if one is due first or they cannot be sent. */
   private boolean append() throws IOException {
     long waitMillis = Math.min(getHeartbeatWaitTimeMs(), MEMORY_WAIT_MILLIS_MAX);
-    long next = getFollower().getNextIndex();
     long end = getRaftLog().getNextIndex();
-    var span =
-        SegmentReader.span(getRaftLog(), next, REQUEST_ENTRIES_MAX, RaftSettings.ENTRY_BYTES_MAX);
-    // The entries and the serialized request.
-    long bytes = 2L * span.bytes() + (long) span.entries() * EntryCache.ENTRY_OVERHEAD_BYTES;
+    var span = nextSpan();
+    long bytes = memoryFor(span);
     if (waitMillis <= 0 || !memory.reserve(bytes, Duration.ofMillis(waitMillis))) {
       return heartbeat();
     }
     try {
-      var previous = getPrevious(next);
       var entries = SegmentReader.read(getRaftLog(), span);
-      boolean followsSnapshot = next == 0 || next == getFollower().getSnapshotIndex() + 1;
-      if (entries.isEmpty() || (previous == null && !followsSnapshot)) {
-        return false; // purged meanwhile
-      }
-      if (departure.blocks(getServer().getRaftConf(), entries)) {
-        return heartbeat();
-      }
-      var request =
-          getLeaderState()
-              .newAppendEntriesRequestProto(getFollower(), entries, previous, getCallId());
-      boolean paced =
-          next + entries.size() >= end // a follower that is catching up never waits
-              && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());
-      return paced ? sendPaced(request) : send(request);
+      return !entries.isEmpty() && departure.blocks(getServer().getRaftConf(), entries)
+          ? heartbeat()
+          : send(beginAppend(entries, end));
     } finally {
       memory.release(bytes);
     }
   }
 
-  private boolean sendPaced(AppendEntriesRequestProto request) throws IOException {
-    long start = System.nanoTime();
-    boolean commitDue = start - commitDueNanos >= 0 || commitSent < 0;
-    if (commitDue) {
-      commitDueNanos = start + pacing.commitIntervalNanos();
-    }
-    long commit = Math.min(commitSent, request.getLeaderCommit());
-    if (!send(commitDue ? request : request.toBuilder().setLeaderCommit(commit).build())) {
-      return false;
-    }
-    long match = getFollower().getMatchIndex();
-    pacing.acknowledged(getFollowerId(), request.getLeaderTerm(), match, System.nanoTime() - start);
-    entriesDueNanos = start + pacing.entryIntervalNanos(getFollowerId());
-    return true;
+  private SegmentReader.Span nextSpan() {
+    long next = getFollower().getNextIndex();
+    return SegmentReader.span(getRaftLog(), next, REQUEST_ENTRIES_MAX, RaftSettings.ENTRY_BYTES_MAX);
   }
 
-  private boolean send(AppendEntriesRequestProto built) throws IOException {
-    // A leader that was deposed meanwhile may have read another leader's entries.
+  /** Counts the entries and the serialized request. */
+  private static long memoryFor(SegmentReader.Span span) {
+    return 2L * span.bytes() + (long) span.entries() * EntryCache.ENTRY_OVERHEAD_BYTES;
+  }
+
+  private @Nullable Sent beginHeartbeat() throws RaftLogIOException {
+    return begin(newAppendEntriesRequest(getCallId(), true), /* paced= */ false);
+  }
+
+  /**
+   * Returns null if the log was purged meanwhile.
+   *
+   * @param end the log's next index before the entries were read
+   */
+  private @Nullable Sent beginAppend(List<LogEntryProto> entries, long end) {
+    long next = getFollower().getNextIndex();
+    var previous = getPrevious(next);
+    boolean followsSnapshot = next == 0 || next == getFollower().getSnapshotIndex() + 1;
+    if (entries.isEmpty() || (previous == null && !followsSnapshot)) {
+      return null;
+    }
+    var request =
+        getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, getCallId());
+    boolean paced =
+        next + entries.size() >= end // a follower that is catching up never waits
+            && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());
+    return begin(paced ? withPacedCommit(request) : request, paced);
+  }
+
+  private AppendEntriesRequestProto withPacedCommit(AppendEntriesRequestProto request) {
+    long now = System.nanoTime();
+    if (now - commitDueNanos >= 0 || commitSent < 0) {
+      commitDueNanos = now + pacing.commitIntervalNanos();
+      return request;
+    }
+    return request.toBuilder()
+        .setLeaderCommit(Math.min(commitSent, request.getLeaderCommit()))
+        .build();
+  }
+
+  /** Returns null if this leader was deposed, because it may have read another leader's entries. */
+  private @Nullable Sent begin(AppendEntriesRequestProto built, boolean paced) {
     if (!isRunning()) {
-      return false;
+      return null;
     }
     var request = HoldFields.withRecoveryIndex(built, holds.recoveryIndex());
     long sentNanos = System.nanoTime();
     getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
-    var reply = calls.appendEntries(request, () -> heartbeatIfDue(request));
+    return new Sent(request, paced, getRaftLog().getLastCommittedIndex(), sentNanos);
+  }
+
+  private boolean send(@Nullable Sent sent) throws IOException {
+    if (sent == null) {
+      return false;
+    }
+    var reply = calls.appendEntries(sent.request, () -> heartbeatIfDue(sent.request));
+    boolean taken = recordReply(sent, reply);
+    if (taken && sent.request.getEntriesCount() > 0) {
+      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+    }
+    return taken;
+  }
+
+  /** Returns whether the follower accepted the request. The caller then commits its entries. */
+  private boolean recordReply(Sent sent, AppendEntriesReplyProto reply) throws IOException {
+    var request = sent.request;
+    boolean taken = reply.getResult() == AppendResult.SUCCESS;
     getFollower().updateLastRpcResponseTime();
     if (getServer().getStateMachine() instanceof RatisStateMachine<?> own) {
       own.log().notices().readFrom(getFollowerId().toString(), reply);
-      if (reply.getResult() == AppendResult.SUCCESS) {
-        own.log().acks().accepted(getFollowerId(), request.getLeaderTerm(), sentNanos);
+      if (taken) {
+        own.log().acks().accepted(getFollowerId(), request.getLeaderTerm(), sent.sentNanos);
       }
     }
     disks.readFrom(getFollowerId().toString(), reply, this::configurations);
     answers = true;
     long now = System.nanoTime();
-    nudgeAtNanos = now + Math.max(SOON_NANOS, ROUND_TRIPS_BEFORE_NUDGE * (now - sentNanos));
+    long elapsed = now - sent.sentNanos;
+    long soon = Math.max(SOON_NANOS, pacing.contendedIntervalNanos());
+    nudgeAtNanos = now + Math.max(soon, ROUND_TRIPS_BEFORE_NUDGE * elapsed);
     switch (reply.getResult()) {
       case SUCCESS -> recordSuccess(request, reply);
       case INCONSISTENCY -> refused(reply.getNextIndex());
       case NOT_LEADER -> stepDown(reply.getTerm());
       case UNRECOGNIZED -> throw new IOException("result " + reply.getResultValue());
     }
-    return reply.getResult() == AppendResult.SUCCESS;
+    if (taken && sent.paced) {
+      long match = getFollower().getMatchIndex();
+      pacing.acknowledged(getFollowerId(), request.getLeaderTerm(), match, elapsed);
+      entriesDueNanos = sent.sentNanos + pacing.entryIntervalNanos(getFollowerId());
+    }
+    long next = getFollower().getNextIndex();
+    holds.replicating(getFollowerId().toString(), next, taken && next > sent.committed);
+    return taken;
+  }
+
+  private final class LaneFollower implements LaneSender.Follower {
+    @Override
+    public boolean isSteady() {
+      return isRunning()
+          && !installs
+          && !heartbeatTriggered
+          && getHeartbeatWaitTimeMs() > 0
+          && getFollower().getMatchIndex() + 1 == getFollower().getNextIndex()
+          && !waitsForDiskSpace()
+          && !getLeaderState().isFollowerBootstrapping(getFollower())
+          && DivisionBridge.isStableVoter(getServer(), getFollowerId());
+    }
+
+    @Override
+    public long dueInNanos() {
+      return Appender.this.dueInNanos();
+    }
+
+    @Override
+    public LaneSender.@Nullable Request nextRequest() throws IOException {
+      if (!hasAppendEntries()) {
+        var heartbeat = beginHeartbeat();
+        return heartbeat == null ? null : new LaneRequest(heartbeat, 0);
+      }
+      long end = getRaftLog().getNextIndex();
+      var span = nextSpan();
+      if (span.bytes() > Lane.REQUEST_BYTES_MAX) {
+        return null;
+      }
+      var entries = SegmentReader.readCached(getRaftLog(), span);
+      if (entries.isEmpty() || departure.blocks(getServer().getRaftConf(), entries)) {
+        return null;
+      }
+      var sent = beginAppend(entries, end);
+      long bytes = memoryFor(span);
+      return sent != null && memory.reserve(bytes, Duration.ZERO)
+          ? new LaneRequest(sent, bytes)
+          : null;
+    }
+
+    @Override
+    public void wakeThread() {
+      woken.release();
+    }
+
+    @Override
+    public String toString() {
+      return Appender.this.toString();
+    }
+  }
+
+  private final class LaneRequest implements LaneSender.Request {
+    private final Sent sent;
+    private final long reservedBytes;
+
+    LaneRequest(Sent sent, long reservedBytes) {
+      this.sent = sent;
+      this.reservedBytes = reservedBytes;
+    }
+
+    @Override
+    public int kind() {
+      return PeerCalls.APPEND_ENTRIES;
+    }
+
+    @Override
+    public byte[] encode() {
+      return sent.request.toByteArray();
+    }
+
+    @Override
+    public void meanwhile() {
+      if (isRunning()) {
+        heartbeatIfDue(sent.request);
+      }
+    }
+
+    @Override
+    public boolean replied(byte[] reply) {
+      memory.release(reservedBytes);
+      synchronized (laneReplyLock) {
+        try {
+          return isRunning() && recordReply(sent, AppendEntriesReplyProto.parseFrom(reply));
+        } catch (IOException invalid) {
+          recordFailure(invalid);
+          return false;
+        }
+      }
+    }
+
+    @Override
+    public void commit() {
+      if (sent.request.getEntriesCount() > 0) {
+        CommitBridge.replied(Appender.this);
+      }
+    }
+
+    @Override
+    public void failed(IOException cause) {
+      memory.release(reservedBytes);
+      synchronized (laneReplyLock) {
+        if (isRunning()) {
+          recordFailure(cause);
+        }
+      }
+    }
+
+    @Override
+    public void unsent() {
+      memory.release(reservedBytes);
+    }
   }
 
   private void stepDown(long followerTerm) {
@@ -350,7 +552,6 @@ final class Appender extends LogAppenderBase {
     if (request.getEntriesCount() > 0) {
       follower.updateNextIndex(reply.getMatchIndex() + 1);
       follower.updateMatchIndex(reply.getMatchIndex());
-      getLeaderState().onFollowerSuccessAppendEntries(follower);
     } else if (request.hasPreviousLog()
         && follower.updateMatchIndex(
             Math.min(request.getPreviousLog().getIndex(), reply.getFollowerCommit()))) {

@@ -7,6 +7,8 @@ import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch.Heartbeat;
 import dev.stator.replication.ratis.message.LogReport;
 import dev.stator.replication.transport.ClusterCheck;
+import dev.stator.replication.transport.Lane;
+import dev.stator.replication.transport.LaneScheduler;
 import dev.stator.replication.transport.PeerClient;
 import dev.stator.replication.transport.PeerServer;
 import dev.stator.runtime.net.HostResolver;
@@ -82,6 +84,21 @@ final class PeerCalls implements RaftServerRpc {
 
   HeartbeatSender heartbeats() {
     return heartbeats;
+  }
+
+  LaneScheduler scheduler() {
+    return client.lanes().scheduler();
+  }
+
+  /** Returns the lane to a peer, or null if none is open. */
+  @Nullable Lane laneTo(RaftPeerId peer) {
+    var address = addresses.get(peer.toByteString());
+    return address == null ? null : client.lanes().to(address);
+  }
+
+  /** Opens a lane in the background, if the peer supports it. */
+  void openLane(RaftPeerId peer) throws IOException {
+    client.lanes().open(address(peer.toByteString()));
   }
 
   /** Returns the pool in which an appender reserves its requests to {@code peer}. */

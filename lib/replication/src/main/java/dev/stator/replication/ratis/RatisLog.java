@@ -48,9 +48,10 @@ final class RatisLog implements EntryLog {
       RatisCalls calls,
       Executor executor,
       LogMemory memory,
-      BooleanSupplier cpuPressure) {
+      BooleanSupplier cpuPressure,
+      BooleanSupplier contended) {
     this.cpuPressure = cpuPressure;
-    this.pacing = new FollowerPacing(cpuPressure);
+    this.pacing = new FollowerPacing(cpuPressure, contended);
     this.server = server;
     this.group = group;
     this.calls = calls;

@@ -17,6 +17,7 @@ import dev.stator.replication.ratis.monitor.CpuPressure;
 import dev.stator.replication.ratis.monitor.StallDetector;
 import dev.stator.replication.replica.Replica;
 import dev.stator.replication.replica.ReplicaContext;
+import dev.stator.replication.replica.SharedLinger;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.lifecycle.PeriodicTask;
@@ -82,13 +83,6 @@ public final class RatisProcess implements AutoCloseable {
     this.folders = folders;
     this.recovery = new RatisRecovery(stateMachines, config.dir());
     this.calls = new RatisCalls(config.nodeId());
-    this.context =
-        new ReplicaContext(
-            LeaseTimes.of(config.electionTimeout(), config.quorumReads()),
-            clock,
-            reads,
-            this::after,
-            new SecureRandom()::nextLong);
     this.failover = new Failover(config.electionTimeout(), config.security(), groups::values);
     var limits = config.logLimits();
     this.memory = new LogMemory(limits.account(), limits.heapBytes());
@@ -102,6 +96,15 @@ public final class RatisProcess implements AutoCloseable {
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachineRegistry(this::stateMachine)
             .build();
+    var scheduler = ((PeerCalls) server.getServerRpc()).scheduler();
+    this.context =
+        new ReplicaContext(
+            LeaseTimes.of(config.electionTimeout(), config.quorumReads()),
+            clock,
+            reads,
+            scheduler::after,
+            new SecureRandom()::nextLong,
+            new SharedLinger(cpuPressure::concurrentRounds, System::nanoTime, scheduler::after, scheduler::runTogether));
   }
 
   public static RatisProcess start(ReplicationConfig config) throws IOException {
@@ -140,7 +143,7 @@ public final class RatisProcess implements AutoCloseable {
       throw new IOException("group " + groupId + " is already open");
     }
     var id = RatisCalls.id(groupId);
-    var log = new RatisLog(server, id, calls, reads, memory, cpuPressure);
+    var log = new RatisLog(server, id, calls, reads, memory, cpuPressure, context.linger()::isContended);
     log.peers().reject(nodeId -> recovery.rejects(groupId, nodeId));
     var replica = new Replica<>(state, log, context);
     var group =

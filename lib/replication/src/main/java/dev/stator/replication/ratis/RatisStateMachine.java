@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.CommitBridge;
 import org.apache.ratis.server.impl.InlineReplyExecutor;
 import org.apache.ratis.server.impl.PollingBridge;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -137,6 +138,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   void started() throws IOException {
     polling.stopWriterPolling(log.division());
     InlineReplyExecutor.install(log.division(), () -> Thread.currentThread().equals(logThread));
+    CommitBridge.install(log.division());
     cache().segments().evictLoaded();
     if (log.lastIndex() - flushedIndex() >= REPLAY_ENTRIES_TO_FLUSH_MIN) {
       replayEnd = log.lastIndex();

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * several clients waits for as long as that delay. A single client with one command at a time never
  * waits.
  *
+ * <p><b>Many groups.</b> On a busy machine an entry that is not full also waits for its group's turn
+ * ({@link SharedLinger}). While groups wait for turns, that wait replaces the group's own linger.
+ *
  * <p><b>Background commands.</b> A command that no client waits for, such as index rows, joins the
  * next entry. If nothing else arrives it gets its own entry, but not within an interval after the
  * last entry with background commands. This bounds their entries per partition without delaying the
@@ -68,6 +71,8 @@ final class GroupCommit<R> {
 
   private final EntryLog log;
   private final Timers timers;
+  private final SharedLinger sharedLinger;
+  private final SharedLinger.Turn turn;
   private final LongSupplier nanoClock;
   private final Consumer<Batch<R>> sender;
   private final ArrayDeque<Waiting<R>> queue = new ArrayDeque<>();
@@ -107,9 +112,11 @@ final class GroupCommit<R> {
    * @param nanoClock monotonic
    * @param sender stamps a batch, calls {@link #sent} and hands the entry to the log
    */
-  GroupCommit(EntryLog log, Timers timers, LongSupplier nanoClock, Consumer<Batch<R>> sender) {
+  GroupCommit(EntryLog log, Timers timers, SharedLinger sharedLinger, LongSupplier nanoClock, Consumer<Batch<R>> sender) {
     this.log = log;
     this.timers = timers;
+    this.sharedLinger = sharedLinger;
+    this.turn = sharedLinger.newTurn(this::takeTurn);
     this.nanoClock = nanoClock;
     this.sender = sender;
   }
@@ -274,9 +281,21 @@ final class GroupCommit<R> {
         return null;
       }
     }
+    if (!emptyWanted && !isFull() && log.isShortOfCpu() && !turn.tryBegin()) {
+      return null;
+    }
     emptyWanted = false;
     lingerCommands = 0;
     return batchOf(queue, lacksMemory ? 0 : ReplicaLimits.ENTRY_COMMANDS_MAX);
+  }
+
+  private void takeTurn() {
+    pump();
+    synchronized (this) {
+      if (entriesInFlight == 0) {
+        turn.skip();
+      }
+    }
   }
 
   private void awaitMemory() {
@@ -336,9 +355,13 @@ final class GroupCommit<R> {
     pump();
   }
 
+  private boolean isFull() {
+    return queue.size() >= ReplicaLimits.ENTRY_COMMANDS_MAX
+        || queuedBytes >= ReplicaLimits.ENTRY_BYTES_MAX;
+  }
+
   private boolean waitsForMore() {
-    if (queue.size() >= ReplicaLimits.ENTRY_COMMANDS_MAX
-        || queuedBytes >= ReplicaLimits.ENTRY_BYTES_MAX) {
+    if (isFull()) {
       return false;
     }
     return entriesInFlight == 0
@@ -366,6 +389,10 @@ final class GroupCommit<R> {
       lingerNanos = Math.min(roundNanos / 4, ReplicaLimits.LINGER_NANOS_MAX);
     }
     long delayNanos = congestion.delayNanos(roundNanos);
+    if (sharedLinger.isContended()) {
+      lingerCommands = 0;
+      delayNanos = 0;
+    }
     congested =
         shortOfCpu
             && clients > 1
@@ -430,6 +457,7 @@ final class GroupCommit<R> {
     if (batch != null) {
       entriesInFlight--;
       commandsInFlight -= batch.commands().size();
+      turn.end();
     }
     return batch;
   }
@@ -437,6 +465,7 @@ final class GroupCommit<R> {
   /** Records that a batch was not sent because its header could not be created. */
   synchronized void unsent() {
     entriesInFlight--;
+    turn.end();
   }
 
   synchronized int queued() {

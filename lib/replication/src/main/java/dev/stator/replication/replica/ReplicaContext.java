@@ -11,10 +11,12 @@ import java.util.function.Supplier;
  *
  * @param executor runs tasks that may block, such as reads that had to wait
  * @param incarnations random numbers
+ * @param linger shared by the replicas of one process
  */
 public record ReplicaContext(
     LeaseTimes times,
     Supplier<Moment> clock,
     Executor executor,
     Timers timers,
-    LongSupplier incarnations) {}
+    LongSupplier incarnations,
+    SharedLinger linger) {}

@@ -22,6 +22,12 @@ public final class ReplicaLimits {
   /** How long a busy machine waits for each client of the last entry to send again. */
   public static final long BUSY_LINGER_NANOS_PER_COMMAND = 500_000;
 
+  /** How long one group's round can keep the others waiting; see {@link SharedLinger}. */
+  public static final long TURN_NANOS_MAX = 20_000_000;
+
+  /** The longest that a group waits for the rounds of others. */
+  public static final long TURN_WAIT_NANOS_MAX = 100_000_000;
+
   /** The shortest interval between entries that carry only background commands. */
   public static final long BACKGROUND_INTERVAL_NANOS = 10_000_000;
 

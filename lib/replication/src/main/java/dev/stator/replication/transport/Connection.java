@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One end of a connection that carries one request and its reply at a time. Each is a frame: the
  * length of its body (4 bytes, big-endian), its kind (1 byte), its body. A reply is of its
- * request's kind, or a {@link #REFUSAL}.
+ * request's kind, or a {@link #REFUSAL}. A {@link Lane} adds call IDs, and carries many at a time.
  */
 public final class Connection implements AutoCloseable {
   /** The kind of an error reply, whose body is the reason in UTF-8. */
@@ -40,7 +40,7 @@ public final class Connection implements AutoCloseable {
   private static final int BUFFER_BYTES = 16 << 10;
 
   private static final int BODY_TIMEOUT_MILLIS = 5_000;
-  private static final int HEADER_BYTES = 5;
+  static final int HEADER_BYTES = 5;
 
   /** A peer has started a TLS handshake with a process that does not use TLS. */
   static final class UnexpectedTlsException extends IOException {}
@@ -141,6 +141,17 @@ public final class Connection implements AutoCloseable {
     out.write(ByteBuffer.allocate(HEADER_BYTES).putInt(body.length).put((byte) kind).array(), body);
   }
 
+  /** Writes frames that are already encoded. */
+  void write(byte[] frames) throws IOException {
+    out.write(new byte[0], frames);
+  }
+
+  /** Returns the size that the kernel has granted, at most {@code bytes}. */
+  int resizeSendBuffer(int bytes) throws IOException {
+    socket.setSendBufferSize(bytes);
+    return Math.min(bytes, socket.getSendBufferSize());
+  }
+
   private static void writePlain(OutputStream out, byte[] header, byte[] body) throws IOException {
     out.write(header);
     for (int from = 0; from < body.length; from += BUFFER_BYTES) {
@@ -163,6 +174,11 @@ public final class Connection implements AutoCloseable {
       throw new ProtocolException("invalid frame length: " + length + " bytes");
     }
     return new Header(in.readUnsignedByte(), length);
+  }
+
+  /** Reads the ID that follows a header on a lane. */
+  int readCallId() throws IOException {
+    return in.readInt();
   }
 
   /** A sender that stalls within a large body times out, so that it cannot keep the memory. */

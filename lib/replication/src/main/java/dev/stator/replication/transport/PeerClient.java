@@ -7,6 +7,7 @@ import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.TlsFailures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ import javax.net.ssl.SSLException;
 /**
  * Calls other processes. Each call has exclusive use of a connection and runs on the caller's
  * thread, so groups never block each other and a call costs one write and one read. Connections are
- * pooled by address. Thread-safe.
+ * pooled by address. Small calls can instead share one of the {@link #lanes}. Thread-safe.
  *
  * <p>A peer can restart under a new IP address. The old address then drops packets, or belongs to
  * another process that refuses the requests. So a slow or refused call checks the peer's name, and
@@ -33,11 +34,11 @@ import javax.net.ssl.SSLException;
 public final class PeerClient implements AutoCloseable {
   private static final int CONNECT_MILLIS_MAX = 1_000;
   private static final long SWEEP_MILLIS = 100;
-  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+  static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
   /** A large request is given the time that it takes at 64 KB a second. */
-  private static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (64 << 10);
+  static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (64 << 10);
 
   private record Idle(Connection connection, long sinceNanos) {}
 
@@ -59,6 +60,7 @@ public final class PeerClient implements AutoCloseable {
   private final Map<String, Deque<Idle>> idle = new ConcurrentHashMap<>();
   private final Map<Connection, Call> busy = new ConcurrentHashMap<>();
   private final Set<Call> connecting = ConcurrentHashMap.newKeySet();
+  private final Lanes lanes = new Lanes(this);
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("peer-calls").factory());
@@ -85,12 +87,16 @@ public final class PeerClient implements AutoCloseable {
         new PeriodicTask(this::sweep), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
   }
 
+  public Lanes lanes() {
+    return lanes;
+  }
+
   /**
    * Sends a request and waits for the reply. The request may arrive twice, and after the call has
    * failed.
    *
    * @param address host:port
-   * @param kind 1 to 254
+   * @param kind 1 to 253
    * @param meanwhile run ten times a second while the call lasts; must neither block nor throw
    * @throws IOException if the peer rejected the request or was unreachable, or on a timeout or an
    *     interrupt
@@ -132,17 +138,46 @@ public final class PeerClient implements AutoCloseable {
     }
     tlsBackoff.check(address);
     try {
-      return exchange(connect(call), /* isNew= */ true, request, call, pool);
+      var socket = SocketChannel.open().socket(); // a plain socket would ignore interrupts
+      return exchange(connect(call, socket), /* isNew= */ true, request, call, pool);
     } catch (SSLException failed) {
       String reason = TlsFailures.explain(failed);
       throw reason == null ? failed : tlsBackoff.failed(address, reason);
     }
   }
 
+  /**
+   * Returns an authenticated connection that the peer has accepted as a lane. It has a plain
+   * socket, because interrupting one of its writers would close a channel.
+   */
+  Connection openLane(String address) throws IOException {
+    long started = System.nanoTime();
+    var call = new Call(address, started, started + timeoutNanos, () -> {});
+    var connection = connect(call, new Socket());
+    var request = new Connection.Frame(Lane.KIND, new byte[0]);
+    var reply = exchange(connection, /* isNew= */ true, request, call);
+    if (reply.kind != Lane.KIND) {
+      connection.close();
+      throw new IOException("refused: " + new String(reply.body, StandardCharsets.UTF_8));
+    }
+    return connection;
+  }
+
   private Connection.Frame exchange(
       Connection connection, boolean isNew, Connection.Frame request, Call call, Deque<Idle> pool)
       throws IOException {
-    Connection.Frame reply;
+    var reply = exchange(connection, isNew, request, call);
+    pool.addFirst(new Idle(connection, System.nanoTime()));
+    if (sweeper.isShutdown()
+        || (reply.kind == Connection.REFUSAL && isStale(connection, call.address))) {
+      closeAll(pool);
+    }
+    return reply;
+  }
+
+  private Connection.Frame exchange(
+      Connection connection, boolean isNew, Connection.Frame request, Call call)
+      throws IOException {
     busy.put(connection, call);
     try {
       if (sweeper.isShutdown()) {
@@ -153,34 +188,27 @@ public final class PeerClient implements AutoCloseable {
         cluster.verify(connection, call.address, tlsBackoff);
       }
       connection.write(request.kind, request.body);
-      reply = connection.read();
+      return connection.read();
     } catch (IOException failed) {
       connection.close(); // so that a late reply is not matched to another call
       throw call.overdue() ? new SocketTimeoutException("no reply in time") : failed;
     } finally {
       busy.remove(connection);
     }
-    pool.addFirst(new Idle(connection, System.nanoTime()));
-    if (sweeper.isShutdown() || (reply.kind == Connection.REFUSAL && isStale(connection, call))) {
-      closeAll(pool);
-    }
-    return reply;
   }
 
-  private boolean isStale(Connection connection, Call call) {
-    return resolver.hasMoved(Hosts.hostOf(call.address), connection.remoteAddress());
+  boolean isStale(Connection connection, String address) {
+    return resolver.hasMoved(Hosts.hostOf(address), connection.remoteAddress());
   }
 
-  /** Uses a channel, because a plain socket ignores interrupts. */
-  private Connection connect(Call call) throws IOException {
+  private Connection connect(Call call, Socket socket) throws IOException {
     String address = call.address;
-    var channel = SocketChannel.open();
     connecting.add(call);
     try {
-      channel.socket().connect(resolver.resolve(address), CONNECT_MILLIS_MAX);
-      return Connection.client(channel.socket(), security);
+      socket.connect(resolver.resolve(address), CONNECT_MILLIS_MAX);
+      return Connection.client(socket, security);
     } catch (IOException | RuntimeException failed) {
-      channel.close();
+      socket.close();
       throw new IOException("no connection to " + address + ": " + failed, failed);
     } finally {
       connecting.remove(call);
@@ -196,12 +224,13 @@ public final class PeerClient implements AutoCloseable {
   private void sweep() {
     connecting.forEach(call -> call.meanwhile.run());
     busy.forEach((connection, call) -> {
-      if (call.overdue() || (call.slow() && isStale(connection, call))) {
+      if (call.overdue() || (call.slow() && isStale(connection, call.address))) {
         connection.close();
       } else {
         call.meanwhile.run();
       }
     });
+    lanes.sweep(timeoutNanos);
     for (var pool : idle.values()) {
       var oldest = pool.peekLast();
       if (oldest != null
@@ -221,6 +250,7 @@ public final class PeerClient implements AutoCloseable {
   @Override
   public void close() {
     sweeper.shutdownNow();
+    lanes.close();
     busy.keySet().forEach(Connection::close);
     idle.values().forEach(PeerClient::closeAll);
   }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Answers the calls of {@link PeerClient}s. Each connection has a thread, which reads a request and
  * hands it to the service; whichever thread has the reply writes it. A request holds memory from
- * before it is read until it is answered.
+ * before it is read until it is answered. A caller can turn its connection into a {@link Lane}.
  */
 public final class PeerServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
@@ -38,7 +38,7 @@ public final class PeerServer implements AutoCloseable {
 
   private static final long ACCEPT_AGAIN_NANOS = 100_000_000;
 
-  private static final long ANSWER_SECONDS_MAX = 60;
+  static final long ANSWER_SECONDS_MAX = 60;
 
   /** Shorter than the caller's timeout, so that it gets a refusal and keeps its connections. */
   private static final Duration MEMORY_WAIT = Duration.ofSeconds(2);
@@ -56,6 +56,7 @@ public final class PeerServer implements AutoCloseable {
   private final ThrottledWarning warning = new ThrottledWarning(LOG);
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
+  private final StallWatchdog watchdog = new StallWatchdog();
   private final Thread acceptor =
       Thread.ofPlatform().daemon().name("peer-accept").unstarted(new EssentialTask(this::accept));
 
@@ -161,6 +162,12 @@ public final class PeerServer implements AutoCloseable {
         pending.orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
       }
       turn.acquireUninterruptibly();
+      if (header.kind() == Lane.KIND) {
+        connection.skipBody(header);
+        connection.write(Lane.KIND, new byte[0]);
+        new LaneServer(connection, service, memory).serve(watchdog);
+        return;
+      }
       pending = answer(connection, header);
       pending.whenComplete((reply, failure) -> {
         reply(connection, header.kind(), reply, failure);
@@ -184,12 +191,12 @@ public final class PeerServer implements AutoCloseable {
       memory.release(bytes);
       throw failed;
     }
-    var reply = answer(header.kind(), request);
+    var reply = answer(service, header.kind(), request);
     reply.whenComplete((_, _) -> memory.release(bytes));
     return reply;
   }
 
-  private CompletableFuture<byte[]> answer(int kind, byte[] request) {
+  static CompletableFuture<byte[]> answer(Service service, int kind, byte[] request) {
     try {
       return service.answer(kind, request);
     } catch (IOException | RuntimeException refusal) {
@@ -223,5 +230,6 @@ public final class PeerServer implements AutoCloseable {
     for (var socket : sockets) {
       socket.close();
     }
+    watchdog.close();
   }
 }

@@ -2,6 +2,7 @@ package dev.stator.replication.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.memory.TestMemory;
@@ -63,9 +64,20 @@ class MovedRaftPeerTest {
   }
 
   @Test
+  void aSilentLaneEndsWhenTheNameChanges() throws IOException {
+    serve(OLD_IP, OURS.addTo((_, _) -> new CompletableFuture<>()));
+    var silent = LaneCall.start(LaneCall.open(client, "node1:" + port), 1, new byte[0]);
+    published = NEW_IP;
+    assertTrue(silent.failure().contains("the lane has ended"));
+    var next = LaneCall.start(LaneCall.open(client, "node1:" + port), 1, new byte[0]);
+    assertEquals(NEW_IP, new String(next.reply(), UTF_8));
+  }
+
+  @Test
   void aMemberOfAnotherClusterGetsNoRequest() throws IOException {
     serve(OLD_IP, new ClusterCheck(() -> "theirs").addTo(replying(OLD_IP)));
     assertEquals("node1:" + port + " leads to a process of cluster theirs", call());
+    assertThrows(IOException.class, () -> client.openLane("node1:" + port));
   }
 
   @Test

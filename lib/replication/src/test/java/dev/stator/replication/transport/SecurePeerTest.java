@@ -140,6 +140,27 @@ class SecurePeerTest {
   }
 
   @Test
+  void aLaneNeedsTheRoleAndEndsWhenTheCertificateExpires() throws IOException {
+    var security = open(STORAGE_NODE);
+    String address = "127.0.0.1:" + serve(security).getPort();
+    assertThrows(IOException.class, () -> client(open(CONTROL_PLANE)).openLane(address));
+    assertThrows(IOException.class, () -> client(Security.NONE).openLane(address));
+
+    var client = client(directory.open(STORAGE_NODE));
+    var lane = LaneCall.open(client, address);
+    for (int size : new int[] {0, 16_384, Lane.REQUEST_BYTES_MAX}) {
+      var request = new byte[size];
+      new Random(Seeds.get()).nextBytes(request);
+      assertArrayEquals(request, LaneCall.start(lane, 1, request).reply());
+    }
+
+    now = now.plus(Duration.ofDays(CertificateRequest.DEFAULT_DAYS));
+    security.tls().refresh();
+    var late = new LaneCall();
+    assertTrue(!lane.call(1, HELLO, late) || late.failure().contains("the lane has ended"));
+  }
+
+  @Test
   void aHandshakeThatIsNotAnsweredTimesOut() throws IOException {
     var silent = closing.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
     var client = closing.add(new PeerClient(Duration.ofMillis(100), open(STORAGE_NODE)));

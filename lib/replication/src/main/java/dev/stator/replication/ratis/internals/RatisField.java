@@ -11,12 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 public enum RatisField {
   DIVISION_EXECUTOR("server.impl.RaftServerImpl", "serverExecutor", Access.REPLACE),
+  COMMIT_EVENT("server.impl.LeaderStateImpl", "updateCommitEvent", Access.READ),
   UPDATER("server.impl.ServerState", "stateMachineUpdater", Access.READ),
   UPDATER_SIGNAL("server.impl.StateMachineUpdater", "awaitForSignal", Access.REPLACE),
   LOG_EVICTION("server.raftlog.segmented.SegmentedRaftLog", "cacheEviction", Access.READ),
   LOG_WORKER("server.raftlog.segmented.SegmentedRaftLog", "fileLogWorker", Access.READ),
   WORKER_FLUSH_INDEX(
       "server.raftlog.segmented.SegmentedRaftLogWorker", "flushIndex", Access.REPLACE),
+  WORKER_COMMIT_SIGNAL(
+      "server.raftlog.segmented.SegmentedRaftLogWorker", "submitUpdateCommitEvent", Access.REPLACE),
   WORKER_OUTPUT("server.raftlog.segmented.SegmentedRaftLogWorker", "out", Access.READ),
   WORKER_QUEUE("server.raftlog.segmented.SegmentedRaftLogWorker", "queue", Access.READ),
   QUEUE_LOCK("util.DataBlockingQueue", "lock", Access.READ),

@@ -17,21 +17,30 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both followers learn the commit index once per interval, and apply the entries together.
  *
+ * <p>While the leader's groups take turns, each has few rounds, and the interval is longer so that it
+ * still spans several.
+ *
  * <p>This class only delays requests. Ratis still decides what is committed.
  */
 public final class FollowerPacing {
   static final long INTERVAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
   static final long INTERVAL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(40);
+  static final long CONTENDED_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int ROUND_TRIPS_PER_INTERVAL = 8;
   private static final int AVERAGED_ROUND_TRIPS = 8;
 
   private final BooleanSupplier cpuPressure;
+  private final BooleanSupplier contended;
   private volatile @Nullable RaftPeerId preferred;
   private volatile long roundTripNanos;
   private long newestTerm;
   private long newestIndex;
 
-  public FollowerPacing(BooleanSupplier cpuPressure) {
+  /**
+   * @param contended whether groups wait for their turn
+   */
+  public FollowerPacing(BooleanSupplier cpuPressure, BooleanSupplier contended) {
+    this.contended = contended;
     this.cpuPressure = cpuPressure;
   }
 
@@ -55,9 +64,18 @@ public final class FollowerPacing {
 
   /** Returns the shortest time between two requests with entries that raise the commit index. */
   public long commitIntervalNanos() {
+    long shared = contendedIntervalNanos();
+    if (shared > 0) {
+      return shared;
+    }
     return cpuPressure.getAsBoolean()
         ? Math.clamp(
             ROUND_TRIPS_PER_INTERVAL * roundTripNanos, INTERVAL_NANOS_MIN, INTERVAL_NANOS_MAX)
         : 0;
+  }
+
+  /** Returns the interval while groups wait for their turn, and otherwise 0. */
+  public long contendedIntervalNanos() {
+    return contended.getAsBoolean() ? CONTENDED_INTERVAL_NANOS : 0;
   }
 }

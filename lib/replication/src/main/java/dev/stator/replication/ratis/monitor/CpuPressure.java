@@ -17,23 +17,36 @@ public final class CpuPressure implements BooleanSupplier {
   /** Batching lowers the load, so it ends at a lower load than it starts. */
   private static final double LOW_FROM_LOAD = 0.3;
 
+  /** From this load on, concurrent rounds only wait for each other. */
+  private static final double SATURATED_FROM_LOAD = 0.85;
+
+  /** Below this load, rounds wait mostly for disks and the network. */
+  private static final double SPARE_BELOW_LOAD = 0.7;
+
+  private static final int ROUNDS_GROWTH_MAX = 16;
+
   private final DoubleSupplier load;
+  private final int roundsMin;
+  private volatile int rounds;
   private volatile boolean high;
   private volatile boolean queried;
 
   /**
    * @param load the share of CPU recently in use, or a negative number if unknown
    */
-  CpuPressure(DoubleSupplier load) {
+  CpuPressure(DoubleSupplier load, int cores) {
     this.load = load;
+    this.roundsMin = Math.max(1, cores / 2); // a round keeps about two threads busy
+    this.rounds = roundsMin;
   }
 
   public static CpuPressure ofMachine() {
     String fixed = System.getProperty(OVERRIDE_PROPERTY);
+    int cores = Runtime.getRuntime().availableProcessors();
     if (fixed != null) {
-      return new CpuPressure(Boolean.parseBoolean(fixed) ? () -> 1 : () -> 0);
+      return new CpuPressure(Boolean.parseBoolean(fixed) ? () -> 1 : () -> 0, cores);
     }
-    return new CpuPressure(SystemCpuLoad.SHARED::get);
+    return new CpuPressure(SystemCpuLoad.SHARED::get, cores);
   }
 
   @Override
@@ -44,9 +57,25 @@ public final class CpuPressure implements BooleanSupplier {
     return high;
   }
 
+  /**
+   * Returns how many groups should have a Raft round in flight while the machine is short of CPU. The
+   * number doubles while there is CPU to spare, and halves while there is none.
+   */
+  public int concurrentRounds() {
+    return rounds;
+  }
+
   /** Called periodically, by one thread. A process without writes does not measure the load. */
   public void sample() {
-    high = queried && load.getAsDouble() >= (high ? LOW_FROM_LOAD : HIGH_FROM_LOAD);
+    double busy = queried ? load.getAsDouble() : 0;
+    high = busy >= (high ? LOW_FROM_LOAD : HIGH_FROM_LOAD);
+    if (busy >= SATURATED_FROM_LOAD) {
+      rounds = Math.max(roundsMin, rounds / 2);
+    } else if (!high) {
+      rounds = roundsMin;
+    } else if (busy < SPARE_BELOW_LOAD) {
+      rounds = Math.min(ROUNDS_GROWTH_MAX * roundsMin, 2 * rounds);
+    }
     queried = false;
   }
 }

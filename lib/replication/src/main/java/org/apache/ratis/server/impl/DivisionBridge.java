@@ -151,6 +151,12 @@ public final class DivisionBridge {
         && server.updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE).isPresent();
   }
 
+  /** Whether the follower is a voter and no change is under way. */
+  public static boolean isStableVoter(RaftServer.Division division, RaftPeerId follower) {
+    var configuration = ((RaftServerImpl) division).getRaftConf();
+    return configuration.isStable() && configuration.containsInConf(follower);
+  }
+
   /**
    * Whether the group has three voters, which include this follower, and no change is under way.
    */

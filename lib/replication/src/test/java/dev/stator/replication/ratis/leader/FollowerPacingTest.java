@@ -11,7 +11,8 @@ class FollowerPacingTest {
   private static final long MIN = FollowerPacing.INTERVAL_NANOS_MIN;
 
   private boolean busy = true;
-  private final FollowerPacing pacing = new FollowerPacing(() -> busy);
+  private boolean contended;
+  private final FollowerPacing pacing = new FollowerPacing(() -> busy, () -> contended);
 
   private void assertIntervals(long a, long b) {
     assertEquals(a, pacing.entryIntervalNanos(A));
@@ -33,6 +34,13 @@ class FollowerPacingTest {
     pacing.acknowledged(A, 1, 50, 0);
     pacing.acknowledged(B, 2, 40, 0);
     assertIntervals(MIN, 0);
+  }
+
+  @Test
+  void theIntervalIsLongerWhileGroupsTakeTurns() {
+    pacing.acknowledged(A, 1, 5, 0);
+    contended = true;
+    assertIntervals(0, FollowerPacing.CONTENDED_INTERVAL_NANOS);
   }
 
   @Test

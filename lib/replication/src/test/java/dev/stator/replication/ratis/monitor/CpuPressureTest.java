@@ -13,7 +13,7 @@ class CpuPressureTest {
       new CpuPressure(() -> {
         measurements++;
         return load;
-      });
+      }, 4);
 
   @Test
   void pressureEndsAtALowerLoadThanItStarts() {
@@ -25,6 +25,18 @@ class CpuPressureTest {
       seen.add(pressure.getAsBoolean());
     }
     assertEquals(List.of(false, false, true, true, false, true, false, false), seen);
+  }
+
+  @Test
+  void moreRoundsRunAtOnceWhileThereIsCpuToSpare() {
+    var seen = new ArrayList<Integer>();
+    for (double next : new double[] {0.9, 0.6, 0.6, 0.6, 0.4, 0.6, 0.8, 1, 0.9, 0.2}) {
+      var _ = pressure.getAsBoolean();
+      load = next;
+      pressure.sample();
+      seen.add(pressure.concurrentRounds());
+    }
+    assertEquals(List.of(2, 4, 8, 16, 32, 32, 32, 16, 8, 2), seen);
   }
 
   @Test

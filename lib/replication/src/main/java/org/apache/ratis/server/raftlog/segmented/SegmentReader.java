@@ -77,6 +77,21 @@ public final class SegmentReader implements AutoCloseable {
     return entries;
   }
 
+  /** Returns the entries of a span, or none unless all are cached. Reads no file. */
+  public static List<LogEntryProto> readCached(RaftLog raftLog, Span span) {
+    var segment = ((SegmentedRaftLog) raftLog).getRaftLogCache().getSegment(span.firstIndex);
+    var entries = new ArrayList<LogEntryProto>(span.entries);
+    for (int i = 0; segment != null && i < span.entries; i++) {
+      var record = segment.getLogRecord(span.firstIndex + i);
+      var entry = record == null ? null : segment.getEntryFromCache(record.getTermIndex());
+      if (entry == null) {
+        return List.of();
+      }
+      entries.add(entry);
+    }
+    return entries;
+  }
+
   /** Returns the bytes that an entry takes in the file. */
   static int size(LogSegment segment, LogRecord record) {
     // An append adds its record before it raises the file size, so read them in the other order.

@@ -1,0 +1,111 @@
+package dev.stator.replication.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.replication.memory.BufferPool;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server's end of a {@link Lane}. One thread reads the requests and passes them to the service.
+ * Each reply is written as soon as it is ready, by the thread that completes it.
+ *
+ * <p>A request holds memory until it is answered. If there is none it is refused at once, because
+ * waiting would delay the requests behind it.
+ */
+final class LaneServer {
+  private static final Logger LOG = LoggerFactory.getLogger(LaneServer.class);
+
+  private final Connection connection;
+  private final PeerServer.Service service;
+  private final BufferPool memory;
+  private final LaneWriter writer;
+  private final Set<CompletableFuture<byte[]>> unanswered = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  LaneServer(Connection connection, PeerServer.Service service, BufferPool memory) {
+    this.connection = connection;
+    this.service = service;
+    this.memory = memory;
+    this.writer = new LaneWriter(connection);
+  }
+
+  /** Returns when the connection has ended. */
+  void serve(StallWatchdog watchdog) {
+    watchdog.run(this::nextRequest);
+    ended.join();
+  }
+
+  private @Nullable Runnable nextRequest() {
+    try {
+      return read();
+    } catch (IOException | RuntimeException failed) {
+      LOG.debug("the lane from {} ended", connection.remoteAddress(), failed);
+      connection.close();
+      // Ratis never completes a write that is queued when its log closes.
+      unanswered.forEach(reply -> reply.orTimeout(PeerServer.ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
+      ended.complete(true);
+      return null;
+    }
+  }
+
+  private Runnable read() throws IOException {
+    var header = connection.readHeader();
+    int id = connection.readCallId();
+    int bytes = header.length();
+    if (bytes > Lane.REQUEST_BYTES_MAX || unanswered.size() >= Lane.CALLS_MAX) {
+      throw new ProtocolException("the peer exceeds the limits of a lane");
+    }
+    if (!memory.reserve(bytes, Duration.ZERO)) {
+      connection.skipBody(header);
+      return () -> refuse(id, "no memory for a request of " + bytes + " bytes");
+    }
+    byte[] request;
+    try {
+      request = connection.readBody(header);
+    } catch (IOException failed) {
+      memory.release(bytes);
+      throw failed;
+    }
+    var reply = new CompletableFuture<byte[]>();
+    unanswered.add(reply);
+    reply.whenComplete((body, failure) -> {
+      unanswered.remove(reply);
+      memory.release(bytes);
+      if (failure == null) {
+        send(id, header.kind(), body);
+      } else {
+        refuse(id, failure.toString());
+      }
+    });
+    return () -> answer(header.kind(), request, reply);
+  }
+
+  private void answer(int kind, byte[] request, CompletableFuture<byte[]> reply) {
+    PeerServer.answer(service, kind, request)
+        .whenComplete((body, failure) -> {
+          if (failure == null) {
+            reply.complete(body);
+          } else {
+            reply.completeExceptionally(failure);
+          }
+        });
+  }
+
+  private void refuse(int id, String reason) {
+    send(id, Connection.REFUSAL, reason.getBytes(UTF_8));
+  }
+
+  private void send(int id, int kind, byte[] body) {
+    writer.add(id, kind, body);
+    writer.flush();
+  }
+}
