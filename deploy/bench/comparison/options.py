@@ -54,14 +54,14 @@ def parse_options(description: str, sections: list[str]) -> Options:
     add(
         "--memory",
         metavar="SIZE",
-        help="memory of all Stator servers together, such as 3g; the sections partitions and idle always use small "
+        help="memory of all Stator servers together, such as 3g; the sections partitions, fsync and idle always use small "
         "(default: STATOR_MEMORY, or auto)",
     )
     add(
         "--no-balancer",
         dest="balancer",
         action="store_false",
-        help="turn the balancer off; does not affect the sections local, partitions and idle",
+        help="turn the balancer off; does not affect the sections local, partitions, fsync and idle",
     )
     add("--round-trip-ms", type=positive, default=2, metavar="MS", help="round trip between zones (default: 2)")
     add(

@@ -96,7 +96,9 @@ def start_default_cluster(memory: str | None, balancer: bool) -> Iterator[Stator
 
 
 @contextmanager
-def start_fixed_cluster(partitions: int, balancer: bool) -> Iterator[StatorCluster]:
+def start_fixed_cluster(
+    partitions: int, balancer: bool, node_environment: dict[str, str] | None = None
+) -> Iterator[StatorCluster]:
     """Starts each server by itself, to set the number of partitions. An empty table is spread over up to 64 of them."""
     addresses = free_addresses(4)
     control_plane, _, first_router, _ = addresses
@@ -116,7 +118,9 @@ def start_fixed_cluster(partitions: int, balancer: bool) -> Iterator[StatorClust
         started = []
         for number, server in enumerate(servers):
             command = [STATOR, *server, f"--data={directory}/{number}", "--memory=small", "--metrics-port=0"]
-            process = stack.enter_context(subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log))
+            environment = {**os.environ, **(node_environment or {})} if server[0] == "storage-node" else None
+            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            stack.enter_context(process)
             stack.callback(process.kill)
             started.append(process)
             pids.setdefault(server[0], []).append(process.pid)
