@@ -32,8 +32,8 @@ def delayed_fsyncs(options: Options, results: Results) -> None:
     """Alternates the delays in one warm cluster. Puts of a single key load a single partition."""
     loads = [
         ("Puts on 1 partition", PUTS, 1, "per_second"),
-        (f"Puts on {MANY} partitions", PUTS, options.keys, "per_second"),
         ("p50 of a lone put", SINGLE_PUTS, 1, "p50_ms"),
+        (f"Puts on {MANY} partitions", PUTS, options.keys, "per_second"),
     ]
     with tempfile.TemporaryDirectory(prefix="stator-bench-io-") as directory:
         control = Path(directory, "control")
@@ -43,7 +43,8 @@ def delayed_fsyncs(options: Options, results: Results) -> None:
         progress(f"Starting a cluster with {MANY} partitions")
         with start_fixed_cluster(MANY, balancer=False, node_environment=preload) as cluster:
             progress(f"Warming up for {options.warmup} s")
-            cluster.endpoint.measure(PUTS, options.warmup, options.keys)
+            for _, workload, keys, _ in loads:
+                cluster.endpoint.measure(workload, max(1, options.warmup // len(loads)), keys)
             for title, workload, keys, figure in loads:
                 samples: dict[int, list[Sample]] = {millis: [] for millis in DELAYS_MS}
                 for number in range(options.rounds):
