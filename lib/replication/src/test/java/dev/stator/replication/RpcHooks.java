@@ -55,7 +55,8 @@ public final class RpcHooks implements AutoCloseable {
   }
 
   /** Calls the hook with the receiver's id and each AppendEntries request of the cluster. */
-  public void onAppend(LoopbackCluster cluster, BiConsumer<String, AppendEntriesRequestProto> hook) {
+  public void onAppend(
+      LoopbackCluster cluster, BiConsumer<String, AppendEntriesRequestProto> hook) {
     onAppend(cluster.groupId(), hook);
   }
 

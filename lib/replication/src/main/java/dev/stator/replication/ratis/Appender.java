@@ -41,12 +41,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates a leader's log to one follower: sends everything that the follower lacks, waits for the
- * reply, and repeats. With one request in flight, every reply belongs to the latest request, and
- * entries logged meanwhile are batched.
+ * Replicates a leader's log to one follower: sends everything that the follower lacks, waits for
+ * the reply, and repeats. With one request in flight, every reply belongs to the latest request,
+ * and entries logged meanwhile are batched.
  *
- * <p>Small requests to a voter that keeps up go through {@link LaneSender}. The appender's own thread
- * sends all others. Both paths build requests and handle replies with the same methods.
+ * <p>Small requests to a voter that keeps up go through {@link LaneSender}. The appender's own
+ * thread sends all others. Both paths build requests and handle replies with the same methods.
  *
  * <p>A follower learns of a commit from the next request, or from a heartbeat if no entry follows
  * soon. During a slow request, heartbeats are sent in parallel so that neither side times out. An
@@ -137,10 +137,7 @@ final class Appender extends LogAppenderBase {
             ? own.log().notices().disks()
             : new FollowerDisks();
     lane =
-        new LaneSender(
-            new LaneFollower(),
-            () -> calls.laneTo(follower.getId()),
-            calls.scheduler());
+        new LaneSender(new LaneFollower(), () -> calls.laneTo(follower.getId()), calls.scheduler());
   }
 
   @Override
@@ -319,9 +316,10 @@ final class Appender extends LogAppenderBase {
     }
     try {
       var entries = SegmentReader.read(getRaftLog(), span);
-      return !entries.isEmpty() && departure.blocks(getServer().getRaftConf(), entries)
-          ? heartbeat()
-          : send(beginAppend(entries, end));
+      if (!entries.isEmpty() && departure.blocks(getServer().getRaftConf(), entries)) {
+        return heartbeat();
+      }
+      return send(beginAppend(entries, end));
     } finally {
       memory.release(bytes);
     }
@@ -329,7 +327,8 @@ final class Appender extends LogAppenderBase {
 
   private SegmentReader.Span nextSpan() {
     long next = getFollower().getNextIndex();
-    return SegmentReader.span(getRaftLog(), next, REQUEST_ENTRIES_MAX, RaftSettings.ENTRY_BYTES_MAX);
+    return SegmentReader.span(
+        getRaftLog(), next, REQUEST_ENTRIES_MAX, RaftSettings.ENTRY_BYTES_MAX);
   }
 
   /** Counts the entries and the serialized request. */
@@ -354,7 +353,8 @@ final class Appender extends LogAppenderBase {
       return null;
     }
     var request =
-        getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, getCallId());
+        getLeaderState()
+            .newAppendEntriesRequestProto(getFollower(), entries, previous, getCallId());
     boolean paced =
         next + entries.size() >= end // a follower that is catching up never waits
             && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());

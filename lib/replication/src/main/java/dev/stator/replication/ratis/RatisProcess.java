@@ -104,7 +104,11 @@ public final class RatisProcess implements AutoCloseable {
             reads,
             scheduler::after,
             new SecureRandom()::nextLong,
-            new SharedLinger(cpuPressure::concurrentRounds, System::nanoTime, scheduler::after, scheduler::runTogether));
+            new SharedLinger(
+                cpuPressure::concurrentRounds,
+                System::nanoTime,
+                scheduler::after,
+                scheduler::runTogether));
   }
 
   public static RatisProcess start(ReplicationConfig config) throws IOException {
@@ -143,7 +147,8 @@ public final class RatisProcess implements AutoCloseable {
       throw new IOException("group " + groupId + " is already open");
     }
     var id = RatisCalls.id(groupId);
-    var log = new RatisLog(server, id, calls, reads, memory, cpuPressure, context.linger()::isContended);
+    var log =
+        new RatisLog(server, id, calls, reads, memory, cpuPressure, context.linger()::isContended);
     log.peers().reject(nodeId -> recovery.rejects(groupId, nodeId));
     var replica = new Replica<>(state, log, context);
     var group =

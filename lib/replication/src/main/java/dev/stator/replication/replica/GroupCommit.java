@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * several clients waits for as long as that delay. A single client with one command at a time never
  * waits.
  *
- * <p><b>Many groups.</b> On a busy machine an entry that is not full also waits for its group's turn
- * ({@link SharedLinger}). While groups wait for turns, that wait replaces the group's own linger.
+ * <p><b>Many groups.</b> On a busy machine an entry that is not full also waits for its group's
+ * turn ({@link SharedLinger}). While groups wait for turns, that wait replaces the group's own
+ * linger.
  *
  * <p><b>Background commands.</b> A command that no client waits for, such as index rows, joins the
  * next entry. If nothing else arrives it gets its own entry, but not within an interval after the
@@ -112,7 +113,12 @@ final class GroupCommit<R> {
    * @param nanoClock monotonic
    * @param sender stamps a batch, calls {@link #sent} and hands the entry to the log
    */
-  GroupCommit(EntryLog log, Timers timers, SharedLinger sharedLinger, LongSupplier nanoClock, Consumer<Batch<R>> sender) {
+  GroupCommit(
+      EntryLog log,
+      Timers timers,
+      SharedLinger sharedLinger,
+      LongSupplier nanoClock,
+      Consumer<Batch<R>> sender) {
     this.log = log;
     this.timers = timers;
     this.sharedLinger = sharedLinger;

@@ -50,7 +50,11 @@ public final class Replica<R> {
     this.rule = rule;
     this.commit =
         new GroupCommit<>(
-            log, context.timers(), context.linger(), () -> context.clock().get().monotonic(), this::send);
+            log,
+            context.timers(),
+            context.linger(),
+            () -> context.clock().get().monotonic(),
+            this::send);
     this.reads = new StrongReads(rule, log, context, commit);
   }
 

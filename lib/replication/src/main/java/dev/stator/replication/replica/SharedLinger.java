@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
  * group's queue, where later commands join them.
  *
  * <p>A limited number of groups have a round in flight. The others wait in the order of arrival.
- * When more than half of those rounds have ended, the next groups start together, so that their appends share one
- * write to each peer. The linger thus adapts to the load: it is zero while few groups are active,
- * and grows with their number and with the duration of a round.
+ * When more than half of those rounds have ended, the next groups start together, so that their
+ * appends share one write to each peer. The linger thus adapts to the load: it is zero while few
+ * groups are active, and grows with their number and with the duration of a round.
  *
  * <p>A slow round stops counting after {@link ReplicaLimits#TURN_NANOS_MAX}, and no group waits
  * longer than {@link ReplicaLimits#TURN_WAIT_NANOS_MAX}.
@@ -45,7 +45,10 @@ public final class SharedLinger {
    * @param dispatcher runs tasks together on another thread
    */
   public SharedLinger(
-      IntSupplier groupsMax, LongSupplier nanoClock, Timers timers, Consumer<List<Runnable>> dispatcher) {
+      IntSupplier groupsMax,
+      LongSupplier nanoClock,
+      Timers timers,
+      Consumer<List<Runnable>> dispatcher) {
     this.groupsMax = groupsMax;
     this.nanoClock = nanoClock;
     this.timers = timers;
@@ -136,7 +139,8 @@ public final class SharedLinger {
   }
 
   private void dropSlowRounds(long now) {
-    while (!running.isEmpty() && now - running.getFirst().sinceNanos >= ReplicaLimits.TURN_NANOS_MAX) {
+    while (!running.isEmpty()
+        && now - running.getFirst().sinceNanos >= ReplicaLimits.TURN_NANOS_MAX) {
       running.removeFirst();
     }
   }
@@ -152,7 +156,8 @@ public final class SharedLinger {
     int free = running.size() <= (limit - 1) / 2 ? limit - running.size() : 0;
     var resumed = new ArrayList<Runnable>();
     while (!waiting.isEmpty()
-        && (resumed.size() < free || now - waiting.getFirst().sinceNanos >= ReplicaLimits.TURN_WAIT_NANOS_MAX)) {
+        && (resumed.size() < free
+            || now - waiting.getFirst().sinceNanos >= ReplicaLimits.TURN_WAIT_NANOS_MAX)) {
       var turn = waiting.removeFirst();
       grant(turn, now);
       resumed.add(turn.resume);

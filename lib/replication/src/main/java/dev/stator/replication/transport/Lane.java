@@ -137,7 +137,9 @@ public final class Lane {
     unanswered.forEach(call -> call.callback.failed(cause));
   }
 
-  /** Closes the lane if it is unused or a call has timed out, by the rules of {@link PeerClient}. */
+  /**
+   * Closes the lane if it is unused or a call has timed out, by the rules of {@link PeerClient}.
+   */
   void sweep(long timeoutNanos) {
     List<Call> unanswered;
     long idleNanos;

@@ -135,7 +135,8 @@ class SlowGroupTest {
     startFastGroup();
     awaitLane(cluster.log("n1"), slowPaths);
     // No request of the slow group follows once the follower knows the commit index.
-    cluster.await("n2 has applied all", () -> cluster.state("n2").size() == cluster.state("n1").size());
+    cluster.await(
+        "n2 has applied all", () -> cluster.state("n2").size() == cluster.state("n1").size());
     slowPaths.clear();
   }
 
@@ -145,7 +146,10 @@ class SlowGroupTest {
     for (String node : List.of("n2", "n1")) {
       var disk = new ListState.Disk();
       disk.releaseBase();
-      fast = cluster.server(node).open(id, cluster.peers().subList(0, 2), new ListState(disk, Map.of()));
+      fast =
+          cluster
+              .server(node)
+              .open(id, cluster.peers().subList(0, 2), new ListState(disk, Map.of()));
     }
     fast.campaign();
     Await.until("the other group serves", () -> fast.status().serving());

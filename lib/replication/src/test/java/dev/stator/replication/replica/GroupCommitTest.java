@@ -50,7 +50,8 @@ class GroupCommitTest {
   private long nowNanos;
   private final List<Runnable> timers = new ArrayList<>();
   private final GroupCommit<String> commit =
-      new GroupCommit<>(log, (delay, task) -> timers.add(task), SharedLinger.none(), () -> nowNanos, this::send);
+      new GroupCommit<>(
+          log, (delay, task) -> timers.add(task), SharedLinger.none(), () -> nowNanos, this::send);
 
   private void send(Batch<String> batch) {
     commit.sent(entries.size(), batch);

@@ -125,7 +125,10 @@ class LaneTest {
                 received.complete(peer.available());
                 lane.call(ECHO, HELLO, second);
               };
-          client.lanes().scheduler().runTogether(List.of(() -> lane.call(ECHO, HELLO, first), last));
+          client
+              .lanes()
+              .scheduler()
+              .runTogether(List.of(() -> lane.call(ECHO, HELLO, first), last));
           boolean waited = Futures.get(received) == 0;
           peer.echo(2 * 12);
           assertArrayEquals(first.reply(), second.reply());
@@ -140,7 +143,9 @@ class LaneTest {
       var lane = peer.lane();
       assertFalse(lane.call(ECHO, new byte[Lane.REQUEST_BYTES_MAX + 1], new LaneCall()));
       var started = new ArrayList<LaneCall>();
-      for (var call = new LaneCall(); lane.call(ECHO, new byte[size], call); call = new LaneCall()) {
+      for (var call = new LaneCall();
+          lane.call(ECHO, new byte[size], call);
+          call = new LaneCall()) {
         started.add(call);
         assertTrue(started.size() < Lane.CALLS_MAX / 2);
         assertTrue(started.size() * size < Lane.SEND_BUFFER_BYTES);
@@ -196,7 +201,8 @@ class LaneTest {
     String oversized = "00008001" + "01" + "00000001";
     String tooMany = ("00000000" + "02" + "00000001").repeat(Lane.CALLS_MAX + 1);
     for (String messages : List.of(oversized, tooMany)) {
-      var socket = closing.add(new Socket(server.address().getAddress(), server.address().getPort()));
+      var socket =
+          closing.add(new Socket(server.address().getAddress(), server.address().getPort()));
       socket.setSoTimeout(Math.toIntExact(Await.TIMEOUT.toMillis()));
       socket.getOutputStream().write(HexFormat.of().parseHex(OPEN + messages));
       assertEquals(OPEN, HexFormat.of().formatHex(socket.getInputStream().readAllBytes()));
@@ -227,7 +233,8 @@ class LaneTest {
     }
 
     void expect(String hex) throws IOException {
-      assertEquals(hex, HexFormat.of().formatHex(socket.getInputStream().readNBytes(hex.length() / 2)));
+      assertEquals(
+          hex, HexFormat.of().formatHex(socket.getInputStream().readNBytes(hex.length() / 2)));
     }
 
     void echo(int bytes) throws IOException {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both followers learn the commit index once per interval, and apply the entries together.
  *
- * <p>While the leader's groups take turns, each has few rounds, and the interval is longer so that it
- * still spans several.
+ * <p>While the leader's groups take turns, each has few rounds, and the interval is longer so that
+ * it still spans several.
  *
  * <p>This class only delays requests. Ratis still decides what is committed.
  */

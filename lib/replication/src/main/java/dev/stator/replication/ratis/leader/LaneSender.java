@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * reply. Thread-safe.
  *
  * <p>The lane is used only after a request of the appender's thread has succeeded. Anything unusual
- * returns the follower to that thread: a rejection, a failure, a large request, a full lane. At most
- * one request is in flight on both paths together ({@link #tryAcquire}).
+ * returns the follower to that thread: a rejection, a failure, a large request, a full lane. At
+ * most one request is in flight on both paths together ({@link #tryAcquire}).
  */
 public final class LaneSender {
   private static final Logger LOG = LoggerFactory.getLogger(LaneSender.class);
@@ -38,7 +38,9 @@ public final class LaneSender {
     void wakeThread();
   }
 
-  /** One request. Exactly one of {@link #replied}, {@link #failed} and {@link #unsent} is called. */
+  /**
+   * One request. Exactly one of {@link #replied}, {@link #failed} and {@link #unsent} is called.
+   */
   public interface Request {
     int kind();
 

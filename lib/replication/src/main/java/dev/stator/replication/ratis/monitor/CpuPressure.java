@@ -58,8 +58,8 @@ public final class CpuPressure implements BooleanSupplier {
   }
 
   /**
-   * Returns how many groups should have a Raft round in flight while the machine is short of CPU. The
-   * number doubles while there is CPU to spare, and halves while there is none.
+   * Returns how many groups should have a Raft round in flight while the machine is short of CPU.
+   * The number doubles while there is CPU to spare, and halves while there is none.
    */
   public int concurrentRounds() {
     return rounds;

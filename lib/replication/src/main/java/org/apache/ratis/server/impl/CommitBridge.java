@@ -52,7 +52,8 @@ public final class CommitBridge {
     if (follower.getMatchIndex() > server.getRaftLog().getLastCommittedIndex()) {
       synchronized (server) {
         if (leader.isRunning() && leader.isReady() && hasCommittedVoters(server)) {
-          ((StateUpdateEvent) Objects.requireNonNull(RatisField.COMMIT_EVENT.get(leader))).execute();
+          ((StateUpdateEvent) Objects.requireNonNull(RatisField.COMMIT_EVENT.get(leader)))
+              .execute();
         } else {
           leader.submitUpdateCommitEvent();
         }

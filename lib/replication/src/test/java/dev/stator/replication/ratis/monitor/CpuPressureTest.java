@@ -10,10 +10,12 @@ class CpuPressureTest {
   private double load;
   private int measurements;
   private final CpuPressure pressure =
-      new CpuPressure(() -> {
-        measurements++;
-        return load;
-      }, 4);
+      new CpuPressure(
+          () -> {
+            measurements++;
+            return load;
+          },
+          4);
 
   @Test
   void pressureEndsAtALowerLoadThanItStarts() {
