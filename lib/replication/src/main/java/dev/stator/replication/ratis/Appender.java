@@ -463,9 +463,10 @@ final class Appender extends LogAppenderBase {
       }
       var sent = beginAppend(entries, end);
       long bytes = memoryFor(span);
-      return sent != null && memory.reserve(bytes, Duration.ZERO)
-          ? new LaneRequest(sent, bytes)
-          : null;
+      if (sent == null || !memory.reserve(bytes, Duration.ZERO)) {
+        return null;
+      }
+      return new LaneRequest(sent, bytes);
     }
 
     @Override

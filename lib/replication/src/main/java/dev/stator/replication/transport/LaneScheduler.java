@@ -95,9 +95,8 @@ public final class LaneScheduler {
   private @Nullable Runnable next() {
     thread = Thread.currentThread();
     if (due.isEmpty()) {
-      for (var writer : unflushed) {
-        unflushed.remove(writer);
-        due.add(writer::flush);
+      for (var writers = unflushed.iterator(); writers.hasNext(); writers.remove()) {
+        due.add(writers.next()::flush);
       }
     }
     if (due.isEmpty()) {

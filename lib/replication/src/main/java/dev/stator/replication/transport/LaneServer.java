@@ -6,7 +6,7 @@ import dev.stator.replication.memory.BufferPool;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +28,9 @@ final class LaneServer {
   private final PeerServer.Service service;
   private final BufferPool memory;
   private final LaneWriter writer;
-  private final Set<CompletableFuture<byte[]>> unanswered = ConcurrentHashMap.newKeySet();
+  private final Map<Long, CompletableFuture<byte[]>> unanswered = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private long requestsRead;
 
   LaneServer(Connection connection, PeerServer.Service service, BufferPool memory) {
     this.connection = connection;
@@ -51,7 +52,9 @@ final class LaneServer {
       LOG.debug("the lane from {} ended", connection.remoteAddress(), failed);
       connection.close();
       // Ratis never completes a write that is queued when its log closes.
-      unanswered.forEach(reply -> reply.orTimeout(PeerServer.ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
+      unanswered
+          .values()
+          .forEach(reply -> reply.orTimeout(PeerServer.ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
       ended.complete(true);
       return null;
     }
@@ -76,9 +79,10 @@ final class LaneServer {
       throw failed;
     }
     var reply = new CompletableFuture<byte[]>();
-    unanswered.add(reply);
+    long number = ++requestsRead;
+    unanswered.put(number, reply);
     reply.whenComplete((body, failure) -> {
-      unanswered.remove(reply);
+      unanswered.remove(number);
       memory.release(bytes);
       if (failure == null) {
         send(id, header.kind(), body);
