@@ -84,6 +84,9 @@ final class LeaderCalls {
                     Math.clamp(leftMillis, 1, attemptMillis), TimeUnit.MILLISECONDS));
       } catch (StatusRuntimeException e) {
         throwIfPermanent(e);
+        var leader = leaderIn(e);
+        // Also after the last attempt, or a hung member would use up every later call's timeout.
+        target = leader != null && !leader.equals(address) ? leader : after(address, attempt);
         if (System.nanoTime() + pauseMillis * 1_000_000 >= deadline) {
           throw new ControlPlaneUnavailableException(
               "The control plane at "
@@ -92,10 +95,8 @@ final class LeaderCalls {
                   + e.getStatus(),
               e);
         }
-        var leader = leaderIn(e);
         boolean follow = leader != null && !leader.equals(address) && !followedTrailer;
         followedTrailer = follow;
-        target = leader != null && !leader.equals(address) ? leader : after(address, attempt);
         if (!follow) {
           pause(pauseMillis);
           pauseMillis = backoff.next().toMillis();
