@@ -28,7 +28,8 @@ public final class KeyServiceCodec {
             .setLastKeyId(keys.lastKeyId())
             .addAllMissingKeyIds(keys.missing())
             .addAllUnneededKeyIds(keys.unneeded())
-            .addAllReencrypting(encode(keys.reencrypting()));
+            .addAllReencrypting(encode(keys.reencrypting()))
+            .addAllWaits(keys.waits());
     report
         .checks()
         .forEach((name, check) ->
@@ -59,7 +60,8 @@ public final class KeyServiceCodec {
             message.getLastKeyId(),
             Set.copyOf(message.getMissingKeyIdsList()),
             Set.copyOf(message.getUnneededKeyIdsList()),
-            decode(message.getReencryptingList())));
+            decode(message.getReencryptingList()),
+            message.getWaitsList()));
   }
 
   public static KeyStatusReply encode(KeyStatus status) {

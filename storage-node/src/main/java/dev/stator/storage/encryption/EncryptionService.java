@@ -19,6 +19,7 @@ import dev.stator.storage.store.StoreClosedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,8 +58,8 @@ public final class EncryptionService implements FeatureService, KeyUsers {
     this.codec = codec;
     this.keys = codec.keys();
     this.replicas = replicas;
-    this.reencryptor = new Reencryptor(codec, replicas, diskFull);
-    this.rewriting = new BackgroundLoop("reencryption", reencryptor::runRound);
+    this.reencryptor = new Reencryptor(codec, diskFull);
+    this.rewriting = new BackgroundLoop("reencryption", () -> reencryptor.runRound(replicas.all()));
   }
 
   @Override
@@ -164,6 +165,11 @@ public final class EncryptionService implements FeatureService, KeyUsers {
     }
   }
 
+  @Override
+  public List<String> waits() {
+    return reencryptor.waits();
+  }
+
   private void add(@Nullable OpenReplica replica, UsageReport report, Set<PartitionStore> stores)
       throws IOException {
     if (replica == null || !replica.partition().log().status().alive()) {
@@ -176,7 +182,8 @@ public final class EncryptionService implements FeatureService, KeyUsers {
     }
     var store = replica.state().store();
     stores.add(store);
-    report.add(replica.state(), cleaner(replica).oldestKeyId(), reencryptor.scannedRows(store));
+    report.add(
+        replica.state(), cleaner(replica).oldestKeyId(), reencryptor.scannedRows(replica.state()));
   }
 
   /**

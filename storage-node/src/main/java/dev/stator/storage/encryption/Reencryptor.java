@@ -5,19 +5,21 @@ import dev.stator.storage.merge.MergeFeature;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OpenReplica;
-import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.row.StoreException;
-import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreClosedException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,77 +38,144 @@ final class Reencryptor {
   /** The last pass of a replica. If it leaves the same work, the next one waits longer. */
   private record Attempt(Object work, Duration delay, long endedNanos) {}
 
+  private static final int WAITS_REPORTED_MAX = 5;
+
   private final EncryptingCodec codec;
-  private final Replicas replicas;
   private final BooleanSupplier diskFull;
   private final Map<PartitionStateMachine, Attempt> attempts = new HashMap<>();
   private final LongAdder rewrittenRows = new LongAdder();
-  private volatile @Nullable RewritePass running;
 
-  Reencryptor(EncryptingCodec codec, Replicas replicas, BooleanSupplier diskFull) {
+  /** The running pass, and those that wait for a reader's snapshot. */
+  private final Map<PartitionStateMachine, RewritePass> passes = new ConcurrentHashMap<>();
+
+  /** Why the work of a partition does not advance. */
+  private final Map<Long, String> waits = new ConcurrentSkipListMap<>();
+
+  Reencryptor(EncryptingCodec codec, BooleanSupplier diskFull) {
     this.codec = codec;
-    this.replicas = replicas;
     this.diskFull = diskFull;
   }
 
   /** Runs the passes that are due, and returns the delay until the next round. One thread only. */
-  Duration runRound() {
-    attempts.keySet().retainAll(replicas.all().stream().map(OpenReplica::state).toList());
-    for (var replica : replicas.all()) {
-      try {
-        if (replica.partition().log().status().alive() && !diskFull.getAsBoolean()) {
-          runIfDue(replica);
-        }
-      } catch (StoreClosedException | ReplicaEmptyException | KeyUnavailableException e) {
-        LOG.debug(
-            "Re-encryption of partition {} is postponed", replica.partition().partitionId(), e);
-      } catch (StoreException e) {
-        LOG.warn(
-            "Re-encryption of partition {} failed and will be retried: {}",
-            replica.partition().partitionId(),
-            e.getMessage());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        break;
+  Duration runRound(Collection<OpenReplica> replicas) {
+    var running = new LinkedHashMap<Long, PartitionStateMachine>();
+    for (var replica : replicas) {
+      if (replica.partition().log().status().alive()) {
+        running.put(replica.partition().partitionId(), replica.state());
       }
+    }
+    try {
+      runPasses(running);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
     return PERIOD;
   }
 
-  private void runIfDue(OpenReplica replica) throws InterruptedException {
-    var state = replica.state();
-    var pass = new RewritePass(codec, state);
+  /**
+   * @param replicas by partition ID
+   */
+  void runPasses(Map<Long, PartitionStateMachine> replicas) throws InterruptedException {
+    var states = Set.copyOf(replicas.values());
+    attempts.keySet().retainAll(states);
+    passes.keySet().stream().filter(state -> !states.contains(state)).forEach(this::abandonPass);
+    waits.keySet().retainAll(replicas.keySet());
+    for (var replica : replicas.entrySet()) {
+      long partitionId = replica.getKey();
+      try {
+        runIfDue(partitionId, replica.getValue());
+      } catch (StoreClosedException | ReplicaEmptyException e) {
+        LOG.debug("Re-encryption of partition {} is postponed", partitionId, e);
+      } catch (KeyUnavailableException e) {
+        waits.put(partitionId, "waits for a key");
+      } catch (StoreException e) {
+        LOG.warn(
+            "Re-encryption of partition {} failed and will be retried: {}",
+            partitionId,
+            e.getMessage());
+        waits.put(partitionId, "failed and will be retried; see the node's log");
+      }
+    }
+  }
+
+  private void runIfDue(long partitionId, PartitionStateMachine state) throws InterruptedException {
+    var pass = passOf(state);
     if (!pass.hasWork()) {
       attempts.remove(state);
+      waits.remove(partitionId);
       return;
     }
     var merge = MergeFeature.state(state.store());
     if (merge != null && merge.open()) {
-      return; // the tables of the copied rows are known only after the commit
+      // The tables of the copied rows are known only after the commit.
+      abandonPass(state);
+      waits.put(partitionId, "waits for a merge");
+    } else if (diskFull.getAsBoolean()) {
+      waits.put(partitionId, "waits for disk space");
+    } else if (passes.containsKey(state) || isRetryDue(state, pass)) {
+      run(partitionId, state, pass);
+    } else {
+      waits.putIfAbsent(partitionId, "has left values under an old key, and will be repeated");
     }
-    var work = pass.work();
+  }
+
+  /** Returns the pass that waits, unless a snapshot has replaced its store. */
+  private RewritePass passOf(PartitionStateMachine state) {
+    var waiting = passes.get(state);
+    if (waiting != null && waiting.isOf(state.store())) {
+      return waiting;
+    }
+    abandonPass(state);
+    return new RewritePass(codec, state);
+  }
+
+  private void abandonPass(PartitionStateMachine state) {
+    var pass = passes.remove(state);
+    if (pass != null) {
+      pass.abandon();
+    }
+  }
+
+  private boolean isRetryDue(PartitionStateMachine state, RewritePass pass) {
     var last = attempts.get(state);
-    var delay = RETRY_FIRST;
-    if (last != null && last.work.equals(work)) {
-      if (System.nanoTime() - last.endedNanos < last.delay.toNanos()) {
-        return;
-      }
-      delay = Collections.min(List.of(last.delay.multipliedBy(2), RETRY_LONGEST));
+    return last == null
+        || !last.work.equals(pass.work())
+        || System.nanoTime() - last.endedNanos >= last.delay.toNanos();
+  }
+
+  private void run(long partitionId, PartitionStateMachine state, RewritePass pass)
+      throws InterruptedException {
+    var work = pass.work();
+    long rewrittenBefore = pass.rewrittenRows();
+    if (passes.put(state, pass) == null) {
+      waits.remove(partitionId);
     }
-    running = pass;
+    boolean pinned = false;
     try {
-      pass.run(this::pause);
+      pinned = !pass.run(this::pause);
     } finally {
-      running = null;
-      rewrittenRows.add(pass.rewrittenRows());
-      attempts.put(state, new Attempt(work, delay, System.nanoTime()));
+      rewrittenRows.add(pass.rewrittenRows() - rewrittenBefore);
+      if (!pinned) {
+        passes.remove(state);
+        waits.remove(partitionId);
+        recordAttempt(state, work);
+      }
     }
-    if (pass.rewrittenRows() > 0) {
+    if (pinned) {
+      waits.put(partitionId, "waits for a scrub, verification or other long read to end");
+    } else if (pass.rewrittenRows() > 0) {
       LOG.info(
-          "Encrypted {} rows of partition {} with current keys",
-          pass.rewrittenRows(),
-          replica.partition().partitionId());
+          "Encrypted {} rows of partition {} with current keys", pass.rewrittenRows(), partitionId);
     }
+  }
+
+  private void recordAttempt(PartitionStateMachine state, Object work) {
+    var last = attempts.get(state);
+    var delay =
+        last != null && last.work.equals(work)
+            ? Collections.min(List.of(last.delay.multipliedBy(2), RETRY_LONGEST))
+            : RETRY_FIRST;
+    attempts.put(state, new Attempt(work, delay, System.nanoTime()));
   }
 
   private void pause(long workedNanos) throws InterruptedException {
@@ -116,13 +185,21 @@ final class Reencryptor {
     }
   }
 
-  /** Returns how many rows the running pass has read, or 0 if it is not that of the store. */
-  long scannedRows(PartitionStore store) {
-    var pass = running;
-    return pass != null && pass.isOf(store) ? pass.scannedRows() : 0;
+  /** Returns how many rows the unfinished pass of a replica has read, or 0 if it has none. */
+  long scannedRows(PartitionStateMachine state) {
+    var pass = passes.get(state);
+    return pass == null ? 0 : pass.scannedRows();
   }
 
-  /** Returns the rows that finished passes have rewritten since the process started. */
+  /** Returns a sentence for each of the first partitions whose work does not advance. */
+  List<String> waits() {
+    return waits.entrySet().stream()
+        .limit(WAITS_REPORTED_MAX)
+        .map(each -> "Re-encryption of partition " + each.getKey() + " " + each.getValue() + ".")
+        .toList();
+  }
+
+  /** Returns the rows that passes have rewritten since the process started. */
   long rewrittenRows() {
     return rewrittenRows.sum();
   }

@@ -12,10 +12,10 @@ import dev.stator.storage.store.ValueRewriter.Rows;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts the values of one store that are plain or under an old key, and compacts the files that
@@ -30,11 +30,6 @@ final class RewritePass {
     void pause(long workedNanos) throws InterruptedException;
   }
 
-  private static final long PINNED_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  /** A long verification can pin old values. The pass is then repeated later. */
-  private static final int PINNED_POLLS_MAX = 200;
-
   private final PartitionStateMachine state;
   private final PartitionStore store;
   private final RewritePolicy policy;
@@ -42,6 +37,7 @@ final class RewritePass {
   private final Set<KeyUse> due;
   private final AtomicLong scannedRows = new AtomicLong();
   private final AtomicLong rewrittenRows = new AtomicLong();
+  private @Nullable ValueRewriter rewriter;
 
   RewritePass(EncryptingCodec codec, PartitionStateMachine state) {
     this.state = state;
@@ -72,25 +68,54 @@ final class RewritePass {
     return rewrittenRows.get();
   }
 
-  void run(Throttle throttle) throws InterruptedException {
-    var keyspace = keyspaceRanges();
-    var others = otherRanges();
-    try (var rewriter = store.rewriter(policy)) {
-      for (var rows : Stream.concat(keyspace.stream(), others.stream()).toList()) {
-        scan(rewriter, rows, throttle);
+  /**
+   * Runs the pass, or continues it. Returns false if a reader's snapshot still pins the old values,
+   * which a scrub can do for hours. The caller must then repeat the call or {@link #abandon} the
+   * pass.
+   */
+  boolean run(Throttle throttle) throws InterruptedException {
+    boolean pinned = false;
+    try {
+      var current = rewriter != null ? rewriter : scanAll(throttle);
+      if (plainValues || current.canRemoveAny(due)) {
+        pinned = current.isPinned();
+        if (!pinned) {
+          compact(current);
+        }
       }
-      if ((!plainValues && !rewriter.canRemoveAny(due)) || !awaitUnpinned(rewriter, throttle)) {
-        return;
+      return !pinned;
+    } finally {
+      if (!pinned) {
+        abandon();
       }
-      if (keyspace.size() > COMPACTIONS_MAX) {
-        keyspace =
-            List.of(
-                new Rows(CoreFamilies.ITEM, keyspace.getFirst().from(), keyspace.getLast().to()));
-      }
-      keyspace.forEach(rewriter::compact);
-      others.forEach(rewriter::compact);
-      rewriter.finish(due, plainValues);
     }
+  }
+
+  void abandon() {
+    if (rewriter != null) {
+      rewriter.close();
+      rewriter = null;
+    }
+  }
+
+  private ValueRewriter scanAll(Throttle throttle) throws InterruptedException {
+    var started = store.rewriter(policy);
+    rewriter = started;
+    for (var rows : Stream.concat(keyspaceRanges().stream(), otherRanges().stream()).toList()) {
+      scan(started, rows, throttle);
+    }
+    return started;
+  }
+
+  private void compact(ValueRewriter scanned) {
+    var keyspace = keyspaceRanges();
+    if (keyspace.size() > COMPACTIONS_MAX) {
+      keyspace =
+          List.of(new Rows(CoreFamilies.ITEM, keyspace.getFirst().from(), keyspace.getLast().to()));
+    }
+    keyspace.forEach(scanned::compact);
+    otherRanges().forEach(scanned::compact);
+    scanned.finish(due, plainValues);
   }
 
   private void scan(ValueRewriter rewriter, Rows rows, Throttle throttle)
@@ -103,17 +128,6 @@ final class RewritePass {
       rest = step.rest();
       throttle.pause(System.nanoTime() - startNanos);
     }
-  }
-
-  private static boolean awaitUnpinned(ValueRewriter rewriter, Throttle throttle)
-      throws InterruptedException {
-    for (int poll = 0; poll < PINNED_POLLS_MAX; poll++) {
-      if (!rewriter.isPinned()) {
-        return true;
-      }
-      throttle.pause(PINNED_POLL_NANOS);
-    }
-    return false;
   }
 
   /** Includes keys outside the partition's range, which a split leaves and a merge copies. */

@@ -3,6 +3,7 @@ package dev.stator.storage.node;
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.encryption.KeyUsage;
 import dev.stator.rpc.keys.KeyUsers;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,5 +23,11 @@ record StartingKeyUsers(Supplier<@Nullable KeyUsers> started) implements KeyUser
   public boolean barrierPassed(int tableId) {
     var users = started.get();
     return users != null && users.barrierPassed(tableId);
+  }
+
+  @Override
+  public List<String> waits() {
+    var users = started.get();
+    return users == null ? List.of() : users.waits();
   }
 }

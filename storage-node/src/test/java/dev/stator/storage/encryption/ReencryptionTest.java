@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -212,16 +213,28 @@ class ReencryptionTest {
   }
 
   @Test
-  void aReadersSnapshotKeepsTheOldKeyInUse() throws Exception {
-    try (var replica = replica("a", encrypted)) {
+  void aReadersSnapshotDelaysOnlyItsOwnReplicaAndOnlyUntilItIsClosed() throws Exception {
+    try (var replica = replica("a", encrypted);
+        var other = replica("b", encrypted)) {
       fill(replica);
+      fill(other);
       keys.rotate(TABLE);
+      var reencryptor = new Reencryptor(codec, () -> false);
+      var replicas = new TreeMap<>(Map.of(1L, replica.current(), 2L, other.current()));
       try (var _ = replica.store().view()) {
-        runPass(replica);
+        reencryptor.runPasses(replicas);
+        reencryptor.runPasses(replicas);
       }
       assertEquals(Set.of(FIRST_TABLE_KEY), usage(replica).neededKeyIds());
-      runPass(replica);
+      assertEquals(KeyUsage.NONE, usage(other));
+      assertEquals(
+          List.of(
+              "Re-encryption of partition 1 waits for a scrub, verification or other long read to end."),
+          reencryptor.waits());
+
+      reencryptor.runPasses(replicas);
       assertEquals(KeyUsage.NONE, usage(replica));
+      assertEquals(List.of(), reencryptor.waits());
     }
   }
 

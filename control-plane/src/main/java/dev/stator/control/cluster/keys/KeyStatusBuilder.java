@@ -80,6 +80,7 @@ final class KeyStatusBuilder {
               + " has not reported. Old key versions are kept until it runs or is removed.");
     }
     var problems = new ArrayList<String>();
+    report.dataKeys().waits().forEach(wait -> problems.add(server.label() + ": " + wait));
     if (!report.masterKeyVersions().contains(active)) {
       problems.add(
           server.label()

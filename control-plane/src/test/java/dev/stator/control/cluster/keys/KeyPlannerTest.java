@@ -29,6 +29,7 @@ import dev.stator.model.table.KeyType;
 import dev.stator.model.table.StreamSchema;
 import dev.stator.model.table.StreamView;
 import dev.stator.model.table.TableSchema;
+import dev.stator.proto.keys.KeyServiceCodec;
 import dev.stator.rpc.keys.KeyWrapper;
 import dev.stator.runtime.security.AesGcm;
 import dev.stator.runtime.security.MasterKey;
@@ -114,8 +115,19 @@ class KeyPlannerTest {
   }
 
   private void report(String node, Check check, Set<Integer> missing, Set<Integer> unneeded) {
-    var use = new DataKeyUse(state().lastKeyId(), missing, unneeded, Map.of());
+    var use = new DataKeyUse(state().lastKeyId(), missing, unneeded, Map.of(), List.of());
     reports.accept(new KeyReport("storage-node", node, 1, List.of(), Map.of("k", check), use));
+  }
+
+  @Test
+  void theStatusSaysWhatANodeWaitsFor() {
+    var use = new DataKeyUse(0, Set.of(), Set.of(), Map.of(), List.of("It waits."));
+    var sent = new KeyReport("storage-node", "n2", 1, List.of(), Map.of(), use);
+    reports.accept(KeyServiceCodec.decode(KeyServiceCodec.encode(sent)));
+    var status =
+        new KeyStatusBuilder(masterKey)
+            .build(image(), state(), reports.census(image(), List.of()), "");
+    assertTrue(status.problems().contains("storage-node n2: It waits."), status::toString);
   }
 
   /** Runs rounds in which these nodes have every key and need no retired one. */

@@ -54,18 +54,22 @@ public record KeyReport(
    * @param lastKeyId the highest key ID in the node's map
    * @param missing the data keys and wrapping keys of its map that it has not loaded
    * @param unneeded the retired keys of its map that none of its replicas needs
+   * @param waits sentences that say what delays its background encryption
    */
   public record DataKeyUse(
       int lastKeyId,
       Set<Integer> missing,
       Set<Integer> unneeded,
-      Map<Integer, KeyUsage.Progress> reencrypting) {
-    public static final DataKeyUse NONE = new DataKeyUse(0, Set.of(), Set.of(), Map.of());
+      Map<Integer, KeyUsage.Progress> reencrypting,
+      List<String> waits) {
+    public static final DataKeyUse NONE =
+        new DataKeyUse(0, Set.of(), Set.of(), Map.of(), List.of());
 
     public DataKeyUse {
       missing = Set.copyOf(missing);
       unneeded = Set.copyOf(unneeded);
       reencrypting = Map.copyOf(reencrypting);
+      waits = List.copyOf(waits);
     }
 
     public boolean hasLoaded(int keyId) {

@@ -2,6 +2,7 @@ package dev.stator.rpc.keys;
 
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.encryption.KeyUsage;
+import java.util.List;
 
 /** The replicas of a storage node, as users of its keys. Called on a background thread. */
 public interface KeyUsers {
@@ -18,4 +19,9 @@ public interface KeyUsers {
    * barrier, or has dropped the table. The node then drops the table's plaintext keys.
    */
   boolean barrierPassed(int tableId);
+
+  /** Returns sentences that say what delays background encryption. */
+  default List<String> waits() {
+    return List.of();
+  }
 }

@@ -143,7 +143,8 @@ public final class NodeKeys implements DataKeys, AutoCloseable {
     return new KeyReporter.Subject(
         now.image(),
         customerKeys.checks(),
-        new DataKeyUse(now.state().lastKeyId(), missing(now), unneeded, usage.reencrypting()));
+        new DataKeyUse(
+            now.state().lastKeyId(), missing(now), unneeded, usage.reencrypting(), users.waits()));
   }
 
   /** Returns the IDs of the data keys and wrapping keys that are not loaded. */

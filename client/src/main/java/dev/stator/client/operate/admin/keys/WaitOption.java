@@ -15,6 +15,9 @@ final class WaitOption {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration PRINT_INTERVAL = Duration.ofSeconds(1);
 
+  /** Unchanged progress is printed again after this time. */
+  private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(30);
+
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
@@ -53,7 +56,8 @@ final class WaitOption {
                       + ". "
                       + String.join(" ", report.problems()))
               .strip();
-      if (!progress.equals(printed) && !poll.expired() && poll.isReportDue(PRINT_INTERVAL)) {
+      if (!poll.expired()
+          && poll.isReportDue(progress.equals(printed) ? REPEAT_INTERVAL : PRINT_INTERVAL)) {
         System.err.println(progress);
         printed = progress;
       }
