@@ -69,7 +69,10 @@ final class ReachabilityRules {
               "No member has the cluster map, so the storage nodes were not checked.",
               "Run this command again when the control plane has a leader."));
     }
-    if (survey.servers(ProcessRole.ROUTER).isEmpty()) {
+    // A member of an older release may not list its routers.
+    if (survey.servers(ProcessRole.ROUTER).isEmpty()
+        && survey.servers(ProcessRole.CONTROL_PLANE).stream()
+            .noneMatch(member -> member.answer() instanceof DiagnosticsClient.Unsupported)) {
       findings.add(
           REACHABILITY.warning(
               List.of(),

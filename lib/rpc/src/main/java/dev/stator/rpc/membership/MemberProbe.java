@@ -1,8 +1,15 @@
 package dev.stator.rpc.membership;
 
+import dev.stator.model.membership.ControlPlaneMember;
+import dev.stator.model.membership.ControlPlaneMembers;
+import dev.stator.proto.membership.MemberClock;
+import dev.stator.proto.wire.ControlPlaneServiceGrpc;
 import dev.stator.proto.wire.DescribeMemberRequest;
+import dev.stator.proto.wire.MembersReply;
+import dev.stator.proto.wire.MembersRequest;
 import dev.stator.proto.wire.MembershipServiceGrpc;
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,10 +29,22 @@ import org.jspecify.annotations.Nullable;
 public final class MemberProbe {
   private final Function<String, Channel> channels;
   private final Duration timeout;
+  private final boolean withOlderReleases;
 
   public MemberProbe(Function<String, Channel> channels, Duration timeout) {
+    this(channels, timeout, false);
+  }
+
+  private MemberProbe(
+      Function<String, Channel> channels, Duration timeout, boolean withOlderReleases) {
     this.channels = channels;
     this.timeout = timeout;
+    this.withOlderReleases = withOlderReleases;
+  }
+
+  /** Returns a probe that also describes members of release 0.1.0, well enough for a report. */
+  MemberProbe withOlderReleases() {
+    return new MemberProbe(channels, timeout, true);
   }
 
   /** Returns the description of the member at an address, or null if none responds. */
@@ -36,8 +55,49 @@ public final class MemberProbe {
               .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
               .describeMember(DescribeMemberRequest.getDefaultInstance()));
     } catch (StatusRuntimeException e) {
+      return withOlderReleases && e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+          ? describeOlder(address)
+          : null;
+    }
+  }
+
+  /** Such a member does not name itself, so its ID is empty unless this is its recorded address. */
+  private @Nullable MemberDescription describeOlder(String address) {
+    MembersReply reply;
+    try {
+      reply =
+          ControlPlaneServiceGrpc.newBlockingStub(channels.apply(address))
+              .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+              .members(MembersRequest.getDefaultInstance());
+    } catch (StatusRuntimeException e) {
       return null;
     }
+    var members =
+        reply.getMembersList().stream()
+            .map(each ->
+                new ControlPlaneMember(
+                    each.getMemberId(),
+                    each.getRaftAddress(),
+                    each.getServiceAddress(),
+                    ControlPlaneMember.State.VOTER))
+            .toList();
+    String id =
+        members.stream()
+            .filter(member -> member.serviceAddress().equals(address))
+            .map(ControlPlaneMember::id)
+            .findFirst()
+            .orElse("");
+    boolean hasLeader = !reply.getLeader().isEmpty();
+    return new MemberDescription(
+        id,
+        "",
+        reply.getClusterId(),
+        new ControlPlaneMembers(0, members),
+        members.stream().map(ControlPlaneMember::id).toList(),
+        hasLeader && reply.getLeader().equals(id),
+        hasLeader,
+        0,
+        MemberClock.UNKNOWN);
   }
 
   /** Asks all addresses in parallel. Returns the descriptions by address. */

@@ -29,8 +29,9 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
       MemberClock clock) {}
 
   /** Asks the members at these addresses, and those that they name. Null if none responds. */
-  public static @Nullable MemberReport collect(MemberProbe probe, List<String> addresses)
+  public static @Nullable MemberReport collect(MemberProbe current, List<String> addresses)
       throws InterruptedException {
+    var probe = current.withOlderReleases();
     var first = probe.describeAny(addresses, member -> !member.members().all().isEmpty());
     if (first == null) {
       return null;
