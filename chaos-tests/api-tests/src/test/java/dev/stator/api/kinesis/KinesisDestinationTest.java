@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.api.harness.Refusals;
 import dev.stator.api.harness.Tables;
+import dev.stator.client.HostPort;
+import dev.stator.client.support.discovery.Routers;
+import dev.stator.router.delivery.kinesis.KinesisDestination;
+import dev.stator.rpc.control.PropertiesClient;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Slow;
@@ -87,6 +91,35 @@ class KinesisDestinationTest {
     var record = kinesis.records("deleted").getFirst();
     assertEquals("INSERT a >1", summary(record));
     assertEquals(16, Kinesalite.text(record, "dynamodb/ApproximateCreationDateTime").length());
+  }
+
+  @Test
+  void anActiveDestinationWithoutAConsumerGetsOne() throws IOException {
+    var table = StreamedTable.create(dynamo, "Unregistered");
+    var active =
+        KinesisDestination.enabling(
+                kinesis.createStream("unregistered"), KinesisDestination.Precision.MILLISECOND)
+            .withStatus(KinesisDestination.Status.ACTIVE);
+    try (var admin =
+        Routers.of(List.of(HostPort.parse(stator.endpoint().toString()))).connectAdmin()) {
+      var stored =
+          admin.image().tables().values().stream()
+              .filter(each -> each.name().equals(table.name()))
+              .findAny()
+              .orElseThrow();
+      var changes = List.of(active.replacing(null, stored));
+      long version =
+          admin
+              .ask(client -> new PropertiesClient(client).change(changes, Await.TIMEOUT))
+              .orElseThrow();
+      Await.until(
+          "the consumer is registered",
+          () -> KinesisDestination.of(admin.imageAtLeast(version), stored).feedVersion() != 0);
+    }
+
+    table.put("a", "1");
+
+    Await.until("the change arrives", () -> !kinesis.records("unregistered").isEmpty());
   }
 
   @Test

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -118,7 +117,13 @@ final class DestinationRun implements Runnable {
 
   /** Reports the backlog. After a gap, it resumes with new changes and records the loss. */
   private void monitor(KinesisDestination current) throws IOException, InterruptedException {
-    var status = Objects.requireNonNull(follower).status();
+    if (follower == null) {
+      // The record has no consumer, so it was written as ACTIVE instead of being enabled.
+      parts.streams().requireStream(current.streamArn());
+      store(current, register(current));
+      return;
+    }
+    var status = follower.status();
     parts.metrics().backlog(table.name(), status);
     if (status.gap() == null) {
       return;
