@@ -6,24 +6,33 @@ import dev.stator.api.kinesis.Kinesalite;
 import dev.stator.api.monitoring.HealthOutputs.Expected;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
+import dev.stator.client.support.cluster.ThrowawayCluster;
+import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
+import dev.stator.model.key.Keyspace;
 import dev.stator.rpc.control.PropertiesClient;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.net.SimulatedLink;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
+import dev.stator.testing.Prerequisites;
+import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestClient;
 import dev.stator.testing.cluster.TestCluster;
+import dev.stator.testing.cluster.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +46,8 @@ class HealthFaultsTest {
 
   /** A server that binds this address cannot be reached at the address that it advertises. */
   private static final String OTHER_LOOPBACK = "127.0.0.2";
+
+  private static final long SMALL_DISK_MINIMUM_BYTES = 16 << 20;
 
   @TempDir Path temp;
   private final Closing closing = new Closing();
@@ -137,6 +148,97 @@ class HealthFaultsTest {
         "c2: No response",
         "n3: No response",
         "PARTITION");
+  }
+
+  /** The table's partition is on n2, n3 and n4, and its index on n1, n2 and n3. */
+  @Test
+  @Soak
+  void aStalledIndexAndALargeStreamAppearAndClear() throws IOException {
+    Prerequisites.program("unshare");
+    Prerequisites.require("root".equals(System.getProperty("user.name")), "this test needs root");
+    var processes =
+        ThrowawayCluster.start(new ClusterSpec(1, 4, 1, temp.resolve("cluster")), 3, _ -> {});
+    cluster = closing.add(new TestCluster(processes, Timeouts.DEFAULT));
+    outputs = closing.add(new HealthOutputs(cluster));
+    Path smallDisk = startOnSmallDisk(processes.process("n4"));
+    createIndexedTableOn("n4");
+    var stopped = List.of(processes.process("n1"), processes.process("n2"));
+    var findings =
+        List.of(
+            new Expected("TABLES", "FAILURE", "table Events: A global index is stalled"),
+            new Expected("TABLES", "FAILURE", "table Events on n4: The stream is about to fill"));
+
+    var random = new Random(Seeds.get());
+    var value = new byte[280_000];
+    for (int i = 0; i < 30; i++) {
+      random.nextBytes(value);
+      putEvent("same", value);
+    }
+    stopped.forEach(ServerProcess::kill);
+    putEvent("other", new byte[1]);
+    // Leaves room for a fraction of the stream's 8 MB above the minimum.
+    long filler =
+        Files.getFileStore(smallDisk).getUsableSpace() - SMALL_DISK_MINIMUM_BYTES - (4 << 20);
+    TestClient.expect(
+        TestProcess.command(
+            List.of(
+                "fallocate", "-l", Long.toString(filler), smallDisk.resolve("filler").toString())),
+        0);
+    outputs.awaitShown(findings);
+
+    stopped.forEach(ServerProcess::start);
+    cluster.client.command(0, "stream", "trim", "Events", "--accept-data-loss");
+    outputs.awaitCleared(findings);
+  }
+
+  /** Mounts a tmpfs in the node's own mount namespace, and returns its path from outside. */
+  private Path startOnSmallDisk(ServerProcess node) throws IOException {
+    String folder = Files.createDirectories(node.dataFolder()).toString();
+    var command = command(node, "--min-free-disk-bytes=" + SMALL_DISK_MINIMUM_BYTES);
+    command
+        .command()
+        .addAll(
+            0,
+            List.of(
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
+                "mount -t tmpfs -o size=256m tmpfs \"$0\" && exec \"$@\"",
+                folder));
+    var process = closing.add(TestProcess.start(command));
+    Await.until(
+        "the node has registered", () -> cluster.admin().image().nodes().containsKey(node.name()));
+    return Path.of("/proc/" + process.pid() + "/root" + folder);
+  }
+
+  private void createIndexedTableOn(String nodeId) {
+    var client = cluster.client;
+    client.call(
+        "CreateTable",
+        """
+        {"TableName": "Events", "BillingMode": "PAY_PER_REQUEST",
+         "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+         "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}, {"AttributeName": "g", "AttributeType": "S"}],
+         "GlobalSecondaryIndexes": [{"IndexName": "ByGroup", "Projection": {"ProjectionType": "KEYS_ONLY"},
+           "KeySchema": [{"AttributeName": "g", "KeyType": "HASH"}]}],
+         "StreamSpecification": {"StreamEnabled": true, "StreamViewType": "NEW_IMAGE"}}\
+        """);
+    client.awaitActive("Events");
+    var schema = client.table("Events").schema();
+    var items = Keyspace.tableStart(schema.tableId());
+    var index = Keyspace.tableStart(schema.globalIndexes().getFirst().id());
+    if (client.partitionOf(items).equals(client.partitionOf(index))) {
+      client.split(Collections.max(List.of(items, index)));
+    }
+    client.run(new JobSpec.Move(client.partitionOf(items).partitionId(), "n1", nodeId));
+  }
+
+  private void putEvent(String group, byte[] value) {
+    cluster.client.call(
+        "PutItem",
+        "{`TableName`:`Events`,`Item`:{`id`:{`S`:`a`},`g`:{`S`:`%s`},`v`:{`B`:`%s`}}}"
+            .formatted(group, Base64.getEncoder().encodeToString(value)));
   }
 
   private List<Expected> breakOutsideServices(Kinesalite kinesis, Closing repairs)
