@@ -487,6 +487,25 @@ public record LogCommand(
       tables = List.copyOf(tables);
       droppedTables = List.copyOf(droppedTables);
     }
+
+    public CopiedFacts withStampBounds(List<Bytes> other) {
+      return new CopiedFacts(
+          clock,
+          outcomes,
+          counts,
+          tables,
+          droppedTables,
+          indexSources,
+          unshipped,
+          shards,
+          sequence,
+          changeBytes,
+          semanticsVersion,
+          feedConsumers,
+          feedShards,
+          other,
+          skewPeriods);
+    }
   }
 
   /**

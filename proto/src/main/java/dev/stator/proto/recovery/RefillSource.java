@@ -9,6 +9,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.load.LoadTarget;
 import dev.stator.model.pitr.Window;
+import dev.stator.model.table.ReplicaIdentity;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.global.GlobalTableCodec;
 import dev.stator.proto.pitr.PitrProperties;
@@ -20,7 +21,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -91,9 +91,15 @@ public record RefillSource(LoadTarget table, Kind kind, long millis, String back
         && globalTables.stream()
             .filter(
                 each -> each.account().equals(table.account()) && each.name().equals(table.name()))
-            .anyMatch(each ->
-                Objects.equals(each.replicaSet().get(identity.region()), identity.incarnation())
-                    && !each.peersOf(identity.region()).isEmpty());
+            .anyMatch(
+                each -> isMember(each, identity) && !each.peersOf(identity.region()).isEmpty());
+  }
+
+  private static boolean isMember(GlobalTable global, ReplicaIdentity identity) {
+    var self = global.replica(identity.region());
+    return self != null
+        && self.status().isMember()
+        && global.schemaIncarnation(self) == identity.incarnation();
   }
 
   private static RefillSource newest(

@@ -19,6 +19,7 @@ import dev.stator.storage.partition.environment.Initializer;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.table.TableRows;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -136,6 +137,14 @@ public final class StampFeature implements PartitionFeature {
       }
 
       @Override
+      public CopiedFacts forRefilledSurvivor(PartitionStore survivor, CopiedFacts facts) {
+        return facts.withStampBounds(
+            facts.stampBounds().stream()
+                .map(each -> withoutFloorOfLostKeys(survivor, each))
+                .toList());
+      }
+
+      @Override
       public void beforeTables(CopiedFacts facts, ApplyContext entry) {}
 
       @Override
@@ -143,6 +152,15 @@ public final class StampFeature implements PartitionFeature {
         merge(facts, neighbour, entry);
       }
     };
+  }
+
+  /** With its neighbour's floor, the survivor would ignore the copies of its older items. */
+  private static Bytes withoutFloorOfLostKeys(PartitionStore survivor, Bytes encoded) {
+    var bounds = StoredBounds.decode(encoded.toArray());
+    return TableRows.schema(survivor, bounds.tableId()) == null
+        ? encoded
+        : Bytes.wrap(
+            new StoredBounds(bounds.tableId(), 0, bounds.minimumStamp(), bounds.fence()).encode());
   }
 
   /** The facts omit a schema that equals the survivor's, or that the survivor does not need. */

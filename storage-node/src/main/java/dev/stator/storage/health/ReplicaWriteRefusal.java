@@ -5,29 +5,34 @@ import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.replication.DiskNotice;
 import dev.stator.storage.serving.WriteRefusal;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects a partition's writes because of this node, or because of a follower's disk. */
+/** Rejects a partition's writes because of this node, a follower's disk, or a refill. */
 public final class ReplicaWriteRefusal implements WriteRefusal {
   private final WriteRefusal node;
   private final DiskGuard disk;
   private final Supplier<Map<String, DiskNotice>> followers;
   private final IntFunction<@Nullable TableSchema> tables;
+  private final Supplier<List<CopyBack>> copyBacks;
 
   public ReplicaWriteRefusal(
       WriteRefusal node,
       DiskGuard disk,
       Supplier<Map<String, DiskNotice>> followers,
-      IntFunction<@Nullable TableSchema> tables) {
+      IntFunction<@Nullable TableSchema> tables,
+      Supplier<List<CopyBack>> copyBacks) {
     this.node = node;
     this.disk = disk;
     this.followers = followers;
     this.tables = tables;
+    this.copyBacks = copyBacks;
   }
 
   @Override
@@ -51,14 +56,27 @@ public final class ReplicaWriteRefusal implements WriteRefusal {
   }
 
   @Override
-  public @Nullable StorageReply replyToStreamGrowth(LogCommand.Body body) {
+  public @Nullable StorageReply replyToCommand(LogCommand.Body body) {
     var reply = streamRefusal(disk.nodeId(), disk.notice(), body);
     for (var follower : followers.get().entrySet()) {
       if (reply == null) {
         reply = streamRefusal(follower.getKey(), follower.getValue(), body);
       }
     }
-    return reply;
+    return reply != null ? reply : copyBackRefusal(body);
+  }
+
+  private @Nullable StorageReply copyBackRefusal(LogCommand.Body body) {
+    for (var copy : copyBacks.get()) {
+      for (var write : body.writes()) {
+        if (write.tableId() == copy.tableId() && copy.range().contains(write.rowKey())) {
+          return new StorageReply.Overloaded(
+              "This region has lost items of table %s, and accepts no writes to their keys until the other regions have copied them back. Write in another region, or try again later."
+                  .formatted(copy.table().name()));
+        }
+      }
+    }
+    return null;
   }
 
   private @Nullable StorageReply streamRefusal(

@@ -291,7 +291,12 @@ final class ServingNode implements AutoCloseable {
       PartitionStateMachine state,
       CallResources calls) {
     var refusal =
-        new ReplicaWriteRefusal(this::refusal, disk, log::followerDisks, state.reader()::table);
+        new ReplicaWriteRefusal(
+            this::refusal,
+            disk,
+            log::followerDisks,
+            state.reader()::table,
+            () -> recovery.copyBacks());
     var partition = features.partition(partitionId, log, state, calls, refusal);
     services.forEach(service -> service.replicaOpened(partition));
     return partition;

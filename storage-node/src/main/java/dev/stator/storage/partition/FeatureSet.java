@@ -1,6 +1,7 @@
 package dev.stator.storage.partition;
 
 import dev.stator.model.key.KeyRange;
+import dev.stator.proto.log.LogCommand.CopiedFacts;
 import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.row.RowFamilies;
 import dev.stator.storage.row.RowFamily;
@@ -91,6 +92,15 @@ public final class FeatureSet {
   public boolean delaysMerge(PartitionStore survivor, KeyRange neighbour) {
     return mergeHooks(MergeHooks.class).stream()
         .anyMatch(hooks -> hooks.delaysMerge(survivor, neighbour));
+  }
+
+  /** See {@link MergeHooks#forRefilledSurvivor}. */
+  public CopiedFacts forRefilledSurvivor(PartitionStore survivor, CopiedFacts facts) {
+    var adapted = facts;
+    for (var hooks : mergeHooks(MergeHooks.class)) {
+      adapted = hooks.forRefilledSurvivor(survivor, adapted);
+    }
+    return adapted;
   }
 
   /** Returns the feature of a class. Its own package uses this for calls and background work. */

@@ -37,6 +37,11 @@ public interface MergeHooks {
     return false;
   }
 
+  /** Adapts the neighbour's facts to a survivor that has lost its rows. Runs on its leader. */
+  default CopiedFacts forRefilledSurvivor(PartitionStore survivor, CopiedFacts facts) {
+    return facts;
+  }
+
   /**
    * Called on the survivor in the entry that commits the merge, before the neighbour's schemas and
    * drops are applied.

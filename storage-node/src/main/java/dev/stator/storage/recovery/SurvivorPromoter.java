@@ -17,6 +17,7 @@ import dev.stator.proto.log.RepairIndex;
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.replication.Faults;
 import dev.stator.replication.GroupRecovery;
 import dev.stator.replication.LogPosition;
@@ -47,6 +48,7 @@ public final class SurvivorPromoter {
   private final ReplicaFence fence;
   private final LostKeys lostKeys;
   private volatile Set<Long> suspended = Set.of();
+  private volatile List<CopyBack> copyBacks = List.of();
 
   public SurvivorPromoter(
       NodeIdentity node,
@@ -72,12 +74,17 @@ public final class SurvivorPromoter {
 
   /** Takes the recoveries from a new cluster map. Call it before the replicas get that map. */
   public void learn(ClusterImage image) {
+    copyBacks = CopyBack.all(image.propertySet());
     suspended =
         PartitionRecovery.all(image.propertySet()).stream()
             .filter(recovery -> !recovery.restored())
             .map(PartitionRecovery::partitionId)
             .collect(Collectors.toUnmodifiableSet());
     fence.learn(AbandonedReplicas.of(image));
+  }
+
+  public List<CopyBack> copyBacks() {
+    return copyBacks;
   }
 
   /**

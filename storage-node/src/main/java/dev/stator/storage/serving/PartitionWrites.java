@@ -98,7 +98,7 @@ final class PartitionWrites {
     if (body.background()) {
       return derived(command);
     }
-    var held = refusal.replyToStreamGrowth(body);
+    var held = refusal.replyToCommand(body);
     if (held != null) {
       return CompletableFuture.completedFuture(refusedByLeader(held));
     }

@@ -19,8 +19,8 @@ public interface WriteRefusal {
   /** Returns the reply to a write of this kind, or null if the node accepts it. */
   @Nullable StorageReply replyTo(Kind kind);
 
-  /** Returns the reply to a command that adds to a stream which must not grow, or null. */
-  default @Nullable StorageReply replyToStreamGrowth(LogCommand.Body body) {
+  /** Returns the reply to a command that is refused because of its tables or keys, or null. */
+  default @Nullable StorageReply replyToCommand(LogCommand.Body body) {
     return null;
   }
 }

@@ -14,6 +14,7 @@ import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.serving.WriteRefusal.Kind;
 import dev.stator.storage.store.resources.StoreLimits;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -58,7 +59,8 @@ class DiskGuardTest {
 
   private ReplicaWriteRefusal refusal(DiskNotice follower) {
     var tables = Map.of(Commands.TABLE.tableId(), Commands.streamed(StreamView.KEYS_ONLY, 1));
-    return new ReplicaWriteRefusal(disk::refusal, disk, () -> Map.of("n3", follower), tables::get);
+    return new ReplicaWriteRefusal(
+        disk::refusal, disk, () -> Map.of("n3", follower), tables::get, List::of);
   }
 
   @Test
@@ -76,18 +78,18 @@ class DiskGuardTest {
     var put = new LogCommand.WriteItem(Commands.put("a", 1));
     var held = Set.of(Commands.TABLE.tableId());
     var byFollower = refusal(new DiskNotice(DiskNotice.Level.ENOUGH, held));
-    var reply = String.valueOf(byFollower.replyToStreamGrowth(put));
+    var reply = String.valueOf(byFollower.replyToCommand(put));
     assertTrue(
         reply.contains("n3")
             && reply.contains("'stator stream trim " + Commands.TABLE.name() + "'"),
         reply);
-    assertNull(byFollower.replyToStreamGrowth(new LogCommand.WriteItem(Commands.delete("a"))));
+    assertNull(byFollower.replyToCommand(new LogCommand.WriteItem(Commands.delete("a"))));
     assertNull(byFollower.replyTo(Kind.DATA));
 
     disk.holdTables(Set.of(1));
-    assertNull(refusal(DiskNotice.NONE).replyToStreamGrowth(put));
+    assertNull(refusal(DiskNotice.NONE).replyToCommand(put));
     disk.holdTables(held);
     disk.update(6_000 * MIB, 100_000 * MIB);
-    assertNotNull(refusal(DiskNotice.NONE).replyToStreamGrowth(put));
+    assertNotNull(refusal(DiskNotice.NONE).replyToCommand(put));
   }
 }

@@ -14,6 +14,7 @@ import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.rpc.node.ReplicaRecoveryClient;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -58,6 +59,13 @@ final class RecoveryReconciler implements Reconciler {
       if (step != null) {
         long id = recovery.partitionId();
         work.add(new Work(Keys.partition(id), "recovery/" + id + "/" + recovery.encode(), step));
+      }
+    }
+    for (var copy : CopyBack.all(metadata.image().propertySet())) {
+      if (copy.isObsolete(metadata.image())) {
+        work.add(
+            new Work(
+                copy.property(), context -> save(context, PropertyChange.remove(copy.property()))));
       }
     }
     return work;

@@ -21,6 +21,7 @@ import dev.stator.model.recovery.IndexRepair;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.Refill;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.proto.recovery.RefillSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,6 +62,7 @@ public final class RefillJob implements DataJobHandler {
           load(context, refill, sources.get(i), "table-" + (i + 1) + "-of-" + sources.size());
         }
       }
+      recordCopyBacks(services, refill);
       advance(services, refill, recovery -> recovery.withPhase(Phase.INDEXING));
     }
     if (isIn(services.image(), refill, Phase.INDEXING)) {
@@ -71,6 +73,17 @@ public final class RefillJob implements DataJobHandler {
 
   @Override
   public void abort(JobContext context) {}
+
+  private static void recordCopyBacks(DataServices services, Refill refill)
+      throws IOException, InterruptedException {
+    var image = services.image();
+    for (var source : RefillSource.all(image, refill.range(), _ -> true)) {
+      var table = source.table().find(image);
+      if (table != null && source.kind() == RefillSource.Kind.OTHER_REGIONS) {
+        var _ = services.change(List.of(CopyBack.of(table, refill).put()));
+      }
+    }
+  }
 
   private static Sources sources(ClusterImage image, Refill refill) {
     // The job's record pins one source, and a backup's ID takes precedence there once it is set.

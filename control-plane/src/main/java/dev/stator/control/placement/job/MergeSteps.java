@@ -13,6 +13,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.ReplicaReport;
+import dev.stator.proto.recovery.CopyBack;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -87,7 +88,8 @@ final class MergeSteps {
    */
   private boolean mustCancel(
       ClusterImage image, JobRecord job, PartitionRecord left, PartitionRecord right) {
-    if (PartitionRecovery.isRefilling(image.propertySet(), right.partitionId())) {
+    if (PartitionRecovery.isRefilling(image.propertySet(), right.partitionId())
+        || CopyBack.overlaps(image.propertySet(), right.range())) {
       return true;
     }
     var recovery = PartitionRecovery.of(image.propertySet(), left.partitionId());

@@ -5,17 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataCommand.ChangeReplicas;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ControlPlaneFixture;
 import dev.stator.control.core.reconcile.Placement;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.load.LoadTarget;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.recovery.CopyBack;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +73,19 @@ class RecoveryReconcilerTest extends ControlPlaneFixture {
     var merge = new SubmitJob(new JobSpec.Merge(1, 2), "");
     assertInstanceOf(MetadataResult.Refused.class, control.commit(merge));
     reconcile(12);
+    assertInstanceOf(MetadataResult.Job.class, control.commit(merge));
+  }
+
+  @Test
+  void aRangeThatWaitsForOtherRegionsIsNotMergedUntilItsTableIsGone() throws InterruptedException {
+    var gone = new LoadTarget("1", "a", "Gone", "uuid");
+    var copy = new CopyBack(gone, 7, 2, 1, partition(2).range(), null, Map.of());
+    var _ = control.commit(new MetadataCommand.ChangeProperties(List.of(copy.put())));
+    var merge = new SubmitJob(new JobSpec.Merge(1, 2), "");
+    assertInstanceOf(MetadataResult.Refused.class, control.commit(merge));
+
+    reconcile(1);
+
     assertInstanceOf(MetadataResult.Job.class, control.commit(merge));
   }
 

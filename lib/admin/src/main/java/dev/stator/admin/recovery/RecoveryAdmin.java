@@ -7,6 +7,7 @@ import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryPlan;
 import dev.stator.model.recovery.RecoveryPlan.Verdict;
 import dev.stator.model.recovery.Refill;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.RecoveryClient;
 import dev.stator.runtime.retry.Poll;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 /** Plans and runs partition recoveries. Calls block, and throw {@link AdminException}. */
 public final class RecoveryAdmin {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration COPY_POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(3);
 
   private final AdminClient admin;
@@ -80,6 +82,26 @@ public final class RecoveryAdmin {
       }
     } while (!pending.isEmpty() && poll.pause());
     return restored;
+  }
+
+  /** Returns the global tables that other regions have yet to copy back after a refill. */
+  public List<CopyBack> copyBacks() {
+    return CopyBack.all(admin.image().propertySet());
+  }
+
+  /** Waits until no {@link #copyBacks} are left. Returns false after the timeout. */
+  public boolean awaitCopyBacks(Duration timeout, Consumer<List<CopyBack>> onProgress)
+      throws InterruptedException {
+    var poll = Poll.of(timeout, COPY_POLL_INTERVAL);
+    for (var pending = copyBacks(); !pending.isEmpty(); pending = copyBacks()) {
+      if (poll.isReportDue(REPORT_INTERVAL)) {
+        onProgress.accept(pending);
+      }
+      if (!poll.pause()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the partitions whose refill has failed. */

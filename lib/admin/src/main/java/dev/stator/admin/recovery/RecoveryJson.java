@@ -2,6 +2,7 @@ package dev.stator.admin.recovery;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.proto.json.JsonText;
+import dev.stator.proto.recovery.CopyBack;
 import java.io.IOException;
 import java.util.List;
 
@@ -11,9 +12,13 @@ public final class RecoveryJson {
 
   /**
    * @param recovered the partitions that serve again
+   * @param copyBacks the global tables that still lack items
    */
   public static String format(
-      List<RecoveryReport> reports, List<Long> recovered, AffectedTransactions affected) {
+      List<RecoveryReport> reports,
+      List<Long> recovered,
+      AffectedTransactions affected,
+      List<CopyBack> copyBacks) {
     return JsonText.indented(json -> {
       json.writeStartObject();
       json.writeArrayFieldStart("partitions");
@@ -27,6 +32,10 @@ public final class RecoveryJson {
       }
       json.writeEndArray();
       json.writeBooleanField("transactionsComplete", affected.complete());
+      strings(
+          json,
+          "tablesAwaitingCopy",
+          copyBacks.stream().map(copy -> copy.table().name()).distinct().sorted().toList());
       json.writeEndObject();
     });
   }

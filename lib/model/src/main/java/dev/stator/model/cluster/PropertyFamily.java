@@ -164,6 +164,7 @@ public enum PropertyFamily {
       2,
       "Wait for running partition recoveries to end.",
       key("partition-recovery/", ADMIN, "PartitionRecovery").custom(),
+      key("copy-back/", ROUTER, "CopyBack"),
       key("cluster-restore", ADMIN, "ClusterBackupRecords"),
       key("control-plane/restore", CONTROL_PLANE, "RestorePoint").custom(),
       key("control-plane/last-backup", ADMIN, "LastMetadataBackup").custom()),

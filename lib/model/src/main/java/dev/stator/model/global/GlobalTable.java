@@ -83,6 +83,14 @@ public record GlobalTable(
     return set;
   }
 
+  /**
+   * Returns the incarnation in the schema of a replica's table. The creation time distinguishes the
+   * global tables that one table joins in turn.
+   */
+  public long schemaIncarnation(Replica replica) {
+    return createdMillis + replica.incarnation();
+  }
+
   /** Returns the settings that are in effect in a region. */
   public NavigableMap<String, String> settingsOf(String region) {
     var values = new TreeMap<String, String>();

@@ -40,6 +40,7 @@ public record HealthReport(List<Finding> findings) {
                 ReachabilityRules.check(survey),
                 MemberRules.check(survey.members()),
                 ReplicaRules.check(survey),
+                CopyBackRules.check(survey.snapshot().image()),
                 ClockRules.check(survey),
                 ResourceRules.check(survey),
                 FindingLimits.apply(

@@ -201,6 +201,7 @@ public final class MergeCoordinator implements FeatureService {
               replica,
               neighbour(order),
               nodeId,
+              replicas::map,
               bytesMax,
               deadlines.computeIfAbsent(order.jobId(), job -> new MergeDeadlines()),
               work);

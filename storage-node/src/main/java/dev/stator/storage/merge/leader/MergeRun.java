@@ -1,10 +1,13 @@
 package dev.stator.storage.merge.leader;
 
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.LogCommand.TableCount;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.merge.CopyKeys;
 import dev.stator.storage.merge.MergeFeature;
@@ -13,6 +16,7 @@ import dev.stator.storage.merge.PartDigest;
 import dev.stator.storage.replica.OpenReplica;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +40,7 @@ final class MergeRun {
   private final OpenReplica replica;
   private final NeighbourReplicas neighbour;
   private final long bytesMax;
+  private final Supplier<ClusterImage> map;
   private final MergeDeadlines deadlines;
   private final MergeControl control;
   private final MergeProposer proposer;
@@ -45,6 +50,7 @@ final class MergeRun {
       OpenReplica replica,
       NeighbourReplicas neighbour,
       String nodeId,
+      Supplier<ClusterImage> map,
       long bytesMax,
       MergeDeadlines deadlines,
       MergeControl control) {
@@ -52,6 +58,7 @@ final class MergeRun {
     this.replica = replica;
     this.neighbour = neighbour;
     this.bytesMax = bytesMax;
+    this.map = map;
     this.deadlines = deadlines;
     this.control = control;
     this.proposer = new MergeProposer(order, replica, neighbour, nodeId, control);
@@ -191,7 +198,11 @@ final class MergeRun {
     if (obstacle != null) {
       proposer.cancel(obstacle);
     }
-    var tables = new MergeTables(store, facts, range);
+    var tables =
+        new MergeTables(
+            store,
+            isRefilled() ? replica.state().features().forRefilledSurvivor(store, facts) : facts,
+            range);
     var commit =
         new LogCommand.MergeCommit(
             order.jobId(),
@@ -205,6 +216,13 @@ final class MergeRun {
     proposer.propose(commit);
     control.reached(Failpoint.ADOPTED);
     replica.partition().log().renew();
+  }
+
+  /** A merge that began before the left partition was lost continues during its refill. */
+  private boolean isRefilled() {
+    var properties = map.get().propertySet();
+    return PartitionRecovery.isRefilling(properties, order.left().partitionId())
+        || CopyBack.overlaps(properties, order.left().range());
   }
 
   /**

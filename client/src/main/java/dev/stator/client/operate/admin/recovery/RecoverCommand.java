@@ -9,6 +9,7 @@ import dev.stator.client.Guarded;
 import dev.stator.client.operate.admin.ClusterAddress;
 import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryPlan.Verdict;
+import dev.stator.proto.recovery.CopyBack;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,8 @@ public final class RecoverCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "300",
-      description = "How long to wait for the partitions to serve (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait for the partitions to serve, and then for the copies of global tables (default: ${DEFAULT-VALUE}).")
   private int timeoutSeconds;
 
   @Option(
@@ -120,7 +122,8 @@ public final class RecoverCommand implements Callable<Integer> {
         return recover(recoveries, reports, affected, recovered);
       } finally {
         if (json) {
-          System.out.print(RecoveryJson.format(reports, recovered, affected));
+          System.out.print(
+              RecoveryJson.format(reports, recovered, affected, recoveries.copyBacks()));
         }
       }
     }
@@ -151,6 +154,7 @@ public final class RecoverCommand implements Callable<Integer> {
       throws InterruptedException {
     if (reports.isEmpty()) {
       say("Every partition has a majority. There is nothing to recover.");
+      awaitCopyBacks(recoveries);
       return 0;
     }
     reports.forEach(report -> say(RecoveryText.plan(report)));
@@ -162,6 +166,7 @@ public final class RecoverCommand implements Callable<Integer> {
             .toList();
     int refused = reports.size() - awaited.size();
     if (awaited.isEmpty() || (refused > 0 && !all)) {
+      sayCopyBacks(recoveries.copyBacks());
       throw new CommandFailure(
           "The recovery is refused, for the reasons above.", "Nothing was changed.");
     }
@@ -189,6 +194,24 @@ public final class RecoverCommand implements Callable<Integer> {
     return 0;
   }
 
+  private void awaitCopyBacks(RecoveryAdmin recoveries) throws InterruptedException {
+    var pending = recoveries.copyBacks();
+    sayCopyBacks(pending);
+    if (pending.isEmpty() || dryRun) {
+      return;
+    }
+    if (!recoveries.awaitCopyBacks(Duration.ofSeconds(timeoutSeconds), this::sayCopyBacks)) {
+      throw new CommandFailure(
+          "The partitions serve, but global tables still lack items.",
+          "The copies continue. Repeat the command with --all to wait for them, or see 'stator cluster status'.");
+    }
+    say("The global tables are copied back.");
+  }
+
+  private void sayCopyBacks(List<CopyBack> pending) {
+    RecoveryText.copyBacks(pending).forEach(this::say);
+  }
+
   private void await(RecoveryAdmin recoveries, List<Long> awaited, List<Long> recovered)
       throws InterruptedException {
     recovered.addAll(recoveries.await(awaited, Duration.ofSeconds(timeoutSeconds), this::say));
@@ -199,6 +222,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     say(
         "The partitions regain their replicas as storage nodes become available. Follow that with\n'stator cluster status', and the repair of global indexes with 'stator backup jobs'. Then run\n'stator cluster verify --indexes'.");
+    awaitCopyBacks(recoveries);
   }
 
   @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null without a terminal

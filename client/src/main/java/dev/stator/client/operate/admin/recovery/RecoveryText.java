@@ -5,8 +5,10 @@ import dev.stator.admin.recovery.AffectedTransactions;
 import dev.stator.admin.recovery.RecoveryReport;
 import dev.stator.model.heat.KeyText;
 import dev.stator.model.recovery.ReplicaState;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.proto.recovery.RefillSource;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Formats recovery plans for the operator. */
@@ -30,6 +32,7 @@ final class RecoveryText {
       """;
 
   private static final int TRANSACTIONS_SHOWN_MAX = 20;
+  private static final int COPIES_SHOWN_MAX = 5;
 
   private RecoveryText() {}
 
@@ -84,10 +87,22 @@ final class RecoveryText {
       case PITR -> "as of " + time + ", from point-in-time recovery";
       case BACKUP -> "as of " + time + ", from backup " + source.backupId();
       case CLUSTER_BACKUP -> "as of " + time + ", from cluster backup " + source.backupId();
-      case OTHER_REGIONS -> "copied back from its other regions; reads here miss items until then";
+      case OTHER_REGIONS ->
+          "copied back from its other regions; until then, reads here miss items and writes are refused";
       case SKIPPED -> "STAYS EMPTY in this range, although it has an archive";
       case NONE -> "STAYS EMPTY in this range; it has no archive";
     };
+  }
+
+  static List<String> copyBacks(List<CopyBack> pending) {
+    var lines = new ArrayList<String>();
+    pending.stream()
+        .limit(COPIES_SHOWN_MAX)
+        .forEach(copy -> lines.add("Table " + copy.table().name() + ": " + copy.describe()));
+    if (pending.size() > COPIES_SHOWN_MAX) {
+      lines.add("... and " + (pending.size() - COPIES_SHOWN_MAX) + " more.");
+    }
+    return lines;
   }
 
   static String transactions(AffectedTransactions affected) {

@@ -8,6 +8,7 @@ import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobRecord.State;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.recovery.PartitionRecovery;
+import dev.stator.proto.recovery.CopyBack;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,12 @@ final class JobRules {
           && recovery != null
           && recovery.phase() != PartitionRecovery.Phase.DONE) {
         return "Partition " + partitionId + " has not regained its replicas after a recovery.";
+      }
+      if (spec instanceof JobSpec.Merge
+          && CopyBack.overlaps(draft.properties(), partition.range())) {
+        return "Partition "
+            + partitionId
+            + " waits for the items of a global table from other regions.";
       }
       // A split is accepted and waits, because the creation of a table can depend on it.
       if (recovery != null && recovery.refilling() && !(spec instanceof JobSpec.Split)) {

@@ -102,6 +102,12 @@ public final class MembershipRules {
         && (history.recoveries() == state.history().recoveries() || !interrupted)) {
       return state;
     }
+    return startGeneration(state, history, generationSeen, nowMillis);
+  }
+
+  /** Starts a generation above {@code generationSeen}, which is at least the current one. */
+  public static ReplicationState startGeneration(
+      ReplicationState state, DataHistory history, long generationSeen, long nowMillis) {
     return new ReplicationState(
         state.self().withGeneration(Math.max(generationSeen + 1, nowMillis)),
         nextFence(state, nowMillis),

@@ -10,6 +10,7 @@ import dev.stator.model.global.link.ReplicationState;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.settings.ReplicationSettings;
 import dev.stator.model.table.TableSchema;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.router.delivery.feed.FeedFollower;
 import dev.stator.router.delivery.feed.FeedStatus;
 import dev.stator.router.delivery.global.LocalReplica;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +80,7 @@ final class LinkCoordinator implements LinkTask.Work {
       return store(state, adopted);
     }
     var table = replica.table();
+    parts.states().advanceCopyBacks(key, table, peers);
     var feeds = readFeeds(state);
     limits.applyFenceAndMinimumStamp(table.schema(), state);
     var next = updateConsumers(table, state, feeds);
@@ -95,19 +98,27 @@ final class LinkCoordinator implements LinkTask.Work {
     }
     // An outage can last long, and would otherwise make every table poll quickly.
     boolean outage = !regions.stream().allMatch(services.regions()::isReachable);
-    return outage || isSettled(state)
+    return outage || isSettled(table, state)
         ? new LinkTask.Next.After(interval.compareTo(POLL_INTERVAL) < 0 ? interval : POLL_INTERVAL)
         : LinkTask.Next.SOON;
   }
 
   private ReplicationState adopt(LocalReplica replica, @Nullable ReplicationState stored) {
     long now = System.currentTimeMillis();
-    var history = DataHistory.of(parts.states().image(), replica.table().schema());
+    var image = parts.states().image();
+    var history = DataHistory.of(image, replica.table().schema());
     var state =
         stored != null
             ? stored
             : MembershipRules.initial(replica.self().region(), key.incarnation(), history, now);
     var checked = MembershipRules.checkHistory(state, history, peers, now);
+    for (var copy : CopyBack.ofTable(image.propertySet(), replica.table())) {
+      if (copy.needsGeneration(image, checked)) {
+        checked =
+            MembershipRules.startGeneration(
+                checked, history, Objects.requireNonNull(copy.generation()), now);
+      }
+    }
     if (!checked.equals(state)) {
       LOG.warn(
           "Global table {} may have lost data in a recovery or restore. It is copied again from and to all regions",
@@ -194,8 +205,9 @@ final class LinkCoordinator implements LinkTask.Work {
     parts.metrics().tombstones(tableName, limits.applyFloor(table, floor));
   }
 
-  private boolean isSettled(ReplicationState state) {
+  private boolean isSettled(TableRecord table, ReplicationState state) {
     return state.ready()
+        && CopyBack.ofTable(parts.states().image().propertySet(), table).isEmpty()
         && state.links().stream().allMatch(Link::isFollowing)
         && peers.size() == state.links().size()
         && peers.values().stream().allMatch(peer -> peer.membership().equals(state.membership()));

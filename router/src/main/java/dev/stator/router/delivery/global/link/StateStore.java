@@ -3,9 +3,12 @@ package dev.stator.router.delivery.global.link;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.global.link.ReplicationState;
 import dev.stator.proto.global.LinkCodec;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.router.support.property.PropertyStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,5 +73,24 @@ final class StateStore {
               next == null ? null : LinkCodec.toText(next));
       return new PropertyStore.Edit<>(List.of(change), true);
     });
+  }
+
+  /** Stores the progress of a table's {@link CopyBack}s, and removes the complete ones. Blocks. */
+  void advanceCopyBacks(ReplicaKey key, TableRecord table, Map<String, ReplicationState> peers) {
+    var _ =
+        properties.update(image -> {
+          var state = read(image, key);
+          var changes = new ArrayList<PropertyChange>();
+          for (var copy : CopyBack.ofTable(image.propertySet(), table)) {
+            var next = state == null ? copy : copy.advance(state, peers);
+            if (!copy.equals(next)) {
+              String stored = image.properties().get(copy.property());
+              changes.add(
+                  PropertyChange.replace(
+                      copy.property(), stored, next == null ? null : next.put().value()));
+            }
+          }
+          return new PropertyStore.Edit<>(changes, true);
+        });
   }
 }

@@ -44,9 +44,8 @@ public final class ReplicaTables {
   }
 
   static ReplicaIdentity identity(GlobalTable global, Replica self, boolean acceptsWrites) {
-    // The creation time distinguishes the global tables that one table joins in turn.
-    return new ReplicaIdentity(
-        self.region(), global.createdMillis() + self.incarnation(), acceptsWrites);
+
+    return new ReplicaIdentity(self.region(), global.schemaIncarnation(self), acceptsWrites);
   }
 
   /** Creates a table that is bound to the global table, and that accepts no writes yet. */
