@@ -1,5 +1,6 @@
 package dev.stator.control.core.reconcile.replica;
 
+import java.util.concurrent.Semaphore;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.ActivatePartition;
 import dev.stator.control.core.metadata.MetadataCommand.CutKeyspace;
@@ -41,6 +42,13 @@ public final class InitialPartitionsReconciler implements Reconciler {
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
+  /**
+   * A node creates replicas one at a time. With hundreds of orders at once, most would time out,
+   * and their retries would delay the rest further.
+   */
+  private static final int CONCURRENT_CREATIONS_MIN = 8;
+
+  private final Semaphore creations;
   private final NodeReports reports;
   private final int initialNodes;
   private final int initialZones;
@@ -53,6 +61,7 @@ public final class InitialPartitionsReconciler implements Reconciler {
       int initialZones,
       int initialPartitions,
       int replicationFactor) {
+    this.creations = new Semaphore(Math.max(CONCURRENT_CREATIONS_MIN, initialNodes), true);
     this.reports = reports;
     this.initialNodes = initialNodes;
     this.initialZones = initialZones;
@@ -161,11 +170,14 @@ public final class InitialPartitionsReconciler implements Reconciler {
     if (present.size() * 2 <= voters.size()) {
       return replaceLostVoter(context, metadata.image(), partition, voters);
     }
-    if (!createReplicas(context, partition, voters, present)) {
-      return false;
-    }
-    if (!awaitLeader(context, partition, present)) {
-      return false;
+    creations.acquire();
+    try {
+      if (!createReplicas(context, partition, voters, present)
+          || !awaitLeader(context, partition, present)) {
+        return false;
+      }
+    } finally {
+      creations.release();
     }
     return context.propose(new ActivatePartition(partition.partitionId()))
         instanceof MetadataResult.Done;
