@@ -1,6 +1,5 @@
 package dev.stator.control.core.reconcile.replica;
 
-import java.util.concurrent.Semaphore;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.ActivatePartition;
 import dev.stator.control.core.metadata.MetadataCommand.CutKeyspace;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
