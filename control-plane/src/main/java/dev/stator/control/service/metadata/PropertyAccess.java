@@ -1,5 +1,8 @@
 package dev.stator.control.service.metadata;
 
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.datajob.DataJob;
+import org.jspecify.annotations.Nullable;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.PropertyPattern.Writer;
@@ -12,15 +15,15 @@ import java.util.List;
 final class PropertyAccess {
   private PropertyAccess() {}
 
-  /** Fails unless the caller of the current RPC may change all the keys. */
-  static void check(List<PropertyChange> changes) {
+  /** Fails unless the caller of the current RPC may make all the changes. */
+  static void check(List<PropertyChange> changes, ClusterImage image) {
     var role = RpcCaller.role();
     if (role == null) {
       return;
     }
     for (var change : changes) {
       RpcCaller.auditResource("property " + change.key());
-      if (!allows(role, change.key())) {
+      if (!allows(role, change, image)) {
         throw Status.PERMISSION_DENIED
             .withDescription(
                 "A certificate with the role %s may not change the property %s."
@@ -30,12 +33,28 @@ final class PropertyAccess {
     }
   }
 
-  private static boolean allows(ProcessRole role, String key) {
-    var writer = PropertyFamily.writerOf(key);
+  static boolean allows(ProcessRole role, PropertyChange change, ClusterImage image) {
+ var writer = PropertyFamily.writerOf(change.key());
     return switch (role) {
       case ADMIN -> writer != Writer.CONTROL_PLANE;
-      case ROUTER -> writer == Writer.ROUTER;
+      case ROUTER -> writer == Writer.ROUTER && !changesAdminJob(change, image);
       case CONTROL_PLANE, STORAGE_NODE, MONITOR -> false;
     };
+  }
+
+  private static boolean changesAdminJob(PropertyChange change, ClusterImage image) {
+    String key = change.key();
+    return key.startsWith(DataJob.PREFIX)
+        && (isAdminJob(change.value())
+            || isAdminJob(change.conditional() ? change.expected() : image.properties().get(key)));
+  }
+
+  /** A record that cannot be decoded is refused too, because it would stop all other jobs. */
+  private static boolean isAdminJob(@Nullable String text) {
+    try {
+      return text != null && DataJob.kindOf(text).needsAdmin();
+    } catch (RuntimeException e) {
+      return true;
+    }
   }
 }

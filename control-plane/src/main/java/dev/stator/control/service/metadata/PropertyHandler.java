@@ -32,7 +32,7 @@ final class PropertyHandler {
   ChangePropertiesReply change(ChangePropertiesRequest request) throws InterruptedException {
     requireSupported(history);
     MetadataLimits.checkSize(request);
-    PropertyAccess.check(PropertyCodec.decode(request.getChangesList()));
+    PropertyAccess.check(PropertyCodec.decode(request.getChangesList()), history.latest());
     var command =
         new MetadataCommand.ChangeProperties(PropertyCodec.decode(request.getChangesList()));
     var result = leadership.propose(WireBytes.in(request.getRequestId()), command);

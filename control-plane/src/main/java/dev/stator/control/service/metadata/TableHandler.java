@@ -57,7 +57,7 @@ final class TableHandler {
             Math.max(1, request.getPartitions()),
             request.getPropertiesMap());
     MetadataLimits.checkSize(request);
-    PropertyAccess.check(absoluteProperties(table));
+    PropertyAccess.check(absoluteProperties(table), history.latest());
     return create(Bytes.wrap(request.getRequestId().toByteArray()), table);
   }
 
@@ -74,9 +74,9 @@ final class TableHandler {
   }
 
   private static List<PropertyChange> absoluteProperties(NewTable table) {
-    return table.properties().keySet().stream()
-        .filter(name -> name.startsWith(ClusterProperties.ABSOLUTE))
-        .map(name -> PropertyChange.put(name.substring(ClusterProperties.ABSOLUTE.length()), ""))
+    return table.properties().entrySet().stream()
+        .filter(each -> each.getKey().startsWith(ClusterProperties.ABSOLUTE))
+        .map(each -> PropertyChange.put(each.getKey().substring(ClusterProperties.ABSOLUTE.length()), each.getValue()))
         .toList();
   }
 

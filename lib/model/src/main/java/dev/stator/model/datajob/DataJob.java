@@ -48,7 +48,15 @@ public record DataJob(
     CLUSTER_RESTORE,
     /** Loads a recreated partition. */
     REFILL,
-    INDEX_REPAIR
+    INDEX_REPAIR;
+
+    /** Whether only the admin certificate may submit, cancel or remove such a job. */
+    public boolean needsAdmin() {
+      return switch (this) {
+        case BACKUP, VERIFY, RESTORE, EXPORT, IMPORT -> false;
+        case CLUSTER_BACKUP, CLUSTER_VERIFY, CLUSTER_RESTORE, REFILL, INDEX_REPAIR -> true;
+      };
+    }
   }
 
   public enum State {
@@ -102,6 +110,11 @@ public record DataJob(
   public static @Nullable DataJob find(ClusterImage image, String id) {
     String text = image.properties().get(PREFIX + id);
     return text == null ? null : DataJobCodec.decode(id, text);
+  }
+
+  /** Decodes a job's property. Throws a runtime exception if it is not valid. */
+  public static Kind kindOf(String text) {
+    return DataJobCodec.decode("", text).kind();
   }
 
   /** Returns all jobs, oldest first. */

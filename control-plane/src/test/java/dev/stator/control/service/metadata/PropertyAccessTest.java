@@ -1,0 +1,47 @@
+package dev.stator.control.service.metadata;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.datajob.DataJob;
+import dev.stator.runtime.security.ProcessRole;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class PropertyAccessTest {
+  private static final Set<String> ROUTER_JOBS =
+      Set.of("BACKUP", "VERIFY", "RESTORE", "EXPORT", "IMPORT");
+
+  @ParameterizedTest
+  @EnumSource
+  void routersChangeOnlyTheJobsOfApiRequests(DataJob.Kind kind) {
+    var job = DataJob.start(kind, "", "", "", 1, Map.of());
+    var empty = ClusterImage.EMPTY;
+    var image = empty.withProperties(empty.propertySet().with(job.property(), job.encode()));
+    String export = DataJob.start(DataJob.Kind.EXPORT, "", "", "", 1, Map.of()).encode();
+    boolean allowed = ROUTER_JOBS.contains(kind.name());
+
+    assertEquals(allowed, PropertyAccess.allows(ProcessRole.ROUTER, job.creation(), empty));
+    for (var change :
+        List.of(
+            job.aborting(DataJob.Failure.CANCELLED).replacing(image),
+            PropertyChange.replace(job.property(), job.encode(), export),
+            PropertyChange.put(job.property(), export),
+            PropertyChange.remove(job.property()))) {
+      assertEquals(
+          allowed, PropertyAccess.allows(ProcessRole.ROUTER, change, image), change::toString);
+      assertTrue(PropertyAccess.allows(ProcessRole.ADMIN, change, image));
+    }
+  }
+
+  @Test
+  void routersCannotStoreAnInvalidJob() {
+    var change = PropertyChange.put(DataJob.PREFIX + "1", "state=RUNNING\n");
+    assertFalse(PropertyAccess.allows(ProcessRole.ROUTER, change, ClusterImage.EMPTY));
+  }
+}
