@@ -1,5 +1,7 @@
 package dev.stator.proto.scaling;
 
+import dev.stator.model.cluster.IndexProperties;
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
@@ -31,6 +33,11 @@ public record StoredScaling(
         properties.get(resource.targetKey()),
         properties.get(resource.historyKey()),
         properties.get(resource.actionsKey()));
+  }
+
+  /** Returns the tables that have auto scaling properties. */
+  public static List<TableRecord> tables(ClusterImage image) {
+    return IndexProperties.tablesWith(image, PropertyFamily.AUTO_SCALING, PropertyFamily.SCALING_HISTORY);
   }
 
   /** Returns the resources of a table that have a target or a history. */

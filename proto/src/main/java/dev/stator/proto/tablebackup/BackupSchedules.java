@@ -1,5 +1,6 @@
 package dev.stator.proto.tablebackup;
 
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
@@ -133,11 +134,9 @@ public final class BackupSchedules {
   /** Returns the removals of the runs whose schedule no longer exists. */
   public static List<PropertyChange> removeUnusedRuns(ClusterImage image) {
     var removals = new ArrayList<PropertyChange>();
-    ClusterProperties.withPrefix(image, ClusterProperties.TABLE_PREFIX)
-        .forEach((key, value) -> {
+    image.propertySet().tableKeys(PropertyFamily.BACKUP_SCHEDULES).forEach(key -> {
           String suffix = key.substring(key.lastIndexOf('|') + 1);
-          if (suffix.startsWith(BackupSchedule.PREFIX) && !image.properties().containsKey(suffix)) {
-            removals.add(PropertyChange.replace(key, value, null));
+          if (suffix.startsWith(BackupSchedule.PREFIX) && !image.properties().containsKey(suffix)) { removals.add(PropertyChange.replace(key, image.properties().get(key), null));
           }
         });
     ClusterProperties.withPrefix(image, CLUSTER_RUN_PREFIX)

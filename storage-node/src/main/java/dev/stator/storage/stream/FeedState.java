@@ -79,8 +79,9 @@ final class FeedState {
   }
 
   private List<StoredConsumer> activeConsumers(int tableId) {
-    return consumers.tailMap(new StoredConsumer.Key(tableId, "")).values().stream()
-        .takeWhile(consumer -> consumer.key().tableId() == tableId)
+    // A stream of a submap first counts its entries, so the submap must end with the table.
+    var first = new StoredConsumer.Key(tableId, "");
+    return consumers.subMap(first, new StoredConsumer.Key(tableId, String.valueOf(Character.MAX_VALUE))).values().stream()
         .filter(StoredConsumer::active)
         .toList();
   }

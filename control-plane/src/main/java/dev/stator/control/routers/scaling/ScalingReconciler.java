@@ -92,7 +92,7 @@ public final class ScalingReconciler implements Reconciler {
   private void load(ClusterImage image) {
     var resources = new HashMap<String, TrackedResource>();
     var tables = new HashMap<String, List<TrackedResource>>();
-    for (var table : IndexProperties.tablesWithProperties(image)) {
+    for (var table : StoredScaling.tables(image)) {
       for (var stored : StoredScaling.all(image, table)) {
         var key = stored.resource().targetKey();
         var known = byTargetKey.get(key);

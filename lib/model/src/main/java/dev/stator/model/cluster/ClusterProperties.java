@@ -1,5 +1,6 @@
 package dev.stator.model.cluster;
 
+import java.util.SortedSet;
 import java.util.NavigableMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.pcollections.TreePMap;
  */
 public final class ClusterProperties {
   public static final ClusterProperties EMPTY =
-      new ClusterProperties(TreePMap.empty(), 0, new long[PropertyFamily.values().length]);
+      new ClusterProperties(TreePMap.empty(), 0, new long[PropertyFamily.values().length], TableKeyIndex.EMPTY);
 
   /** The first cluster version that has properties. */
   public static final int SINCE_VERSION = 2;
@@ -33,7 +34,10 @@ public final class ClusterProperties {
   /** By the ordinal of the family. Never modified. */
   private final long[] familyBytes;
 
-  private ClusterProperties(TreePMap<String, String> values, long heapBytes, long[] familyBytes) {
+  private final TableKeyIndex tableKeys;
+
+  private ClusterProperties(TreePMap<String, String> values, long heapBytes, long[] familyBytes, TableKeyIndex tableKeys) {
+    this.tableKeys = tableKeys;
     this.familyBytes = familyBytes;
     this.values = values;
     this.heapBytes = heapBytes;
@@ -105,6 +109,16 @@ public final class ClusterProperties {
     return values;
   }
 
+  /** Returns the keys of a family that belong to tables, in order, without reading other keys. */
+  public SortedSet<String> tableKeys(PropertyFamily family) {
+    return tableKeys.of(family);
+  }
+
+  /** Returns the keys that belong to global indexes, in order. */
+  SortedSet<String> indexKeys() {
+    return tableKeys.ofIndexes();
+  }
+
   /** Returns these properties with a key set, or removed if the value is null. */
   public ClusterProperties with(String key, @Nullable String value) {
     long growth = heapBytes(key, value) - heapBytes(key, values.get(key));
@@ -114,7 +128,7 @@ public final class ClusterProperties {
       byFamily[index(family)] += growth;
     }
     return new ClusterProperties(
-        value == null ? values.minus(key) : values.plus(key, value), heapBytes + growth, byFamily);
+        value == null ? values.minus(key) : values.plus(key, value), heapBytes + growth, byFamily, tableKeys.with(key, family, value != null));
   }
 
   public long heapBytes() {

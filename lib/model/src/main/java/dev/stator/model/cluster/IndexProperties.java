@@ -1,5 +1,6 @@
 package dev.stator.model.cluster;
 
+import java.util.TreeMap;
 import dev.stator.model.table.IndexSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,29 +31,33 @@ public final class IndexProperties {
         .orElse(null);
   }
 
-  /** Returns the tables that have at least one property. */
-  public static List<TableRecord> tablesWithProperties(ClusterImage image) {
-    var properties = image.properties();
-    var tables = new ArrayList<TableRecord>();
-    var key = properties.ceilingKey(ClusterProperties.TABLE_PREFIX);
-    while (key != null && key.startsWith(ClusterProperties.TABLE_PREFIX)) {
-      var table = ClusterProperties.tableOf(image, key);
-      if (table != null) {
-        tables.add(table);
-        key = ClusterProperties.tableKey(table, String.valueOf(Character.MAX_VALUE));
+  /** Returns the tables that have, or whose indexes have, a property of the families, in order. */
+  public static List<TableRecord> tablesWith(ClusterImage image, PropertyFamily... families) {
+    var tables = new TreeMap<String, TableRecord>();
+    for (var family : families) {
+      for (String key : image.propertySet().tableKeys(family)) {
+        var table = ClusterProperties.tableOf(image, key);
+        if (table != null) {
+          tables.put(ClusterProperties.tableKey(table, ""), table);
+        }
       }
-      key = properties.higherKey(key);
     }
-    return tables;
+    return List.copyOf(tables.values());
   }
 
-  /** Returns the keys that belong to deleted indexes of a table. */
-  public static List<String> orphans(ClusterImage image, TableRecord table) {
-    var prefix = ClusterProperties.tableKey(table, INDEX);
-    var indexes = table.schema().globalIndexes();
-    return ClusterProperties.withPrefix(image, prefix).keySet().stream()
-        .filter(key -> indexes.stream().noneMatch(index -> key.startsWith(key(table, index, ""))))
+  /** Returns the keys that belong to deleted indexes. */
+  public static List<String> orphans(ClusterImage image) {
+    return image.propertySet().indexKeys().stream()
+        .filter(key -> {
+          var table = ClusterProperties.tableOf(image, key);
+          return table != null
+              && table.schema().globalIndexes().stream().noneMatch(index -> key.startsWith(key(table, index, "")));
+        })
         .toList();
+  }
+
+  static boolean isOfIndex(String suffix) {
+    return suffix.startsWith(INDEX);
   }
 
   /** Returns the name that was given to {@link #key}, from the suffix of a table's property. */

@@ -1,5 +1,6 @@
 package dev.stator.model.pitr;
 
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableRecord;
@@ -34,8 +35,8 @@ public record PitrSettings(String archiveId, int recoveryDays) {
 
   /** Returns the tables that have PITR enabled. */
   public static List<TableRecord> tables(ClusterImage image) {
-    return ClusterProperties.withPrefix(image, ClusterProperties.TABLE_PREFIX).keySet().stream()
-        .filter(key -> key.endsWith("|" + SUFFIX))
+    return image.propertySet().tableKeys(PropertyFamily.PITR).stream()
+        
         .map(key -> ClusterProperties.tableOf(image, key))
         .filter(Objects::nonNull)
         .toList();

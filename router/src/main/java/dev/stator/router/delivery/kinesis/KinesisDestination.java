@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.kinesis;
 
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
@@ -59,7 +60,7 @@ public record KinesisDestination(
 
   /** Returns the tables that have, or have had, a destination. */
   static List<TableRecord> tables(ClusterImage image) {
-    return ClusterProperties.withPrefix(image, ClusterProperties.TABLE_PREFIX).keySet().stream()
+    return image.propertySet().tableKeys(PropertyFamily.TABLE_OPTIONS).stream()
         .filter(key -> key.endsWith(KEY_SUFFIX))
         .flatMap(key ->
             Stream.ofNullable(ClusterProperties.tableOf(image, key))

@@ -148,11 +148,13 @@ public final class FeedLimiter implements FeatureService {
 
   private void removeAbandonedConsumers(OpenReplica replica) {
     var map = replicas.map();
+    long now = physicalMillis.getAsLong();
+    // A cluster backup has a consumer with the same name on every table.
+    var abandoned = new HashMap<String, Boolean>();
     for (var consumer : FeedRows.consumers(replica.state().reader().store())) {
       var key = consumer.key();
-      long now = physicalMillis.getAsLong();
       if (map.version() > 0
-          && (BackupRequests.isAbandonedConsumer(map, key.name(), now)
+          && (abandoned.computeIfAbsent(key.name(), name -> BackupRequests.isAbandonedConsumer(map, name, now))
               || isLeftOverFromDrop(consumer, map, now))) {
         var remove = LogCommand.of(new FeedCommand.RemoveConsumer(key.tableId(), key.name()));
         var _ = replica.partition().log().proposeBackground(CommandCodec.encode(remove).toArray());

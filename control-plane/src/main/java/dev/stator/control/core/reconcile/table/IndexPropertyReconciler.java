@@ -22,11 +22,8 @@ public final class IndexPropertyReconciler implements Reconciler {
     var image = metadata.image();
     if (image.version() != checkedVersion) {
       checkedVersion = image.version();
-      var ofIndexes =
-          IndexProperties.tablesWithProperties(image).stream()
-              .flatMap(table -> IndexProperties.orphans(image, table).stream());
       removals =
-          Stream.concat(ofIndexes, ResourcePolicyKeys.orphans(image).stream())
+          Stream.concat(IndexProperties.orphans(image).stream(), ResourcePolicyKeys.orphans(image).stream())
               .limit(KEYS_PER_COMMAND_MAX)
               .map(PropertyChange::remove)
               .toList();

@@ -28,7 +28,7 @@ final class ResourceFilter {
 
   /** Returns the caller's resources that have a target or a history. */
   static Stream<StoredScaling> all(Principal principal, ClusterImage image) {
-    return IndexProperties.tablesWithProperties(image).stream()
+    return StoredScaling.tables(image).stream()
         .filter(table ->
             table.account().equals(principal.account())
                 && table.region().equals(principal.region())

@@ -62,7 +62,7 @@ final class TargetLimits {
 
   private static void checkCount(ClusterImage image) {
     long targets =
-        IndexProperties.tablesWithProperties(image).stream()
+        StoredScaling.tables(image).stream()
             .flatMap(table -> StoredScaling.all(image, table).stream())
             .filter(each -> each.targetText() != null)
             .count();
