@@ -127,7 +127,7 @@ final class ArchiveWriter {
     return writer;
   }
 
-  /** Gives up the times after the last intact state, so that the table is protected again. */
+  /** After damage, gives up the times that cannot be recovered, so that the table is protected again. */
   private static ManifestChain openChain(
       PitrCluster cluster, PitrArchive archive, @Nullable ChainHead known)
       throws IOException, InterruptedException {
@@ -141,10 +141,10 @@ final class ArchiveWriter {
       var hold =
           new Damage(new Window(1, 1), e.getMessage(), cluster.time().latestMillis(), Damage.LOST);
       ArchiveRecords.update(cluster, archive, each -> each.with(each.integrity().plus(hold)));
-      var chain = ManifestChain.openDamaged(cluster.store(), layout, known, initial);
-      var kept = chain.tip().windows();
       var published = archive.stored(PitrProperties.watermarkMillis(cluster.image()));
-      if (chain.tip().state().openSpan() == null && !published.isEmpty()) {
+      var chain = ManifestChain.openDamaged(cluster.store(), layout, known, initial, cluster.keys(), published);
+      var kept = chain.tip().windows();
+      if (chain.tip().state().openSpan() == null && !published.isEmpty() && (kept.isEmpty() || kept.getLast().toMillis() < published.getLast().toMillis())) {
         var period =
             new Window(
                 kept.isEmpty() ? published.getFirst().fromMillis() : kept.getLast().toMillis() + 1,

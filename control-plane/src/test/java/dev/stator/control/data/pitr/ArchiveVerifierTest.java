@@ -115,11 +115,50 @@ class ArchiveVerifierTest {
     pitr.assertRestores(table, times.getFirst());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewLeaderOffersAllTimesAfterTheLossOfTheStateThatAddedTheBase(boolean corrupt) throws Exception {
+    damage(stateManifest(), corrupt);
+    pitr.failOver();
+    for (int i = 0; i < 3; i++) {
+      pitr.writeAndRound(table);
+    }
+    times.add(pitr.cluster.nowMillis);
+    pitr.verify(table);
+
+    assertTrue(times.stream().allMatch(this::isOffered));
+    assertOffersWhatItRestores("the state");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aNewLeaderOffersAllTimesAfterTheLossOfALaterState(int laterWrites) throws Exception {
+    pitr.cluster.set(PitrSettings.key(table), new PitrSettings(archive().id(), 7).encode());
+    pitr.rounds(2);
+    for (int i = 0; i < laterWrites; i++) {
+      times.add(pitr.writeAndRound(table));
+    }
+    times.add(pitr.latest(table));
+    damage(stateManifest(), true);
+    pitr.failOver();
+    for (int i = 0; i < 3; i++) {
+      pitr.writeAndRound(table);
+    }
+    pitr.verify(table);
+
+    assertTrue(times.stream().allMatch(this::isOffered));
+    assertOffersWhatItRestores("the state");
+  }
+
   @Test
-  void aNewLeaderContinuesAfterTheLastIntactState() throws Exception {
+  void aNewLeaderContinuesAfterTheLastIntactStateIfTwoAreLost() throws Exception {
+    pitr.cluster.set(PitrSettings.key(table), new PitrSettings(archive().id(), 8).encode());
+    pitr.rounds(1);
+    String earlier = stateManifest();
     pitr.cluster.set(PitrSettings.key(table), new PitrSettings(archive().id(), 7).encode());
     pitr.rounds(1);
     long lost = pitr.writeAndRound(table);
+ damage(earlier, true);
     damage(stateManifest(), true);
 
     pitr.failOver();

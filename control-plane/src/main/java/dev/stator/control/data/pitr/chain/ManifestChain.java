@@ -1,5 +1,6 @@
 package dev.stator.control.data.pitr.chain;
 
+import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.file.FileKey;
 import dev.stator.archive.file.FileRef;
@@ -67,13 +68,21 @@ public final class ManifestChain {
 
   /**
    * Continues a chain whose latest state cannot be read. It appends the last intact state, closed
-   * where that state was replaced, so the caller must start a new span.
+   * where that state was replaced or where {@link LostState} ends it. The caller must start a new span.
+   *
+   * @param published the windows that the map has offered
    */
   public static ManifestChain openDamaged(
-      ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known, ArchiveState initial)
+      ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known, ArchiveState initial, ArchiveKeys keys, List<Window> published)
       throws IOException {
-    long last = Math.max(lastSequence(store, layout), known == null ? 0 : known.sequence());
+    long last = lastSequence(store, layout, known);
     var intact = lastIntact(store, layout, last);
+    if (intact != null && known != null && intact.head().sequence() < last && !published.isEmpty()) {
+      var recovered = new LostState(store, layout, keys).recover(intact, known, last, published.getLast());
+      if (recovered != null) {
+        return continueAfter(store, layout, last, recovered);
+      }
+    }
     var head = intact == null ? ChainHead.NONE : intact.head();
     var latest = known == null ? head : head.max(known);
     if (intact != null && head.sequence() == last) {
@@ -81,7 +90,13 @@ public final class ManifestChain {
       return new ManifestChain(store, layout, new Tip(latest, intact.state()));
     }
     var state = intact == null ? initial : intact.state().closedAt(head.closedMillis());
-    var chain = new ManifestChain(store, layout, new Tip(latest, state));
+    return continueAfter(store, layout, last, new Tip(latest, state));
+  }
+
+  private static ManifestChain continueAfter(ObjectStore store, ArchiveLayout layout, long last, Tip tip)
+      throws IOException {
+    var latest = tip.head();
+    var chain = new ManifestChain(store, layout, tip);
     var next =
         new ChainHead(
             last + 1,
@@ -93,11 +108,16 @@ public final class ManifestChain {
             latest.clockResets(),
             latest.mark(),
             latest.nextCheckedFrom());
-    chain.append(new Manifest(next, latest.id(), "", state), state);
+    chain.append(new Manifest(next, latest.id(), "", tip.state()), tip.state());
     return chain;
   }
 
-  /** Returns the latest manifest up to {@code last} that can be read together with its state. */
+  /** Returns the latest manifest that can be read together with its state, or null. */
+  public static @Nullable Tip lastIntact(ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known)
+      throws IOException {
+    return lastIntact(store, layout, lastSequence(store, layout, known));
+  }
+
   private static @Nullable Tip lastIntact(ObjectStore store, ArchiveLayout layout, long last)
       throws IOException {
     long sequence = last;
@@ -145,14 +165,13 @@ public final class ManifestChain {
 
   private static @Nullable ChainHead lastListed(ObjectStore store, ArchiveLayout layout)
       throws IOException {
-    long last = lastSequence(store, layout);
+    long last = lastSequence(store, layout, null);
     return last == 0
         ? null
         : ManifestFiles.read(store, layout.manifest(last), Manifest.class).head();
   }
 
-  private static long lastSequence(ObjectStore store, ArchiveLayout layout) throws IOException {
-    var last = new AtomicLong();
+  private static long lastSequence(ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known) throws IOException { var last = new AtomicLong(known == null ? 0 : known.sequence());
     store.forEach(
         layout.log(),
         object ->
