@@ -98,7 +98,7 @@ class PropertyQuotasTest {
   void onlyARunningClusterRestoreCanExceedAQuota() throws InterruptedException {
     form(3);
     var request =
-        new RestoreRequest(new RestoreRequest.Source("", "latest", 0), false, false, false);
+        new RestoreRequest(new RestoreRequest.Source("", "latest", 0), false, false, false, false);
     var submission = ClusterBackupRequests.restore(state.metadata().image(), request, 1);
     assertEquals(DONE, request(new ChangeProperties(submission.changes())));
     for (int i = 0; i < 300; i++) {

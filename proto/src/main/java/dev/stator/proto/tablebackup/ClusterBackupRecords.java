@@ -35,7 +35,15 @@ public final class ClusterBackupRecords {
         .toList();
   }
 
-  /** Returns the backups that can be restored, oldest first. */
+  /** Returns the backups that are being deleted. It decodes no others. */
+  public static List<ClusterBackup> deleting(ClusterImage image) {
+    return ClusterProperties.withPrefix(image, ClusterBackup.PREFIX).values().stream()
+        .filter(text -> text.contains("\"deleting\":true"))
+        .map(text -> decode(text, ClusterBackup.class))
+        .toList();
+  }
+
+  /** Returns the backups that have not been deleted, oldest first. Some may be damaged. */
   public static List<ClusterBackup> available(ClusterImage image) {
     return all(image).stream().filter(backup -> !backup.deleting()).toList();
   }

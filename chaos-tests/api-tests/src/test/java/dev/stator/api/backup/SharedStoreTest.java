@@ -1,5 +1,6 @@
 package dev.stator.api.backup;
 
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -139,6 +140,7 @@ class SharedStoreTest {
               () ->
                   pitr.restore("Refused", r -> r.sourceTableName("Orders").restoreDateTime(early)));
       assertContains(base.toString(), refused.getMessage());
+ awaitFinding(server, "archive is damaged", true);
       assertTrue(
           pitr.awaitLatest("Orders", pitr.put("Orders", "second", ""))
               .earliestRestorableDateTime()
@@ -149,7 +151,9 @@ class SharedStoreTest {
       String id = archives(server).get(0).path("id").asText();
       assertContains("DAMAGED", stator(server, 0, "backup", "list"));
       flip(base);
-      stator(server, 0, "backup", "verify", id);
+      awaitFinding(server, "archive is damaged or incomplete", true);
+ stator(server, 0, "backup", "verify", id);
+ awaitFinding(server, "archive is damaged", false);
       assertEquals(
           Set.of("first"),
           pitr.restore("Repaired", r -> r.sourceTableName("Orders").restoreDateTime(early)));
@@ -157,19 +161,20 @@ class SharedStoreTest {
       var file = largestRowFile("backups");
       var moved = Files.move(file, directory.resolve("moved"));
       stator(server, 0, "cluster", "settings", "set", "backup.verify-interval", "1s");
-      awaitStatus(pitr, backup, "DAMAGED");
+      awaitFinding(server, "The backup is damaged", true);
+ awaitStatus(pitr, backup, "DAMAGED");
       assertContains(file + " is missing", stator(server, 0, "backup", "describe", "one"));
       Files.move(moved, file);
-      awaitStatus(pitr, backup, "AVAILABLE");
+      awaitFinding(server, "The backup is damaged", false);
+ awaitStatus(pitr, backup, "AVAILABLE");
 
       stator(server, 0, "cluster", "backup", "create");
       var copy = largestRowFile("cluster-backups");
       flip(copy);
-      Await.until(
-          "the cluster backup is damaged",
-          () -> stator(server, 0, "cluster", "backup", "list").contains(copy + " is corrupt"));
+      awaitFinding(server, "The cluster backup is damaged", true);
+      assertContains(copy + " is corrupt", stator(server, 0, "cluster", "backup", "list"));
       flip(copy);
-      stator(server, 0, "cluster", "backup", "verify", "latest");
+      awaitFinding(server, "The cluster backup is damaged", false);
       assertFalse(stator(server, 0, "cluster", "backup", "list").contains("DAMAGED"));
     }
   }
@@ -288,6 +293,19 @@ class SharedStoreTest {
                     .backupDescription()
                     .backupDetails()
                     .backupStatusAsString()));
+  }
+
+  /** Requires a finding to appear in the health report, or to clear, within a minute. */
+  private static void awaitFinding(LocalStator server, String text, boolean shown) {
+    Await.until(
+        "the finding '" + text + "' is " + (shown ? "shown" : "cleared"),
+        Duration.ofSeconds(60),
+        Duration.ofMillis(200),
+        () -> {
+          var report = JsonMappers.standard().readTree(server.endpoint().resolve("/console/status.json").toURL()).path("health");
+          return report.has("findings")
+              && report.path("findings").findValuesAsText("message").stream().anyMatch(each -> each.contains(text)) == shown;
+        });
   }
 
   private static JsonNode archives(LocalStator server) throws IOException {

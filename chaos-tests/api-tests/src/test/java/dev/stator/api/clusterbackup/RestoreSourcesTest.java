@@ -1,5 +1,8 @@
 package dev.stator.api.clusterbackup;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import java.time.Instant;
+import dev.stator.model.pitr.PitrSettings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -84,9 +87,8 @@ class RestoreSourcesTest {
       assertEquals(Map.of(), target.image().tables());
 
       restoreWithDamage(production, from);
-      target
-          .client()
-          .command(0, "cluster", "restore", from, "--time=" + time, "--drill", "--allow-partial");
+      stopHalfway(production, target, from);
+      target.client().command(0, "cluster", "restore", from, "--time=" + time, "--drill", "--allow-partial", "--start-over");
       assertEquals(
           Map.of(
               "archived",
@@ -96,7 +98,7 @@ class RestoreSourcesTest {
               "plain",
               Set.of("early")),
           items(target));
-      refused(target, "only an empty cluster", from, "--backup=latest", "--drill");
+      refused(target, "only an empty cluster", from, "--backup=latest", "--drill", "--start-over");
     }
   }
 
@@ -148,54 +150,122 @@ class RestoreSourcesTest {
     }
   }
 
-  private void restoreWithDamage(Site production, String from) throws IOException {
-    var backup = ClusterBackupRecords.own(production.image()).getLast();
-    Path damaged;
-    try (var files =
-        Files.walk(
-            directory.resolve(
-                "store/archive/cluster-backups/data/%s/%s/tables/%s"
-                    .formatted(
-                        backup.clusterId(),
-                        backup.id(),
-                        production.client().table("plain").tableUuid())))) {
-      damaged = files.filter(file -> file.toString().endsWith(".rows")).findFirst().orElseThrow();
+  @Test
+  void damageInArchivesIsRecordedAndAnEarlierSourceCanFollow() throws Exception {
+    Instant time;
+    Path changes;
+    Path state;
+    try (var lost = start("lost")) {
+      var client = lost.client();
+      for (String table : List.of("first", "second")) {
+        create(client, table, true);
+        put(client, table, "early");
+      }
+      lost.awaitArchived();
+      client.command(0, "cluster", "backup", "create");
+      time = Instant.now();
+      put(client, "second", "late");
+      lost.awaitArchived();
+      changes = files(archive(lost, "first"), ".changes").getFirst();
+      var log = archive(lost, "second").resolve("log");
+      var before = files(log, ".json").getLast();
+      client.call(
+          "UpdateContinuousBackups",
+          "{`TableName`:`second`,`PointInTimeRecoverySpecification`:{`PointInTimeRecoveryEnabled`:true,`RecoveryPeriodInDays`:7}}");
+      client.await("the archive has a new state", () -> !files(log, ".json").getLast().equals(before));
+      state = files(log, ".json").getLast();
     }
+    Files.writeString(changes, "corrupt");
+    Files.writeString(state, "corrupt");
+    var archives = directory.resolve("store/archive/pitr");
+    var objects = files(archives, "");
+
+    try (var target = start("target")) {
+      refused(target, "first is left out", "--time=" + time, "--drill");
+      assertEquals(Map.of("second", Set.of("early")), items(target));
+      refused(target, "first has its items of", "--time=" + time, "--drill", "--start-over", "--dry-run");
+
+      target.client().command(0, "cluster", "restore", "--backup=latest", "--drill", "--start-over");
+      assertEquals(Map.of("first", Set.of("early"), "second", Set.of("early")), items(target));
+      assertEquals(objects, files(archives, ""));
+    }
+  }
+
+  /** A drill finds damage that nobody knows of, and continues after the repair. */
+  private void restoreWithDamage(Site production, String from) throws IOException {
+    production.client().command(0, "cluster", "backup", "create");
+    var backup = ClusterBackupRecords.own(production.image()).getLast();
+    var damaged = rowFile(production, backup);
     var aside = Files.move(damaged, directory.resolve("aside"));
-    assertTrue(
-        production
-            .client()
-            .command(1, "cluster", "backup", "verify", "latest")
-            .contains(damaged.toString()));
+
     try (var site = start("second")) {
       refused(site, "plain is left out", from, "--backup=latest", "--drill");
       var kept = site.client().table("archived");
-      refused(site, "a part of another restore", from, "--time=latest", "--drill");
+      assertTrue(ClusterBackupAdmin.find(site.image(), backup.id()).damaged());
+      assertFalse(Files.exists(directory.resolve("store/archive/cluster-backups/damage")));
+      refused(site, "add --start-over", from, "--time=latest", "--drill");
+      refused(site, "is damaged", "--backup=" + backup.id(), "--drill", "--start-over");
+
       Files.move(aside, damaged);
       site.client().command(0, "cluster", "restore", from, "--backup=latest", "--drill");
       assertEquals(kept.tableUuid(), site.client().table("archived").tableUuid());
-      assertEquals(
-          Map.of("archived", Set.of("early"), "deleted", Set.of("early"), "plain", Set.of("early")),
-          items(site));
+      assertEquals(Set.of("early", "late"), items(site).get("plain"));
+    }
+  }
+
+  /** The target skips the backup that its owner has found damaged, and fails on the one before. */
+  private void stopHalfway(Site production, Site target, String from) throws IOException {
+    var backups = ClusterBackupRecords.own(production.image());
+    var newest = backups.getLast();
+    var earlier = backups.get(backups.size() - 2);
+    var deleted = rowFile(production, newest);
+    Files.delete(deleted);
+    TestClient.expect(production.client().stator("cluster", "backup", "verify", "latest"), 1, deleted.toString());
+    target.client().admin().settings().set("backup.discovery-interval", "1s");
+    target.client().await(
+        "the target lists the damage",
+        () -> ClusterBackupRecords.available(target.image()).stream().anyMatch(ClusterBackup::damaged));
+
+    var damaged = rowFile(production, earlier);
+    var aside = Files.move(damaged, directory.resolve("aside"));
+    String report = refused(target, "A newer backup was skipped", from, "--backup=latest", "--drill");
+    assertTrue(report.contains("backup " + earlier.id()) && report.contains("plain is left out"), report);
+    Files.move(aside, damaged);
+    target.client().command(0, "cluster", "backup", "verify", earlier.id());
+  }
+
+  private Path rowFile(Site site, ClusterBackup backup) throws IOException {
+    var table =
+        directory.resolve(
+            "store/archive/cluster-backups/data/%s/%s/tables/%s"
+                .formatted(backup.clusterId(), backup.id(), site.client().table("plain").tableUuid()));
+    return files(table, ".rows").getFirst();
+  }
+
+  private Path archive(Site site, String table) {
+    var image = site.image();
+    return directory.resolve(
+        "store/archive/pitr/clusters/%s/%s"
+            .formatted(image.clusterId(), PitrSettings.of(image, site.client().table(table)).archiveId()));
+  }
+
+  private static List<Path> files(Path parent, String suffix) throws IOException {
+    try (var files = Files.walk(parent)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
     }
   }
 
   private Site start(String name) throws IOException {
-    var data = directory.resolve(name);
-    return Site.local(
-        TestProcess.stator(
-            "local", "--port=0", "--data=" + data, "--object-store=" + directory.resolve("store")),
-        data,
-        null);
+    return Site.open(directory.resolve(name), directory.resolve("store"));
   }
 
-  private static String refused(Site site, String message, String... options) {
+  static String refused(Site site, String message, String... options) {
     var command = site.client().stator("cluster", "restore");
     command.command().addAll(List.of(options));
     return TestClient.expect(command, 1, message);
   }
 
-  private static void create(TestClient client, String table, boolean archived) {
+  static void create(TestClient client, String table, boolean archived) {
     client.call(
         "CreateTable",
         "{`TableName`:`%s`,`BillingMode`:`PAY_PER_REQUEST`,`KeySchema`:[{`AttributeName`:`k`,`KeyType`:`HASH`}],`AttributeDefinitions`:[{`AttributeName`:`k`,`AttributeType`:`S`}]}"
@@ -209,11 +279,11 @@ class RestoreSourcesTest {
     }
   }
 
-  private static void put(TestClient client, String table, String key) {
+  static void put(TestClient client, String table, String key) {
     client.call("PutItem", "{`TableName`:`%s`,`Item`:{`k`:{`S`:`%s`}}}".formatted(table, key));
   }
 
-  private static Map<String, Set<String>> items(Site site) {
+  static Map<String, Set<String>> items(Site site) {
     return site.image().tables().values().stream()
         .collect(
             Collectors.toMap(

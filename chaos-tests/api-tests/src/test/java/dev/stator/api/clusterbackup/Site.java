@@ -1,5 +1,6 @@
 package dev.stator.api.clusterbackup;
 
+import dev.stator.testing.TestProcess;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.api.authorization.Caller;
@@ -90,6 +91,11 @@ record Site(
             });
     Await.until("the control plane answers", site::hasObjectStore);
     return site;
+  }
+
+  /** Starts an open {@code stator local}. */
+  static Site open(Path data, Path store) throws IOException {
+    return local(TestProcess.stator("local", "--port=0", "--data=" + data, "--object-store=" + store), data, null);
   }
 
   private boolean hasObjectStore() {

@@ -45,12 +45,13 @@ public final class ClusterBackupCatalog implements ControlService {
     var objects = new ClusterObjects(services.stores().archive());
     long sweptMillis = 0;
     while (true) {
-      for (var backup : deleting(services.image())) {
+      for (var backup : ClusterBackupRecords.deleting(services.image())) {
         objects.delete(backup.clusterId(), backup.id());
         services.change(List.of(PropertyChange.remove(backup.key())));
         LOG.info("Deleted the objects of cluster backup {}", backup.id());
       }
       discover(services, objects);
+ new ClusterBackupChecks(services).exchange();
       long now = services.clock().time().earliestMillis();
       if (Math.abs(now - sweptMillis) >= SWEEP_INTERVAL.toMillis()) {
         sweep(services.image(), objects, now);
@@ -61,14 +62,10 @@ public final class ClusterBackupCatalog implements ControlService {
           .map()
           .await(
               image ->
-                  !deleting(image).isEmpty()
+                  !ClusterBackupRecords.deleting(image).isEmpty()
                       || !BackupSettings.DISCOVERY_INTERVAL.get(image).equals(interval),
               interval);
     }
-  }
-
-  private static List<ClusterBackup> deleting(ClusterImage image) {
-    return ClusterBackupRecords.all(image).stream().filter(ClusterBackup::deleting).toList();
   }
 
   private void discover(DataServices services, ClusterObjects objects)
@@ -85,8 +82,12 @@ public final class ClusterBackupCatalog implements ControlService {
           backup.clusterId().equals(before.clusterId())
               ? ids.contains(backup.id()) || objects.exists(backup.id())
               : foreign.contains(backup.id());
-      if (!stays
-          && services.change(
+      if (!stays && own.contains(backup.id())) {
+        // The record protects the data until the manifest is put back or the backup is deleted.
+        if (!backup.damaged()) {
+          new ClusterBackupChecks(services).record(backup, objects.missingManifest(backup.id()).getMessage());
+        }
+      } else if (!stays && services.change(
               List.of(
                   PropertyChange.replace(
                       backup.key(), before.properties().get(backup.key()), null)))) {
@@ -113,7 +114,8 @@ public final class ClusterBackupCatalog implements ControlService {
       var manifest = objects.find(id);
       unreadable.remove(id);
       if (manifest != null) {
-        services.change(List.of(ClusterBackupRecords.put(image, manifest.backup())));
+        var backup = new ClusterBackupChecks(services).current(manifest.backup());
+ services.change(List.of(ClusterBackupRecords.put(image, backup)));
       }
     } catch (ObjectStoreException e) {
       if (unreadable.add(id)) {
@@ -129,7 +131,7 @@ public final class ClusterBackupCatalog implements ControlService {
       var job = DataJob.find(image, id);
       if (nowMillis - BackupArn.createdMillis(id) > MARGIN.toMillis()
           && (job == null || (job.ended() && job.failure() != null))
-          && !objects.exists(id)) {
+          && ClusterBackupRecords.find(image, id) == null && !objects.exists(id)) {
         objects.delete(image.clusterId(), id);
       }
     }

@@ -1,5 +1,10 @@
 package dev.stator.control.data.clusterbackup;
 
+import dev.stator.control.data.pitr.chain.Cuts;
+import java.util.stream.LongStream;
+import java.util.concurrent.atomic.AtomicReference;
+import dev.stator.archive.task.DataJobException;
+import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.task.TaskFailures;
@@ -33,13 +38,13 @@ import org.slf4j.LoggerFactory;
  * Backs up all tables at one cut, with the metadata. The job and the backup have the same ID.
  *
  * <p><b>The cut.</b> The job registers a feed consumer with before images on every table, until the
- * map has no table without one. The highest version of any registration is the cut, and that map is
+ * map has no table without one. The cut is the end of the millisecond of the highest registration, and that map is
  * the metadata. From its registration on, each table's feed has the changes that move a later copy
  * to any version. All writes of a transaction share one commit version, so the cut has all or none
  * of them, whichever tables they are in.
  *
  * <p><b>The copy.</b> {@link TableCopies} copies a few tables at a time. A table that is deleted
- * before its turn, or whose key or feed is lost, fails alone. The backup then names it.
+ * before its turn, or whose key or feed is lost, fails alone, and so does one whose partition stays without a leader ({@link LeaderWait}). The backup then names it.
  *
  * <p><b>Crashes.</b> The cut and each table's result are stored with the job, so a new leader
  * continues with the remaining tables. The manifest is written last.
@@ -54,7 +59,11 @@ public final class ClusterBackupJob implements DataJobHandler {
    * @param failure why the table has no consumer, or empty
    */
   record Registered(
-      String tableKey, String tableUuid, long version, ArchiveKey key, String failure) {}
+      String tableKey, String tableUuid, long version, ArchiveKey key, String failure) {
+    static Registered failed(TableRecord table, String why) {
+      return new Registered(ClusterCodec.tableKey(table), table.tableUuid(), 0, ArchiveKey.NONE, why);
+    }
+  }
 
   /** The contents of a backup, fixed before any table is copied. */
   record Cut(long version, long millis, MetadataPages metadata, List<Registered> tables) {}
@@ -69,8 +78,9 @@ public final class ClusterBackupJob implements DataJobHandler {
     var objects = new ClusterObjects(services.stores().archive());
     String id = context.job().id();
     if (!objects.exists(id)) {
-      var cut = context.remember("cut", Cut.class, () -> fixCut(context));
-      var manifest = prepare(context, cut, new TableCopies(context, cut).run());
+      var leaders = new LeaderWait(services);
+ var cut = context.remember("cut", Cut.class, () -> fixCut(context, leaders));
+      var manifest = prepare(context, cut, new TableCopies(context, cut, leaders).run());
       // A former leader stops here, and so cannot bring back a backup that has been deleted since.
       context.record(Map.of("commit", UUID.randomUUID().toString()));
       if (context.job().state() != DataJob.State.RUNNING) {
@@ -84,7 +94,15 @@ public final class ClusterBackupJob implements DataJobHandler {
     }
   }
 
-  private Cut fixCut(JobContext context) throws IOException, InterruptedException {
+  /**
+   * Returns a cut that includes all registrations. The counters within a millisecond do not order
+   * the writes of different partitions, so the cut includes the whole millisecond.
+   */
+  static long cutVersion(LongStream registrations) {
+    return Cuts.versionAt(Cuts.firstMillisAfter(registrations.max().orElse(0)));
+  }
+
+  private Cut fixCut(JobContext context, LeaderWait leaders) throws IOException, InterruptedException {
     var services = context.services();
     var registered = new ConcurrentHashMap<String, Registered>();
     var keys = new TableKeyCache(services.keys());
@@ -109,18 +127,28 @@ public final class ClusterBackupJob implements DataJobHandler {
                     services.keys(),
                     diff.between(Metadata.EMPTY, metadata, 0));
         return new Cut(
-            included.stream().mapToLong(Registered::version).max().orElse(0),
+            cutVersion(included.stream().mapToLong(Registered::version)),
             millis,
             pages,
             included);
       }
-      context.progressFrom(() ->
+      var waitingFor = new AtomicReference<>("");
+ context.progressFrom(() ->
           new JobProgress(
-              "cut", Math.min(registered.size(), tables.size()), tables.size(), 0, 0, ""));
+              "cut", Math.min(registered.size(), tables.size()), tables.size(), 0, 0, Objects.requireNonNull(waitingFor.get())));
       Parallel.<IOException>run(
           missing.size(),
           PARALLEL_COMMANDS,
-          i -> register(context, missing.get(i), keys, registered));
+          i -> {
+            var table = missing.get(i);
+            try {
+              leaders.await(table, waitingFor::set);
+            } catch (DataJobException e) {
+              registered.put(table.tableUuid(), Registered.failed(table, e.failure().message()));
+              return;
+            }
+            register(context, table, keys, registered);
+          });
     }
   }
 
@@ -133,7 +161,7 @@ public final class ClusterBackupJob implements DataJobHandler {
     if (!key.failure().isEmpty()) {
       registered.put(
           table.tableUuid(),
-          new Registered(tableKey, table.tableUuid(), 0, key.key(), key.failure()));
+          Registered.failed(table, key.failure()));
       return;
     }
     try {
@@ -172,8 +200,11 @@ public final class ClusterBackupJob implements DataJobHandler {
             "The cluster backup {} lacks the table {}", context.job().id(), failures.getLast());
       }
     }
-    var backup =
-        new ClusterBackup(
+    // A failed job is repeated by its schedule, and displaces no earlier backup.
+    if (!failures.isEmpty() && failures.size() == tables.size()) {
+      throw new DataJobException("NoTableCopied", "No table could be copied. " + failures.getFirst());
+    }
+    var backup = new ClusterBackup(
             context.job().id(),
             services.image().clusterId(),
             context.job().attribute(ClusterBackupRecords.SCHEDULE),
@@ -182,8 +213,7 @@ public final class ClusterBackupJob implements DataJobHandler {
             tables.values().stream().mapToLong(ClusterObjects.StoredTable::items).sum(),
             tables.values().stream().mapToLong(ClusterObjects.StoredTable::bytes).sum(),
             failures.size(),
-            failures.isEmpty() ? "" : failures.getFirst(),
-            false);
+            failures.isEmpty() ? "" : failures.getFirst(), false, BackupRecord.Check.NONE);
     return new ClusterObjects.Manifest(backup, cut.metadata(), name);
   }
 
@@ -205,6 +235,10 @@ public final class ClusterBackupJob implements DataJobHandler {
           i ->
               consumers.stopRecording(
                   FeedSubscription.of(tables.get(i).schema(), BackupRequests.consumerName(id), 0)));
+    } catch (IOException e) {
+      LOG.info("The partitions will remove the consumers of cluster backup {}: {}", id, e.getMessage());
+    }
+    try {
       var objects = new ClusterObjects(services.stores().archive());
       // The manifest of a backup that was finished just before a cancellation stays, and is listed.
       if (!objects.exists(id)

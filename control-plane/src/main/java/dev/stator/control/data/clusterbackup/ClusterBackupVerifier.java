@@ -47,8 +47,7 @@ public record ClusterBackupVerifier(DataServices services) {
     } catch (MissingObjectException | CorruptObjectException e) {
       problem = e.getMessage();
     }
-    record(
-        backup,
+    new ClusterBackupChecks(services).record(backup,
         problem == null && skipped && backup.damaged() ? backup.check().problem() : problem);
   }
 
@@ -64,28 +63,4 @@ public record ClusterBackupVerifier(DataServices services) {
     return damaged == null ? null : damaged.problem();
   }
 
-  /**
-   * Records a result.
-   *
-   * @param backup the record from before the first read. Damage that was found since stays.
-   * @param problem null if the backup is intact
-   */
-  void record(ClusterBackup backup, @Nullable String problem)
-      throws IOException, InterruptedException {
-    while (true) {
-      var image = services.image();
-      var current = ClusterBackupRecords.find(image, backup.id());
-      if (current == null
-          || (problem == null && current.damaged() && !current.check().equals(backup.check()))) {
-        return;
-      }
-      var check = current.check().after(problem, services.clock().millis());
-      if (services.change(List.of(ClusterBackupRecords.put(image, current.with(check))))) {
-        if (problem != null) {
-          LOG.error("The cluster backup {} is damaged. {}", backup.id(), problem);
-        }
-        return;
-      }
-    }
   }
-}

@@ -1,5 +1,7 @@
 package dev.stator.control.data.clusterbackup;
 
+import dev.stator.archive.tablebackup.DamageMarkers;
+import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ArchiveKeys;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * cluster-backups/manifests/ID.json                 a {@link Manifest}; the backup exists while it does
+ * cluster-backups/damage/ID.json                    its entry in the {@link DamageMarkers}
  * cluster-backups/data/CLUSTER/ID/metadata-X/       {@link MetadataPages}
  * cluster-backups/data/CLUSTER/ID/tables-X.json     the {@link StoredTable}s
  * cluster-backups/data/CLUSTER/ID/tables/UUID/      the files of one table
@@ -79,6 +82,15 @@ public record ClusterObjects(ObjectStore store) {
 
   static String historyPrefix(String clusterId) {
     return CLUSTERS + clusterId + "/history/";
+  }
+
+  DamageMarkers markers() {
+    return new DamageMarkers(store, "cluster-backups/damage/");
+  }
+
+  /** Returns the error for a manifest that does not exist. */
+  MissingObjectException missingManifest(String id) {
+    return new MissingObjectException(store.describe(MANIFESTS + id + JSON));
   }
 
   /** Returns the IDs of all finished backups, oldest first. */
@@ -140,7 +152,8 @@ public record ClusterObjects(ObjectStore store) {
   /** Deletes the manifest first, so that no cluster finds a partial backup. Can be repeated. */
   void delete(String clusterId, String id) throws IOException {
     store.delete(MANIFESTS + id + JSON);
-    store.deleteAll(dataPrefix(clusterId, id));
+    markers().delete(id);
+ store.deleteAll(dataPrefix(clusterId, id));
   }
 
   /** Returns the IDs of the backups for which a cluster has written data, oldest first. */

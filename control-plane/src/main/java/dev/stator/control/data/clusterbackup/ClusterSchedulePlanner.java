@@ -49,36 +49,6 @@ final class ClusterSchedulePlanner {
         .orElse(null);
   }
 
-  /**
-   * Starts the verification of a recent backup once in each interval. Returns null if none is due.
-   */
-  static @Nullable Step verification(ClusterImage image, ClusterTime time) {
-    long intervalMillis = BackupSettings.VERIFY_INTERVAL.get(image).toMillis();
-    long ageMillis = Math.min(intervalMillis, Duration.ofMinutes(10).toMillis());
-    var backups =
-        ClusterBackupRecords.own(image).stream()
-            .filter(each -> time.nowMillis() - each.createdMillis() >= ageMillis)
-            .toList();
-    if (backups.isEmpty()
-        || BackupSettings.VERIFY_RATE.get(image) == 0
-        || verifications(image).stream()
-            .anyMatch(job ->
-                !job.ended()
-                    || Math.abs(time.nowMillis() - job.startedMillis()) < intervalMillis)) {
-      return null;
-    }
-    var submission = ClusterBackupRequests.verify(image, backups.getLast(), time.nowMillis());
-    return new Step(
-        "Started to verify the cluster backup " + backups.getLast().id(), submission.changes());
-  }
-
-  /** Returns the jobs that verify cluster backups, oldest first. */
-  static List<DataJob> verifications(ClusterImage image) {
-    return DataJob.all(image).stream()
-        .filter(job -> job.kind() == DataJob.Kind.CLUSTER_VERIFY)
-        .toList();
-  }
-
   private static @Nullable Step run(ClusterImage image, BackupSchedule schedule, ClusterTime time) {
     var run = BackupSchedules.clusterRun(image, schedule);
     if (run.running()) {

@@ -1,5 +1,6 @@
 package dev.stator.control.data.clusterbackup;
 
+import java.util.Objects;
 import dev.stator.control.data.datajob.ControlService;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.model.cluster.ClusterImage;
@@ -36,11 +37,8 @@ public final class ClusterScheduler implements ControlService {
   }
 
   private static ClusterSchedulePlanner.@Nullable Step next(DataServices services) {
-    var step = ClusterSchedulePlanner.next(services.image(), services.clock().time());
-    return step != null
-        ? step
-        : ClusterSchedulePlanner.verification(services.image(), services.clock().time());
-  }
+    return ClusterSchedulePlanner.next(services.image(), services.clock().time());
+}
 
   @Override
   public List<Finding> findings(DataServices services) {
@@ -58,7 +56,7 @@ public final class ClusterScheduler implements ControlService {
           check.warning(
               List.of(),
               "The restore of this cluster has stopped halfway, so tables or settings are missing and no backups are made.",
-              "Read the reason in 'stator backup jobs', and repeat 'stator cluster restore'."));
+              "Read the reason in 'stator backup jobs', and repeat 'stator cluster restore'. To use another source, add --start-over."));
     }
     var backups = ClusterBackupRecords.own(image);
     if (!backups.isEmpty() && !backups.getLast().complete()) {
@@ -70,24 +68,17 @@ public final class ClusterScheduler implements ControlService {
                   .formatted(Figures.count(last.failedTables(), "table"), last.firstFailure()),
               "Remove the cause, and run 'stator cluster backup create'."));
     }
-    var lastVerifications = new TreeMap<String, DataJob>();
-    ClusterSchedulePlanner.verifications(image).stream()
-        .filter(DataJob::ended)
-        .forEach(job ->
-            lastVerifications.put(
-                job.attributes().getOrDefault(ClusterBackupRecords.BACKUP, ""), job));
-    lastVerifications.forEach((id, job) -> {
-      var failure = job.failure();
-      if (failure != null
-          && job.state() == DataJob.State.FAILED
-          && image.properties().containsKey(ClusterBackup.PREFIX + id)) {
-        findings.add(
-            check.warning(
-                List.of(id),
-                "The cluster backup has failed its verification: " + failure.message(),
-                "Run 'stator cluster backup create'. Then delete this backup, or repair and verify it."));
-      }
-    });
+    // The failure of a scheduled backup is reported with its schedule.
+    DataJob.all(image).reversed().stream()
+        .filter(job -> job.kind() == DataJob.Kind.CLUSTER_BACKUP && job.ended())
+        .findFirst()
+        .filter(job -> job.state() == DataJob.State.FAILED && job.attribute(ClusterBackupRecords.SCHEDULE).isEmpty())
+        .ifPresent(job ->
+            findings.add(
+                check.warning(
+                    List.of(job.id()),
+                    "The last cluster backup has failed. " + Objects.requireNonNull(job.failure()).message(),
+                    "Remove the cause, and run 'stator cluster backup create'.")));
     return findings;
   }
 }

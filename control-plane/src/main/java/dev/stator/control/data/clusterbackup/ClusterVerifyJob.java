@@ -19,7 +19,7 @@ public final class ClusterVerifyJob implements DataJobHandler {
 
   @Override
   public void run(JobContext context) throws IOException, InterruptedException {
-    var verifier = new ClusterBackupVerifier(context.services());
+    var checks = new ClusterBackupChecks(context.services());
     var backup =
         ClusterBackupRecords.find(
             context.services().image(), context.job().attribute(ClusterBackupRecords.BACKUP));
@@ -28,12 +28,12 @@ public final class ClusterVerifyJob implements DataJobHandler {
     } catch (ObjectStoreException | DataJobException e) {
       String problem = FileVerifier.damageIn(e);
       if (backup != null && problem != null) {
-        verifier.record(backup, problem);
+        checks.record(backup, problem);
       }
       throw e;
     }
     if (backup != null) {
-      verifier.record(backup, null);
+      checks.record(backup, null);
     }
   }
 

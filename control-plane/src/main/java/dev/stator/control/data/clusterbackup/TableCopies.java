@@ -44,11 +44,11 @@ final class TableCopies {
   /** The waiting tables that have had changes. A pass over all tables takes too long for them. */
   private final Set<ClusterBackupJob.Registered> written = ConcurrentHashMap.newKeySet();
 
-  private final TableTally tally;
+  private final LeaderWait leaders;
+ private final TableTally tally;
   private final CountDownLatch done = new CountDownLatch(1);
 
-  TableCopies(JobContext context, ClusterBackupJob.Cut cut) {
-    this.context = context;
+  TableCopies(JobContext context, ClusterBackupJob.Cut cut, LeaderWait leaders) { this.context = context; this.leaders = leaders;
     this.services = context.services();
     this.cut = cut;
     this.tally = new TableTally(context, "copy", cut.tables().size());
@@ -86,8 +86,13 @@ final class TableCopies {
         context.remember(
             "tables/" + table.tableUuid(), ClusterObjects.StoredTable.class, () -> copy(table));
     var current = current(table);
-    if (current != null) {
-      new FeedRounds(services).consumers().stopRecording(subscription(table, current));
+    // The partitions remove any remaining consumer when the job has ended.
+    if (current != null && leaders.hasLeaders(current)) {
+      try {
+        new FeedRounds(services).consumers().stopRecording(subscription(table, current));
+      } catch (IOException e) {
+        LOG.info("The feed of {} stays open until the backup ends: {}", table.tableKey(), e.getMessage());
+      }
     }
     tally.finish(table.tableUuid(), stored.items(), stored.bytes());
     return stored;
@@ -100,9 +105,10 @@ final class TableCopies {
     }
     try {
       var current = require(table);
+      leaders.await(current, reason -> tally.follow(table.tableUuid(), () -> JobProgress.NONE.waitingFor(reason)));
       new FeedRounds(services).consumers().raiseClocks(subscription(table, current), cut.version());
-      var capture =
-          capture(table, current, progress -> tally.follow(table.tableUuid(), () -> progress));
+      Consumer<JobProgress> report = progress -> tally.follow(table.tableUuid(), () -> progress);
+      var capture = capture(table, current, report.andThen(leaders.guard(current)));
       var snapshot = capture.run(cut.version());
       // A drop that overlaps the copy could have removed rows.
       var _ = require(table);
@@ -116,7 +122,7 @@ final class TableCopies {
         return ClusterObjects.StoredTable.failed("It was deleted before it was copied.");
       }
       if (failure == null
-          || !Set.of(ObjectStoreException.KEY_UNAVAILABLE, "ChangesLost")
+          || !Set.of(ObjectStoreException.KEY_UNAVAILABLE, "ChangesLost", LeaderWait.ERROR_CODE)
               .contains(failure.code())) {
         throw e;
       }

@@ -1,5 +1,6 @@
 package dev.stator.control.data.clusterrestore;
 
+import java.util.function.UnaryOperator;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.clusterbackup.HeartbeatWriter;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores an empty cluster from the object store. It writes nothing that belongs to the source.
+ * Restores an empty cluster from the object store. It writes nothing that belongs to the source, except that a replacement marks the damaged backups that it finds.
  *
  * <ol>
  *   <li>{@link SourcePlanner} finds the metadata and each table's items. A dry run ends here.
@@ -37,8 +38,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>Every step can be repeated, so a new leader runs the job again. A failed or cancelled job
- * keeps its finished tables, and the {@link ClusterRestore} lets a later job continue with the same
- * source.
+ * keeps its finished tables, and the {@link ClusterRestore} lets a later job continue with the same source. A job that starts over deletes those tables once its own plan is accepted.
  *
  * <p>A drill leaves out triggers, Kinesis destinations, schedules and point-in-time recovery.
  * Paired regions are never saved, so no restore joins them.
@@ -60,9 +60,8 @@ public final class ClusterRestoreJob implements DataJobHandler {
   @Override
   public void run(JobContext context) throws IOException, InterruptedException {
     var services = context.services();
-    var asked = ClusterBackupRecords.request(context.job());
-    var request = asked.dryRun() ? asked : state(context).request();
-    var earlier = continued(services.image(), request);
+    var request = ClusterBackupRecords.request(context.job());
+    var earlier = continued(context, request);
     var plan =
         context.remember(
             "plan", SourcePlan.class, () -> new SourcePlanner(context, request).plan(earlier));
@@ -70,16 +69,19 @@ public final class ClusterRestoreJob implements DataJobHandler {
       context.record(ClusterBackupRecords.attributes(plan.report()));
     }
     if (earlier == null) {
-      requireEmpty(services.metadata().get());
+      requireEmpty(services.metadata().get(), discardedJobs(services.image(), request));
     }
     if (plan.report().problemCount() > 0 && !request.allowPartial()) {
       throw SourceChoice.refused(
-          "The source cannot be restored exactly. Choose another one, or accept the listed problems with --allow-partial.");
+          "The source cannot be restored exactly. Choose another one%s, or accept the listed problems with --allow-partial.".formatted(earlier == null ? "" : " with --start-over"));
     }
     if (!request.dryRun()) {
       var heartbeat = requireStopped(context, request, plan.source().clusterId());
       if (earlier == null) {
-        advance(context, ClusterRestore.Phase.LOADING, plan);
+        TableRestores.discard(context, discardedJobs(services.image(), request));
+        update(
+            context,
+            _ -> ClusterRestore.of(request, context.job().id()).with(ClusterRestore.Phase.LOADING, plan.source()));
       }
       restore(context, request, plan, heartbeat);
     }
@@ -103,7 +105,7 @@ public final class ClusterRestoreJob implements DataJobHandler {
           request,
           plan,
           new TableRestores(context, actions, metadata, jobIds, archives).run(plan.tables()));
-      advance(context, ClusterRestore.Phase.CONFIGURING, plan);
+      update(context, state -> state.with(ClusterRestore.Phase.CONFIGURING, plan.source()));
     } else {
       var absent =
           plan.tables().stream()
@@ -147,8 +149,8 @@ public final class ClusterRestoreJob implements DataJobHandler {
                 .with(outcome.failures(), outcome.failures().size())));
     if (!request.allowPartial()) {
       throw SourceChoice.refused(
-          "%s could not be loaded exactly. The others are kept. Remove the cause and repeat the command, or add --allow-partial."
-              .formatted(Figures.count(problems, "table")));
+          "%s could not be loaded exactly. The others are kept. Remove the cause and repeat the command, or add --allow-partial.%s"
+              .formatted(Figures.count(problems, "table"), state(context).canStartOver() ? " To use an earlier source instead, add --start-over." : ""));
     }
   }
 
@@ -191,16 +193,23 @@ public final class ClusterRestoreJob implements DataJobHandler {
 
   /** Returns the source that an earlier attempt has begun to restore, or null. */
   private static RestoreRequest.@Nullable Source continued(
-      ClusterImage image, RestoreRequest request) {
-    var state = ClusterBackupRecords.restore(image);
+      JobContext context, RestoreRequest request) {
+    var image = context.services().image();
+    var state = request.dryRun() ? ClusterBackupRecords.restore(image) : state(context);
     return state != null
             && request.continues(state.request())
             && (!request.dryRun() || state.isHalfDone(image))
+            && (!request.startOver() || state.jobIds().getFirst().equals(context.job().id()))
         ? state.resolved()
         : null;
   }
 
-  /** Only an administrator can write this record, whereas routers can submit jobs. */
+  /** Returns the earlier jobs whose tables a request deletes. */
+  private static List<String> discardedJobs(ClusterImage image, RestoreRequest request) {
+    var state = ClusterBackupRecords.restore(image);
+    return request.startOver() && state != null && state.canStartOver() ? state.jobIds() : List.of();
+  }
+
   private static ClusterRestore state(JobContext context) {
     var state = ClusterBackupRecords.restore(context.services().image());
     if (state == null || !state.jobIds().getLast().equals(context.job().id())) {
@@ -209,19 +218,18 @@ public final class ClusterRestoreJob implements DataJobHandler {
     return state;
   }
 
-  private static void advance(JobContext context, ClusterRestore.Phase phase, SourcePlan plan)
-      throws IOException, InterruptedException {
+  private static void update(JobContext context, UnaryOperator<ClusterRestore> edit)
+throws IOException, InterruptedException {
     var basis = context.services().image();
     PropertyBatches.applyAtomically(
         context.services(),
-        List.of(ClusterBackupRecords.put(basis, state(context).with(phase, plan.source()))));
+        List.of(ClusterBackupRecords.put(basis, edit.apply(state(context)))));
   }
 
-  private static void requireEmpty(Metadata metadata) {
+  private static void requireEmpty(Metadata metadata, List<String> discardedJobs) {
     var image = metadata.image();
     String found =
-        !image.tables().isEmpty()
-            ? "tables"
+        image.tables().values().stream().anyMatch(table -> !TableRestores.isRestored(image, table, discardedJobs)) ? "tables"
             : !metadata.triggers().isEmpty()
                 ? "triggers"
                 : IdentityChanges.hasOwnIdentities(image)

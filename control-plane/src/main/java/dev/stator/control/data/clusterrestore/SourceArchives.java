@@ -1,5 +1,11 @@
 package dev.stator.control.data.clusterrestore;
 
+import java.util.ArrayList;
+import java.util.stream.Stream;
+import dev.stator.proto.pitr.PitrProperties;
+import dev.stator.model.pitr.Damage;
+import dev.stator.archive.store.MissingObjectException;
+import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.store.ObjectStore;
@@ -26,8 +32,12 @@ final class SourceArchives {
   private final ObjectStore store;
   private final HeadIndex heads;
 
-  /** The restorable times of an archive, which has at least one window. */
-  record Archive(ArchiveLayout layout, List<Window> windows, ArchiveKey key, long bytes) {
+  /**
+   * The restorable times of an archive, which has at least one window.
+   *
+   * @param damageAtEnd names the object that the times after the last window need, or is empty
+   */
+  record Archive(ArchiveLayout layout, List<Window> windows, ArchiveKey key, long bytes, String damageAtEnd) {
     long latestMillis() {
       return windows.getLast().toMillis();
     }
@@ -50,29 +60,33 @@ final class SourceArchives {
 
   /** Returns null if the archive is gone or has no intact window. */
   @Nullable Archive find(ArchiveLayout layout) throws IOException {
-    var tip = tip(layout);
-    var windows = tip == null ? List.<Window>of() : intactWindows(layout, tip);
-    if (tip == null || windows.isEmpty()) {
+    var stateDamage = new ArrayList<String>();
+    var tip = tip(layout, stateDamage);
+    if (tip == null) {
       return null;
     }
+    var known = PitrProperties.find(services.image(), layout.tableKey(), layout.archiveId());
+    var integrity = StoredDamage.merge(store, layout, tip, known == null ? Integrity.UNKNOWN : known.integrity());
+    var windows = integrity.intact(tip.windows());
+    if (windows.isEmpty()) {
+      return null;
+    }
+    var later =
+        integrity.damage().stream()
+            .filter(each -> each.period().toMillis() > windows.getLast().toMillis())
+            .map(Damage::problem);
     var span =
         tip.state().spans().reversed().stream()
             .filter(each -> !each.bases().isEmpty())
             .findFirst()
             .orElseThrow();
-    return new Archive(layout, windows, span.key(), span.bases().getLast().bytes());
-  }
-
-  /** Leaves out the periods in which the source's verifications have found damage. */
-  private List<Window> intactWindows(ArchiveLayout layout, ManifestChain.Tip tip)
-      throws IOException {
-    return tip.state()
-        .withLaterBases(Integrity.UNKNOWN.with(StoredDamage.read(store, layout)))
-        .intact(tip.windows());
+    return new Archive(
+        layout, windows, span.key(), span.bases().getLast().bytes(),
+        Stream.concat(stateDamage.stream(), later).findFirst().orElse(""));
   }
 
   Snapshot snapshot(ArchiveLayout layout, long millis) throws IOException, InterruptedException {
-    var tip = tip(layout);
+    var tip = tip(layout, new ArrayList<>());
     var clock = new StoreClock(store, services.image().clusterId(), services.clock()::time);
     var snapshot =
         tip == null
@@ -86,13 +100,21 @@ final class SourceArchives {
     return snapshot;
   }
 
-  private ManifestChain.@Nullable Tip tip(ArchiveLayout layout) throws IOException {
+  /** Falls back to the last intact state of a damaged chain, and adds the reason to a list. */
+  private ManifestChain.@Nullable Tip tip(ArchiveLayout layout, List<String> damage) throws IOException {
     var locator = Locator.find(store, layout.locator());
     var last = locator == null ? null : locator.last();
     var indexed = heads.get(layout.archiveId());
-    return locator == null
-        ? null
-        : ManifestChain.findTip(
-            store, layout, last == null ? indexed : indexed == null ? last : last.max(indexed));
+    var known = last == null ? indexed : indexed == null ? last : last.max(indexed);
+    try {
+      return locator == null ? null : ManifestChain.findTip(store, layout, known);
+    } catch (MissingObjectException | CorruptObjectException e) {
+      var intact = ManifestChain.lastIntact(store, layout, known);
+      if (intact == null || intact.windows().isEmpty()) {
+        throw e;
+      }
+      damage.add(String.valueOf(e.getMessage()));
+      return intact;
+    }
   }
 }

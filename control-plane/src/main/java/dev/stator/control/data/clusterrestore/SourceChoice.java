@@ -1,5 +1,10 @@
 package dev.stator.control.data.clusterrestore;
 
+import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
+import dev.stator.model.clusterbackup.ClusterBackup;
+import dev.stator.archive.file.CorruptObjectException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.model.clusterbackup.RestoreRequest;
@@ -11,18 +16,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Decides which cluster of the object store a restore reads. It never guesses between several. */
-record SourceChoice(ClusterObjects objects, String ownClusterId) {
+/** Decides which cluster and which backup a restore reads. It never guesses between clusters. */
+record SourceChoice(ClusterObjects objects, ClusterBackupChecks checks, String ownClusterId) {
   private static final int CANDIDATES_SHOWN = 5;
+  private static final String DAMAGE_ADVICE =
+      "Choose another source, or put the object back and run 'stator cluster backup verify ID'. To restore the intact tables, give the backup's ID with --allow-partial.";
 
-  /** Returns the source with its cluster, and with an ID in place of the latest backup. */
-  RestoreRequest.Source resolve(RestoreRequest.Source asked) throws IOException {
+  /**
+   * Returns the source with its cluster, and with an ID in place of the latest backup.
+   *
+   * @param notes receives the newer backups that were skipped
+   */
+  RestoreRequest.Source resolve(RestoreRequest request, List<String> notes) throws IOException {
+    var asked = request.source();
     if (asked.isBackup() && !asked.backupId().equals(RestoreRequest.LATEST_BACKUP)) {
-      var backup = objects.manifest(asked.backupId()).backup();
+      var backup = checks.current(objects.manifest(asked.backupId()).backup());
       if (!asked.clusterId().isEmpty() && !asked.clusterId().equals(backup.clusterId())) {
         throw refused(
             "The backup %s is of cluster %s, not of %s."
                 .formatted(backup.id(), backup.clusterId(), asked.clusterId()));
+      }
+      if (backup.damaged() && !request.allowPartial()) {
+        throw refused(damage(backup) + " " + DAMAGE_ADVICE);
       }
       return new RestoreRequest.Source(backup.clusterId(), backup.id(), 0);
     }
@@ -30,11 +45,50 @@ record SourceChoice(ClusterObjects objects, String ownClusterId) {
     if (!asked.isBackup()) {
       return new RestoreRequest.Source(clusterId, "", asked.millis());
     }
-    var ids = objects.ids(clusterId);
-    if (ids.isEmpty()) {
-      throw refused("The cluster " + clusterId + " has no cluster backup. Use --time instead.");
+    var skipped = new ArrayList<String>();
+    var backup = newest(clusterId, _ -> true, skipped);
+    if (backup == null) {
+      throw refused(
+          skipped.isEmpty()
+              ? "The cluster " + clusterId + " has no cluster backup. Use --time instead."
+              : "The cluster %s has no intact backup. %s %s".formatted(clusterId, skipped.getFirst(), DAMAGE_ADVICE));
     }
-    return new RestoreRequest.Source(clusterId, ids.getLast(), 0);
+    skipped.forEach(problem -> notes.add("A newer backup was skipped. " + problem));
+    return new RestoreRequest.Source(clusterId, backup.id(), 0);
+  }
+
+  /**
+   * Returns a sentence that names the alternative to an incomplete backup. The operator must
+   * choose, because all tables of the alternative are older.
+   */
+  String newestComplete(String clusterId) throws IOException {
+    var backup = newest(clusterId, ClusterBackup::complete, new ArrayList<>());
+    return backup == null
+        ? "No intact backup has all tables."
+        : "The newest intact backup with all tables is %s, of %s."
+            .formatted(backup.id(), Instant.ofEpochSecond(backup.createdMillis() / 1_000));
+  }
+
+  private @Nullable ClusterBackup newest(String clusterId, Predicate<ClusterBackup> wanted, List<String> damaged)
+      throws IOException {
+    for (String id : objects.ids(clusterId).reversed()) {
+      try {
+        var manifest = objects.find(id);
+        var backup = manifest == null ? null : checks.current(manifest.backup());
+        if (backup != null && backup.damaged()) {
+          damaged.add(damage(backup));
+        } else if (backup != null && wanted.test(backup)) {
+          return backup;
+        }
+      } catch (CorruptObjectException e) {
+        damaged.add(String.valueOf(e.getMessage()));
+      }
+    }
+    return null;
+  }
+
+  static String damage(ClusterBackup backup) {
+    return "The backup " + backup.id() + " is damaged. " + backup.check().problem();
   }
 
   private String cluster(String asked) throws IOException {

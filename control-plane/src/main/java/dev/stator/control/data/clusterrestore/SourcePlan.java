@@ -1,5 +1,6 @@
 package dev.stator.control.data.clusterrestore;
 
+import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.clusterbackup.MetadataPages;
 import dev.stator.control.data.pitr.chain.ArchiveLayout;
@@ -24,20 +25,25 @@ record SourcePlan(
   /**
    * The items of one table: a backup's copy, an archive at an instant, or none.
    *
+   * @param backupId the backup that has the copy, or empty
    * @param bytes their approximate size
    */
   record TableSource(
       String tableKey,
-      ClusterObjects.@Nullable StoredTable copy,
+      String backupId, ClusterObjects.@Nullable StoredTable copy,
       @Nullable ArchiveLayout archive,
       long millis,
       long bytes) {
-    static TableSource of(String tableKey, ClusterObjects.StoredTable copy, long millis) {
-      return new TableSource(tableKey, copy, null, millis, copy.bytes());
+    static TableSource of(String tableKey, ClusterBackup backup, ClusterObjects.StoredTable copy) {
+      return new TableSource(tableKey, backup.id(), copy, null, backup.createdMillis(), copy.bytes());
+    }
+
+    static TableSource of(String tableKey, SourceArchives.Archive archive, long millis) {
+      return new TableSource(tableKey, "", null, archive.layout(), millis, archive.bytes());
     }
 
     static TableSource empty(String tableKey, long millis) {
-      return new TableSource(tableKey, null, null, millis, 0);
+      return new TableSource(tableKey, "", null, null, millis, 0);
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.stator.control.data.clusterrestore;
 
+import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
+import java.util.stream.Stream;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStoreException;
@@ -31,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the metadata and each table's items for a source. It only reads. Whatever cannot be
+ * Finds the metadata and each table's items for a source. It changes nothing but the records of damage. Whatever cannot be
  * restored exactly becomes a problem of the report, which the operator must accept.
  */
 final class SourcePlanner {
@@ -48,6 +50,9 @@ final class SourcePlanner {
   private final DataServices services;
   private final RestoreRequest request;
   private final ClusterObjects objects;
+ private final ClusterBackupChecks checks;
+ private final SourceChoice choice;
+ private final List<String> notes = new ArrayList<>();
   private final List<SourcePlan.TableSource> tables = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
@@ -56,6 +61,8 @@ final class SourcePlanner {
     this.services = context.services();
     this.request = request;
     this.objects = new ClusterObjects(services.stores().archive());
+ this.checks = new ClusterBackupChecks(services);
+ this.choice = new SourceChoice(objects, checks, services.image().clusterId());
   }
 
   /**
@@ -63,11 +70,18 @@ final class SourcePlanner {
    */
   SourcePlan plan(RestoreRequest.@Nullable Source earlier)
       throws IOException, InterruptedException {
-    var source =
-        earlier != null
-            ? earlier
-            : new SourceChoice(objects, services.image().clusterId()).resolve(request.source());
-    return source.isBackup() ? ofBackup(source) : ofTime(source);
+    var source = earlier != null ? earlier : choice.resolve(request, notes);
+    if (!source.isBackup()) {
+      return ofTime(source);
+    }
+    try {
+      return ofBackup(source);
+    } catch (MissingObjectException | CorruptObjectException e) {
+      checks.recordDamage(source.backupId(), String.valueOf(e.getMessage()));
+      throw SourceChoice.refused(
+          "The backup %s is damaged. %s Choose another source. '--backup latest' skips damaged backups."
+              .formatted(source.backupId(), e.getMessage()));
+    }
   }
 
   private SourcePlan ofBackup(RestoreRequest.Source source) throws IOException {
@@ -75,7 +89,14 @@ final class SourcePlanner {
     var metadata = read(manifest.metadata(), Long.MAX_VALUE);
     var copies = objects.tables(manifest, services.keys());
     var keys = new KeyCheck(services, metadata);
-    long millis = manifest.backup().createdMillis();
+    var backup = checks.current(manifest.backup());
+    long millis = backup.createdMillis();
+    if (backup.damaged()) {
+      notes.add(SourceChoice.damage(backup));
+    }
+    if (!backup.complete()) {
+      notes.add(choice.newestComplete(source.clusterId()));
+    }
     metadata
         .tables()
         .forEach(table -> {
@@ -83,7 +104,7 @@ final class SourcePlanner {
           String problem =
               copy.isCopied() ? keys.problem(copy.key()) : "The backup lacks it. " + copy.failure();
           if (problem.isEmpty()) {
-            tables.add(SourcePlan.TableSource.of(table.key(), copy, millis));
+            tables.add(SourcePlan.TableSource.of(table.key(), backup, copy));
           } else {
             leaveOut(table.key(), problem);
           }
@@ -148,15 +169,17 @@ final class SourcePlanner {
                             table.key(), "It has no intact point-in-time archive.")));
           } else if (archive.latestUpTo(millis) == millis) {
             tables.add(
-                new SourcePlan.TableSource(
-                    table.key(), null, archive.layout(), millis, archive.bytes()));
+                SourcePlan.TableSource.of(table.key(), archive, millis));
+            if (latest && !archive.damageAtEnd().isEmpty()) {
+              notes.add("Later times of " + table.key() + " cannot be restored. " + archive.damageAtEnd());
+            }
           } else {
             behind.add(
                 new Behind(
                     table.key(),
                     table.descriptor().tableUuid(),
                     archive,
-                    "Its archive does not cover that time."));
+                    ("Its archive does not cover that time. " + archive.damageAtEnd()).strip()));
           }
         });
     addEarlierStates(source.clusterId(), millis, behind, keys);
@@ -237,12 +260,7 @@ final class SourcePlanner {
       var archive = table.archive();
       if (archive != null && archive.latestUpTo(millis) > (best == null ? 0 : best.millis())) {
         best =
-            new SourcePlan.TableSource(
-                table.tableKey(),
-                null,
-                archive.layout(),
-                archive.latestUpTo(millis),
-                archive.bytes());
+            SourcePlan.TableSource.of(table.tableKey(), archive, archive.latestUpTo(millis));
       }
       if (best == null) {
         leaveOut(table.tableKey(), table.reason());
@@ -270,7 +288,7 @@ final class SourcePlanner {
     for (int i = 0; i < ids.size() && found.size() < behind.size(); i++) {
       try {
         var manifest = objects.find(ids.get(i));
-        if (manifest != null && manifest.backup().createdMillis() <= millis) {
+        if (manifest != null && manifest.backup().createdMillis() <= millis && !checks.current(manifest.backup()).damaged()) {
           var copies = objects.tables(manifest, services.keys());
           for (var table : behind) {
             var copy = copies.get(table.tableUuid());
@@ -278,7 +296,7 @@ final class SourcePlanner {
               found.putIfAbsent(
                   table.tableKey(),
                   SourcePlan.TableSource.of(
-                      table.tableKey(), copy, manifest.backup().createdMillis()));
+                      table.tableKey(), manifest.backup(), copy));
             }
           }
         }
@@ -323,7 +341,7 @@ final class SourcePlanner {
             summary.counts(),
             problems.size(),
             problems,
-            summary.notes());
+            Stream.concat(summary.notes().stream(), notes.stream()).toList());
     return new SourcePlan(source, pages, metadataMillis, tables, report);
   }
 }

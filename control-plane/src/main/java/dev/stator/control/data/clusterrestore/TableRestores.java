@@ -1,5 +1,7 @@
 package dev.stator.control.data.clusterrestore;
 
+import dev.stator.control.core.metadata.MetadataCommand;
+import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
@@ -38,7 +40,11 @@ import org.slf4j.LoggerFactory;
  */
 final class TableRestores {
   private static final Logger LOG = LoggerFactory.getLogger(TableRestores.class);
-  private static final int PARALLEL_TABLES = 8;
+  /** Small tables mostly wait for the control plane, which applies concurrent changes in batches. */
+  private static final int PARALLEL_TABLES = 32;
+
+  private static final int PARALLEL_LARGE_TABLES = 8;
+  private static final long SMALL_TABLE_BYTES_MAX = 1 << 20;
 
   /** Planning holds the list of all of a table's files in memory. */
   private static final int PARALLEL_PLANS = 2;
@@ -52,6 +58,7 @@ final class TableRestores {
   private final SavedMetadata metadata;
   private final List<String> jobIds;
   private final SourceArchives archives;
+ private final SourceDamage damage;
   private final Semaphore planning = new Semaphore(PARALLEL_PLANS, /* fair= */ true);
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
   private final Set<String> inexact = ConcurrentHashMap.newKeySet();
@@ -77,11 +84,41 @@ final class TableRestores {
     this.metadata = metadata;
     this.jobIds = jobIds;
     this.archives = archives;
+ this.damage = new SourceDamage(context);
+  }
+
+  /** Deletes the tables that earlier jobs have created, and waits until they are gone. */
+  static void discard(JobContext context, List<String> jobIds) throws InterruptedException {
+    var services = context.services();
+    var image = services.image();
+    var tableKeys = List.copyOf(image.tables().keySet());
+    var tally = new TableTally(context, "delete", tableKeys.size());
+    Parallel.<RuntimeException>run(
+        tableKeys.size(),
+        PARALLEL_TABLES,
+        i -> {
+          String key = tableKeys.get(i);
+          for (var table = services.image().tables().get(key);
+              table != null && isRestored(services.image(), table, jobIds);
+              table = services.image().tables().get(key)) {
+            // The AbandonedLoadReconciler deletes a table that is still being created.
+            if (table.status() == TableRecord.Status.ACTIVE) {
+              services.reconcile().propose(new MetadataCommand.DeleteTable(key, table.revision(), table.schema().tableId()));
+            }
+            services.map().await(next -> !next.tables().containsKey(key), Duration.ofSeconds(1));
+          }
+          tally.finish(key, 0, 0);
+        });
   }
 
   Outcome run(List<SourcePlan.TableSource> tables) throws IOException, InterruptedException {
     var tally = new TableTally(context, "load", tables.size());
-    Parallel.<IOException>run(tables.size(), PARALLEL_TABLES, i -> restore(tables.get(i), tally));
+    // The size of an archive is that of its base, so its changes can make it large.
+    Predicate<SourcePlan.TableSource> isSmall = table -> table.archive() == null && table.bytes() <= SMALL_TABLE_BYTES_MAX;
+    var small = tables.stream().filter(isSmall).toList();
+    var large = tables.stream().filter(isSmall.negate()).toList();
+    Parallel.<IOException>run(small.size(), PARALLEL_TABLES, i -> restore(small.get(i), tally));
+    Parallel.<IOException>run(large.size(), PARALLEL_LARGE_TABLES, i -> restore(large.get(i), tally));
     return new Outcome(
         List.copyOf(failures.values()),
         inexact.stream()
@@ -116,8 +153,8 @@ final class TableRestores {
       failures.put(source.tableKey(), source.tableKey() + " is left out. " + failure.message());
       if (ofTable != null) {
         new TableLoads(ofTable).abort();
-        ofTable = null;
-      }
+        ofTable = null; }
+      damage.record(source, FileVerifier.damageIn(failure));
     }
     var progress = ofTable == null ? JobProgress.NONE : ofTable.progress();
     tally.finish(source.tableKey(), progress.items(), progress.bytes());

@@ -47,6 +47,11 @@ public final class NodeTasks {
     this.channels = channels;
   }
 
+  /** Whether a live node reports that it leads a partition. */
+  public boolean hasLeader(long partitionId) {
+    return reports.servingLeader(partitionId) != null;
+  }
+
   /** Returns how many tasks one job should run at once. */
   public int parallelism() {
     return Math.clamp(4 * reports.aliveCount(), 4, 256);

@@ -126,15 +126,8 @@ final class StoredArchives {
     if (tip == null || tip.windows().isEmpty()) {
       return null;
     }
-    var integrity = known == null ? Integrity.UNKNOWN : known.integrity();
-    for (var damage : StoredDamage.read(store, layout)) {
-      boolean afterLastWindow = damage.period().fromMillis() > tip.windows().getLast().toMillis();
-      if (afterLastWindow || damage.foundMillis() > integrity.verifiedMillis()) {
-        integrity = integrity.plus(damage);
-      }
-    }
-    integrity = tip.state().withLaterBases(integrity);
-    return new PitrArchive(
+    var integrity = StoredDamage.merge(store, layout, tip, known == null ? Integrity.UNKNOWN : known.integrity());
+return new PitrArchive(
             layout.archiveId(),
             layout.clusterId(),
             tip.state().table(),

@@ -63,6 +63,7 @@ public final class BackupCapture {
 
   /**
    * @param prefix starts the names of all objects, and belongs to this subscription
+   * @param progress also called before each retry. An exception from it ends the attempt.
    */
   public BackupCapture(
       DataServices services,

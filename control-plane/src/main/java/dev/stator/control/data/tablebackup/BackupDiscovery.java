@@ -64,7 +64,39 @@ final class BackupDiscovery {
       }
     }
     unlisted = failed;
+    if (before.clusterVersion() >= BackupSettings.VERIFY_SINCE_VERSION) {
+      var marked = new HashSet<>(objects.markers().ids());
+      BackupRecords.withStatus(map.get(), BackupRecord.Status.DAMAGED).forEach(backup -> marked.add(backup.id()));
+      marked.retainAll(stored);
+      for (String id : marked) {
+        exchangeDamage(id);
+      }
+    }
     return failed.size();
+  }
+
+  /** Makes a backup's record and its marker agree. Only the backup's owner writes the marker. */
+  private void exchangeDamage(String id) throws IOException, InterruptedException {
+    var image = map.get();
+    var backup = BackupRecords.find(image, id);
+    if (backup == null || !backup.isStored()) {
+      return;
+    }
+    var merged = withMarker(backup);
+    if (!merged.equals(backup)) {
+      properties.change(List.of(BackupRecords.put(image, merged)));
+    } else if (backup.clusterId().equals(image.clusterId())) {
+      objects.markers().publish(id, backup.check());
+    }
+  }
+
+  private BackupRecord withMarker(BackupRecord backup) throws IOException {
+    if (map.get().clusterVersion() < BackupSettings.VERIFY_SINCE_VERSION) {
+      return backup;
+    }
+    var check = objects.markers().merge(backup.id(), backup.check());
+    return backup.with(
+        check.hasProblem() ? BackupRecord.Status.DAMAGED : BackupRecord.Status.AVAILABLE, check);
   }
 
   /** A backup that has lost only its manifest keeps its record, which protects its data. */
@@ -90,7 +122,7 @@ final class BackupDiscovery {
       return PropertyFamily.TABLE_BACKUPS.refusal();
     }
     try {
-      var backup = objects.manifest(id).toRecord();
+      var backup = withMarker(objects.manifest(id).toRecord());
       if (properties.change(
           List.of(PropertyChange.replace(backup.key(), null, BackupCodec.encode(backup))))) {
         LOG.info("Found backup {} in the object store", backup.arn());

@@ -1,5 +1,6 @@
 package dev.stator.control.data.tablebackup;
 
+import dev.stator.archive.task.TaskFailures;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
@@ -95,14 +96,25 @@ public final class BackupVerifier {
       long now = nowMillis.getAsLong();
       var changed =
           problem == null
-              ? current.with(Status.AVAILABLE, new BackupRecord.Check(now, "", 0))
+              ? current.with(Status.AVAILABLE, objects.markers().intact(backup.id(), now))
               : current.damaged(problem, now);
       if (properties.change(List.of(BackupRecords.put(image, changed)))) {
         if (problem != null) {
-          LOG.error("Backup {} is damaged. {}", backup.arn(), problem);
+          LOG.error("Backup {} is damaged. {}", backup.arn(), problem); }
+        if (backup.clusterId().equals(image.clusterId())) {
+          publish(changed);
         }
         return;
       }
+    }
+  }
+
+  /** {@link BackupDiscovery} repeats it after a failure. */
+  private void publish(BackupRecord backup) {
+    try {
+      objects.markers().publish(backup.id(), backup.check());
+    } catch (IOException e) {
+      LOG.warn("The damage marker of backup {} was not updated: {}", backup.arn(), TaskFailures.describe(e));
     }
   }
 }

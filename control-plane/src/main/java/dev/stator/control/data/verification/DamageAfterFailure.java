@@ -61,13 +61,8 @@ public final class DamageAfterFailure implements DataJobHandler {
 
   private static void check(DataServices services, DataJob job, String problem)
       throws IOException, InterruptedException {
-    var files =
-        new FileVerifier(
-            (_, all) -> all.only(file -> problem.contains(file.name())),
-            (_, task) ->
-                services.tasks().runAnywhere(VerifyFiles.TASK, task, DataTaskClient.Listener.NONE),
-            1);
-    var backup = backup(services.image(), job);
+    var files = filesNamedIn(services, problem);
+var backup = backup(services.image(), job);
     if (backup != null && backup.type() == BackupRecord.Type.USER) {
       new BackupVerifier(services).verify(backup, files, /* complete= */ false);
       return;
@@ -75,6 +70,14 @@ public final class DamageAfterFailure implements DataJobHandler {
     for (var archive : archives(services.image(), job)) {
       new ArchiveVerifier(services).verify(archive, files, /* complete= */ false);
     }
+  }
+
+  /** Returns a verifier that reads only the files that an error names. */
+  public static FileVerifier filesNamedIn(DataServices services, String problem) {
+    return new FileVerifier(
+        (_, all) -> all.only(file -> problem.contains(file.name())),
+        (_, task) -> services.tasks().runAnywhere(VerifyFiles.TASK, task, DataTaskClient.Listener.NONE),
+        1);
   }
 
   private static @Nullable BackupRecord backup(ClusterImage image, DataJob job) {

@@ -1,5 +1,6 @@
 package dev.stator.control.data.clusterbackup;
 
+import dev.stator.model.tablebackup.BackupRecord;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -100,21 +101,12 @@ class ClusterSchedulePlannerTest {
   }
 
   @Test
-  void aBackupIsVerifiedOnceInEachIntervalAndDamageIsReported() {
-    schedule(1, 0);
-    run(DAY, 0);
-    change(ClusterSchedulePlanner.verification(image, ClusterTime.exact(2 * DAY)).changes());
-    change(
-        List.of(
-            DataJob.active(image)
-                .getFirst()
-                .end(new DataJob.Failure("CorruptObject", "x is corrupt"), 0)
-                .replacing(image)));
+  void aFailedManualBackupIsReportedUntilOneSucceeds() {
+    var first = ClusterBackupRequests.create(image, "", 1).job();
+    change(List.of(first.end(new DataJob.Failure("Code", "It has no leader."), 1).creation()));
+    assertTrue(ClusterScheduler.findings(image).getFirst().message().contains("no leader"));
 
-    assertTrue(ClusterScheduler.findings(image).getFirst().message().contains("x is corrupt"));
-    assertNull(ClusterSchedulePlanner.verification(image, ClusterTime.exact(8 * DAY)));
-    change(ClusterSchedulePlanner.verification(image, ClusterTime.exact(9 * DAY)).changes());
-    change(List.of(DataJob.active(image).getFirst().end(null, 0).replacing(image)));
+    change(List.of(ClusterBackupRequests.create(image, "", 2).job().end(null, 2).creation()));
     assertEquals(List.of(), ClusterScheduler.findings(image));
   }
 
@@ -141,7 +133,7 @@ class ClusterSchedulePlannerTest {
   void noScheduleRunsDuringARestore() {
     schedule(1, 0);
     var request =
-        new RestoreRequest(new RestoreRequest.Source("", "latest", 0), false, false, false);
+        new RestoreRequest(new RestoreRequest.Source("", "latest", 0), false, false, false, false);
     change(ClusterBackupRequests.restore(image, request, 1).changes());
     assertNull(ClusterSchedulePlanner.next(image, ClusterTime.exact(DAY)));
   }
@@ -165,7 +157,7 @@ class ClusterSchedulePlannerTest {
 
   private static ClusterBackup backup(String id, String clusterId, long millis, int failedTables) {
     return new ClusterBackup(
-        id, clusterId, "nightly", millis, 10_000, 1L << 40, 1L << 50, failedTables, "", false);
+        id, clusterId, "nightly", millis, 10_000, 1L << 40, 1L << 50, failedTables, "", false, BackupRecord.Check.NONE);
   }
 
   private void plan(long millis) {

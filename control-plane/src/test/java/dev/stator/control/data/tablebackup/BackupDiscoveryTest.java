@@ -78,6 +78,34 @@ class BackupDiscoveryTest {
   }
 
   @Test
+  void otherClustersSeeTheDamageThatTheOwnerFindsAndWriteNoMarker() throws Exception {
+    var backup = store(source.request("a", "", 1));
+    source.endJobs(null);
+    var keys = new ArchiveKeys(Security.NONE, other::image);
+    var owner = new BackupVerifier(objects, keys, source::image, source, () -> 100);
+    var reader = new BackupVerifier(objects, keys, other::image, other, () -> 10);
+
+    owner.record(backup, "X is missing.");
+    discovery.run();
+    assertEquals(List.of(), other.available());
+    owner.record(BackupRecords.find(source.image(), backup.id()), null);
+    discovery.run();
+    assertEquals(List.of(backup), other.available());
+
+    owner.record(backup, "Y is missing.");
+    discovery.run();
+    var damaged = BackupRecords.find(other.image(), backup.id());
+    assertEquals("Y is missing.", damaged.check().problem());
+    reader.record(damaged, null);
+    discovery.run();
+    assertEquals(1, other.available().size(), "its own verification counts, with a slow clock too");
+    assertEquals(1, objects.markers().ids().size());
+
+    objects.delete(backup);
+    assertEquals(List.of(), store.list("backups/"));
+  }
+
+  @Test
   void aCorruptManifestHidesOnlyItsOwnBackup() throws Exception {
     var intact = store(source.request("a", "", 1));
     store.put("backups/manifests/" + BackupArn.id(2, 2) + ".json", new byte[] {'{'});

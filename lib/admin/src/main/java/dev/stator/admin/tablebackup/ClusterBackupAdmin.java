@@ -53,13 +53,13 @@ public record ClusterBackupAdmin(BackupAdmin backups, InstantSource clock) {
    */
   public DataJob restore(ClusterImage current, RestoreRequest request) {
     var earlier = ClusterBackupRecords.restore(current);
-    if (earlier != null && !request.dryRun() && request.continues(earlier.request())) {
-      var job = DataJob.find(current, earlier.jobIds().getLast());
-      if (job != null
-          && (job.state() == DataJob.State.RUNNING
-              || (job.state() == DataJob.State.SUCCEEDED && !current.tables().isEmpty()))) {
-        return job;
-      }
+    var job = earlier == null ? null : DataJob.find(current, earlier.jobIds().getLast());
+    if (job != null
+        && !request.dryRun()
+        && request.repeats(ClusterBackupRecords.request(job))
+        && (job.state() == DataJob.State.RUNNING
+            || (job.state() == DataJob.State.SUCCEEDED && !current.tables().isEmpty()))) {
+      return job;
     }
     return backups.submit(image -> ClusterBackupRequests.restore(image, request, clock.millis()));
   }

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * backups/manifests/ID.json     a {@link BackupManifest}; the backup exists while this does
+ * backups/damage/ID.json        its entry in the {@link DamageMarkers}
  * backups/data/CLUSTER/ID/...   all its other objects, under the cluster that wrote them
  * </pre>
  */
@@ -49,6 +50,10 @@ public final class BackupObjects {
 
   private static String manifestName(String id) {
     return MANIFESTS + id + JSON;
+  }
+
+  public DamageMarkers markers() {
+    return new DamageMarkers(store, "backups/damage/");
   }
 
   /** Returns the IDs of all complete backups, oldest first. */
@@ -138,7 +143,8 @@ public final class BackupObjects {
   /** Deletes the manifest first, so that no cluster finds a partial backup. Can be repeated. */
   public void delete(BackupRecord backup) throws IOException {
     store.delete(manifestName(backup.id()));
-    store.deleteAll(dataPrefix(backup));
+    markers().delete(backup.id());
+ store.deleteAll(dataPrefix(backup));
   }
 
   /**

@@ -110,11 +110,15 @@ public final class ClusterBackupRequests {
     }
     var next = ClusterRestore.of(request, job.id());
     if (earlier != null && earlier.isHalfDone(image)) {
-      if (!request.continues(earlier.request())) {
+      if (request.startOver() ? !earlier.canStartOver() : !request.continues(earlier.request())) {
         throw refused(
-            "This cluster holds a part of another restore. Repeat that command, or start again with an empty cluster");
+            "This cluster holds a part of another restore. Repeat that command, or "
+                + (earlier.canStartOver()
+                    ? "add --start-over to delete its tables"
+                    : "start again with an empty cluster"));
       }
-      next = earlier.continuedBy(request, job.id());
+      // The earlier restore can still be continued until the job has accepted the new source.
+      next = earlier.continuedBy(request.startOver() ? earlier.request() : request, job.id());
     } else if (!image.tables().isEmpty()) {
       throw refused(
           "This cluster has tables, and only an empty cluster can be restored. To restore one table, use 'stator backup restore'");

@@ -43,53 +43,16 @@ public record ClusterBackup(
     check = check == null ? BackupRecord.Check.NONE : check;
   }
 
-  /** Creates the record of a backup that has not been verified. */
-  public ClusterBackup(
-      String id,
-      String clusterId,
-      String schedule,
-      long createdMillis,
-      int tables,
-      long items,
-      long bytes,
-      int failedTables,
-      String firstFailure,
-      boolean deleting) {
-    this(
-        id,
-        clusterId,
-        schedule,
-        createdMillis,
-        tables,
-        items,
-        bytes,
-        failedTables,
-        firstFailure,
-        deleting,
-        BackupRecord.Check.NONE);
-  }
-
   /** Whether an object is missing or corrupt. */
   public boolean damaged() {
-    return !check.problem().isEmpty();
+    return check.hasProblem();
   }
 
   public ClusterBackup with(BackupRecord.Check result) {
-    return new ClusterBackup(
-        id,
-        clusterId,
-        schedule,
-        createdMillis,
-        tables,
-        items,
-        bytes,
-        failedTables,
-        firstFailure,
-        deleting,
-        result);
-  }
+ return with(deleting, result);
+}
 
-  public String key() {
+public String key() {
     return PREFIX + id;
   }
 
@@ -98,7 +61,11 @@ public record ClusterBackup(
   }
 
   public ClusterBackup markedDeleting() {
-    return new ClusterBackup(
+ return with(true, check);
+}
+
+private ClusterBackup with(boolean deleting, BackupRecord.Check check) {
+return new ClusterBackup(
         id,
         clusterId,
         schedule,
@@ -107,8 +74,6 @@ public record ClusterBackup(
         items,
         bytes,
         failedTables,
-        firstFailure,
-        true,
-        check);
+        firstFailure, deleting, check);
   }
 }

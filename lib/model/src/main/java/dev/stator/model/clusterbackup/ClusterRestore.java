@@ -54,6 +54,11 @@ public record ClusterRestore(
     return new ClusterRestore(request, jobIds, next, source);
   }
 
+  /** Whether a restore from another source may delete this one's tables. It has changed nothing else. */
+  public boolean canStartOver() {
+    return phase == Phase.LOADING;
+  }
+
   /** Whether the cluster has some, but not all, of the source's state. */
   public boolean isHalfDone(ClusterImage image) {
     return (phase == Phase.LOADING || phase == Phase.CONFIGURING) && !image.tables().isEmpty();

@@ -5,8 +5,9 @@ package dev.stator.model.clusterbackup;
  *
  * @param drill whether to leave out everything that acts outside the restored cluster
  * @param allowPartial whether tables that cannot reach the source's time may be older or missing
+ * @param startOver whether to delete the tables of a restore that has stopped while loading
  */
-public record RestoreRequest(Source source, boolean drill, boolean allowPartial, boolean dryRun) {
+public record RestoreRequest(Source source, boolean drill, boolean allowPartial, boolean dryRun, boolean startOver) {
   /** The ID that stands for the newest backup. */
   public static final String LATEST_BACKUP = "latest";
 
@@ -28,5 +29,10 @@ public record RestoreRequest(Source source, boolean drill, boolean allowPartial,
   /** Whether this request can continue the work of another one. */
   public boolean continues(RestoreRequest earlier) {
     return source.equals(earlier.source) && drill == earlier.drill;
+  }
+
+  /** Whether the job of another request does what this one asks for. */
+  public boolean repeats(RestoreRequest earlier) {
+    return continues(earlier) && (earlier.startOver || !startOver);
   }
 }

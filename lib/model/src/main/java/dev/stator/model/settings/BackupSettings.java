@@ -20,6 +20,13 @@ public final class BackupSettings {
           Duration.ofSeconds(1),
           "How often the object store is checked for backups that other clusters have created or deleted.");
 
+  public static final ClusterSetting<Duration> LEADER_TIMEOUT =
+      ClusterSetting.duration(
+          "backup.leader-timeout",
+          Duration.ofMinutes(5),
+          Duration.ofSeconds(1),
+          "How long a cluster backup waits for a partition without a leader before it leaves out that partition's tables.");
+
   /** The first cluster version that records damage. */
   public static final int VERIFY_SINCE_VERSION = 3;
 
@@ -49,7 +56,7 @@ public final class BackupSettings {
           "Rounds of point-in-time recovery whose change files are merged together.");
 
   public static final List<ClusterSetting<?>> ALL =
-      List.of(CPU_PERCENT, DISCOVERY_INTERVAL, VERIFY_INTERVAL, VERIFY_RATE, MERGE_ROUNDS);
+      List.of(CPU_PERCENT, DISCOVERY_INTERVAL, LEADER_TIMEOUT, VERIFY_INTERVAL, VERIFY_RATE, MERGE_ROUNDS);
 
   private BackupSettings() {}
 }

@@ -91,6 +91,10 @@ public record BackupRecord(
   public record Check(long verifiedMillis, String problem, long foundMillis) {
     public static final Check NONE = new Check(0, "", 0);
 
+    public boolean hasProblem() {
+      return !problem.isEmpty();
+    }
+
     /** Returns the result of a later verification. A known problem keeps its time. */
     public Check after(@Nullable String found, long nowMillis) {
       return found == null

@@ -37,7 +37,7 @@ public final class ClusterRestoreCommand implements Callable<Integer> {
   @Option(
       names = "--backup",
       paramLabel = "ID",
-      description = "A cluster backup's ID, or 'latest'.")
+      description = "A cluster backup's ID, or 'latest' for the newest that is not damaged.")
   private @Nullable String backup;
 
   @Option(
@@ -67,6 +67,11 @@ public final class ClusterRestoreCommand implements Callable<Integer> {
       names = "--allow-partial",
       description = "Accept that the listed tables are older than the others, or are left out.")
   private boolean allowPartial;
+
+  @Option(
+      names = "--start-over",
+      description = "Delete the tables of a restore that has failed or was cancelled, and use this source instead.")
+  private boolean startOver;
 
   @Option(names = "--dry-run", description = "Check the source and the keys, and show the plan.")
   private boolean dryRun;
@@ -101,7 +106,7 @@ public final class ClusterRestoreCommand implements Callable<Integer> {
     var source =
         new RestoreRequest.Source(
             cluster, backup == null ? "" : backup, time == null ? 0 : millis(time));
-    return new RestoreRequest(source, drill, allowPartial, dryRun);
+    return new RestoreRequest(source, drill, allowPartial, dryRun, startOver);
   }
 
   private static long millis(String text) {

@@ -1,5 +1,6 @@
 package dev.stator.control.data.pitr.chain;
 
+import dev.stator.model.pitr.Integrity;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.store.ObjectStore;
@@ -17,6 +18,21 @@ public record StoredDamage(List<Damage> damage) {
     } catch (CorruptObjectException e) {
       return List.of();
     }
+  }
+
+  /** Adds the stored periods to what this cluster knows, unless it has verified the archive since. */
+  public static Integrity merge(ObjectStore store, ArchiveLayout layout, ManifestChain.Tip tip, Integrity known)
+      throws IOException {
+    var windows = tip.windows();
+    var integrity = known;
+    for (var damage : read(store, layout)) {
+      if (windows.isEmpty()
+          || damage.period().fromMillis() > windows.getLast().toMillis()
+          || damage.foundMillis() > known.verifiedMillis()) {
+        integrity = integrity.plus(damage);
+      }
+    }
+    return tip.state().withLaterBases(integrity);
   }
 
   public static void write(ObjectStore store, ArchiveLayout layout, List<Damage> damage)
