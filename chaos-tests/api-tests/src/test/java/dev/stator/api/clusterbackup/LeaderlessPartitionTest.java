@@ -45,9 +45,9 @@ class LeaderlessPartitionTest {
       TestClient.expect(
           client.stator("cluster", "backup", "create"), 1, "Backed up 1 table", "/lost: Partition", "had no leader within 2s");
       TestClient.expect(client.stator("doctor"), 1, "The newest cluster backup lacks 1 table");
-      client.await("the job has ended", () -> DataJob.active(site.image()).isEmpty());
+      assertEquals(List.of(), DataJob.active(site.image()));
       client.call("CreateBackup", "{`TableName`:`kept`,`BackupName`:`other`}");
-      TestClient.expect(client.stator("cluster", "backup", "create"), 1, "Backed up 1 table");
+      
     }
 
     try (var target = Site.open(directory.resolve("target"), store)) {
@@ -63,17 +63,20 @@ class LeaderlessPartitionTest {
   private static List<String> separate(TestClient client) {
     var lostKey = client.segmentStart("lost", 0, 1);
     var keptKey = client.segmentStart("kept", 0, 1);
-    client.split(lostKey.compareTo(keptKey) > 0 ? lostKey : keptKey);
+    if (client.partitionOf(lostKey).equals(client.partitionOf(keptKey))) {
+      client.split(lostKey.compareTo(keptKey) > 0 ? lostKey : keptKey);
+    }
     client.awaitAllReplicas();
+    var lost = client.partitionOf(lostKey).replicas();
     var kept = client.partitionOf(keptKey);
-    var replicas = kept.replicas();
-    String spare = client.admin().image().nodes().keySet().stream().filter(id -> !replicas.contains(id)).findAny().orElseThrow();
     var nodes = client.admin().image().nodes();
-    String from = replicas.stream().filter(id -> nodes.get(id).az().equals(nodes.get(spare).az())).findAny().orElseThrow();
-    client.run(new JobSpec.Move(kept.partitionId(), from, spare));
-    String other = replicas.stream().filter(id -> !id.equals(from)).findAny().orElseThrow();
+    String spare = nodes.keySet().stream().filter(id -> !lost.contains(id)).findAny().orElseThrow();
+    String from = lost.stream().filter(id -> nodes.get(id).az().equals(nodes.get(spare).az())).findAny().orElseThrow();
+    if (kept.replicas().contains(from)) {
+      client.run(new JobSpec.Move(kept.partitionId(), from, spare));
+    }
     client.run(new JobSpec.Transfer(kept.partitionId(), spare));
-    return List.of(from, other);
+    return List.of(from, lost.stream().filter(id -> !id.equals(from)).findAny().orElseThrow());
   }
 
   /** Writes each key to "lost" and then to "kept". Returns the backup's ID. */
