@@ -1,9 +1,9 @@
 package dev.stator.proto.scaling;
 
-import dev.stator.model.cluster.IndexProperties;
-import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.IndexProperties;
 import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.scaling.ScalableResource;
 import dev.stator.model.scaling.ScalableTarget;
@@ -37,7 +37,8 @@ public record StoredScaling(
 
   /** Returns the tables that have auto scaling properties. */
   public static List<TableRecord> tables(ClusterImage image) {
-    return IndexProperties.tablesWith(image, PropertyFamily.AUTO_SCALING, PropertyFamily.SCALING_HISTORY);
+    return IndexProperties.tablesWith(
+        image, PropertyFamily.AUTO_SCALING, PropertyFamily.SCALING_HISTORY);
   }
 
   /** Returns the resources of a table that have a target or a history. */

@@ -1,9 +1,9 @@
 package dev.stator.proto.tablebackup;
 
-import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupSchedule;
@@ -134,9 +134,13 @@ public final class BackupSchedules {
   /** Returns the removals of the runs whose schedule no longer exists. */
   public static List<PropertyChange> removeUnusedRuns(ClusterImage image) {
     var removals = new ArrayList<PropertyChange>();
-    image.propertySet().tableKeys(PropertyFamily.BACKUP_SCHEDULES).forEach(key -> {
+    image
+        .propertySet()
+        .tableKeys(PropertyFamily.BACKUP_SCHEDULES)
+        .forEach(key -> {
           String suffix = key.substring(key.lastIndexOf('|') + 1);
-          if (suffix.startsWith(BackupSchedule.PREFIX) && !image.properties().containsKey(suffix)) { removals.add(PropertyChange.replace(key, image.properties().get(key), null));
+          if (suffix.startsWith(BackupSchedule.PREFIX) && !image.properties().containsKey(suffix)) {
+            removals.add(PropertyChange.replace(key, image.properties().get(key), null));
           }
         });
     ClusterProperties.withPrefix(image, CLUSTER_RUN_PREFIX)

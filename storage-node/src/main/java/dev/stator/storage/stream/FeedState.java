@@ -81,7 +81,10 @@ final class FeedState {
   private List<StoredConsumer> activeConsumers(int tableId) {
     // A stream of a submap first counts its entries, so the submap must end with the table.
     var first = new StoredConsumer.Key(tableId, "");
-    return consumers.subMap(first, new StoredConsumer.Key(tableId, String.valueOf(Character.MAX_VALUE))).values().stream()
+    return consumers
+        .subMap(first, new StoredConsumer.Key(tableId, String.valueOf(Character.MAX_VALUE)))
+        .values()
+        .stream()
         .filter(StoredConsumer::active)
         .toList();
   }

@@ -1,6 +1,5 @@
 package dev.stator.api.backup;
 
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +17,7 @@ import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -140,7 +140,7 @@ class SharedStoreTest {
               () ->
                   pitr.restore("Refused", r -> r.sourceTableName("Orders").restoreDateTime(early)));
       assertContains(base.toString(), refused.getMessage());
- awaitFinding(server, "archive is damaged", true);
+      awaitFinding(server, "archive is damaged", true);
       assertTrue(
           pitr.awaitLatest("Orders", pitr.put("Orders", "second", ""))
               .earliestRestorableDateTime()
@@ -152,8 +152,8 @@ class SharedStoreTest {
       assertContains("DAMAGED", stator(server, 0, "backup", "list"));
       flip(base);
       awaitFinding(server, "archive is damaged or incomplete", true);
- stator(server, 0, "backup", "verify", id);
- awaitFinding(server, "archive is damaged", false);
+      stator(server, 0, "backup", "verify", id);
+      awaitFinding(server, "archive is damaged", false);
       assertEquals(
           Set.of("first"),
           pitr.restore("Repaired", r -> r.sourceTableName("Orders").restoreDateTime(early)));
@@ -162,11 +162,11 @@ class SharedStoreTest {
       var moved = Files.move(file, directory.resolve("moved"));
       stator(server, 0, "cluster", "settings", "set", "backup.verify-interval", "1s");
       awaitFinding(server, "The backup is damaged", true);
- awaitStatus(pitr, backup, "DAMAGED");
+      awaitStatus(pitr, backup, "DAMAGED");
       assertContains(file + " is missing", stator(server, 0, "backup", "describe", "one"));
       Files.move(moved, file);
       awaitFinding(server, "The backup is damaged", false);
- awaitStatus(pitr, backup, "AVAILABLE");
+      awaitStatus(pitr, backup, "AVAILABLE");
 
       stator(server, 0, "cluster", "backup", "create");
       var copy = largestRowFile("cluster-backups");
@@ -302,9 +302,14 @@ class SharedStoreTest {
         Duration.ofSeconds(60),
         Duration.ofMillis(200),
         () -> {
-          var report = JsonMappers.standard().readTree(server.endpoint().resolve("/console/status.json").toURL()).path("health");
+          JsonNode report;
+          try (var in = server.endpoint().resolve("/console/status.json").toURL().openStream()) {
+            report = JsonMappers.standard().readTree(in).path("health");
+          }
           return report.has("findings")
-              && report.path("findings").findValuesAsText("message").stream().anyMatch(each -> each.contains(text)) == shown;
+              && report.path("findings").findValuesAsText("message").stream()
+                      .anyMatch(each -> each.contains(text))
+                  == shown;
         });
   }
 

@@ -1,26 +1,25 @@
 package dev.stator.api.clusterbackup;
+
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.create;
+import static dev.stator.api.clusterbackup.RestoreSourcesTest.items;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.put;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.refused;
-import static dev.stator.api.clusterbackup.RestoreSourcesTest.items;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import dev.stator.testing.Soak;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import java.util.Map;
-import dev.stator.client.support.cluster.ThrowawayCluster;
+
 import dev.stator.client.support.cluster.ClusterSpec;
+import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.datajob.DataJob;
-import dev.stator.testing.cluster.TestClient;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
-import java.util.concurrent.atomic.AtomicBoolean;
+import dev.stator.testing.Soak;
+import dev.stator.testing.cluster.TestClient;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Cluster backups of two tables in two partitions, of which one loses its majority. */
 @Soak
@@ -30,7 +29,10 @@ class LeaderlessPartitionTest {
   @Test
   void aBackupLeavesOutTheTablesWithoutALeaderAndNamesThem() throws Exception {
     var store = directory.resolve("store");
-    var cluster = ThrowawayCluster.start(new ClusterSpec(1, 4, 1, null).withObjectStoreFlags(List.of("--object-store=" + store)));
+    var cluster =
+        ThrowawayCluster.start(
+            new ClusterSpec(1, 4, 1, null)
+                .withObjectStoreFlags(List.of("--object-store=" + store)));
     String complete;
     try (var site = Site.of(cluster)) {
       var client = site.client();
@@ -40,26 +42,36 @@ class LeaderlessPartitionTest {
       complete = backUpDuringWrites(site);
 
       client.admin().settings().set("backup.leader-timeout", "2s");
-      var nodes = majority.stream().map(id -> cluster.processOf(site.image().nodes().get(id))).toList();
+      var nodes =
+          majority.stream().map(id -> cluster.processOf(site.image().nodes().get(id))).toList();
       nodes.forEach(node -> node.kill());
       TestClient.expect(
-          client.stator("cluster", "backup", "create"), 1, "Backed up 1 table", "/lost: Partition", "had no leader within 2s");
+          client.stator("cluster", "backup", "create"),
+          1,
+          "Backed up 1 table",
+          "/lost: Partition",
+          "had no leader within 2s");
       TestClient.expect(client.stator("doctor"), 1, "The newest cluster backup lacks 1 table");
       assertEquals(List.of(), DataJob.active(site.image()));
       client.call("CreateBackup", "{`TableName`:`kept`,`BackupName`:`other`}");
-      
     }
 
     try (var target = Site.open(directory.resolve("target"), store)) {
       refused(target, "with all tables is " + complete, "--backup=latest", "--drill");
       target.client().command(0, "cluster", "restore", "--backup=" + complete, "--drill");
       var items = items(target);
-      assertTrue(items.get("lost").containsAll(items.get("kept")), "A write lacks the one before it");
-      assertTrue(items.get("lost").size() <= items.get("kept").size() + 1, "A write lacks the one before it");
+      assertTrue(
+          items.get("lost").containsAll(items.get("kept")), "A write lacks the one before it");
+      assertTrue(
+          items.get("lost").size() <= items.get("kept").size() + 1,
+          "A write lacks the one before it");
     }
   }
 
-  /** Gives the tables separate partitions, and returns two nodes whose loss stops only the table "lost". */
+  /**
+   * Gives the tables separate partitions, and returns two nodes whose loss stops only the table
+   * "lost".
+   */
   private static List<String> separate(TestClient client) {
     var lostKey = client.segmentStart("lost", 0, 1);
     var keptKey = client.segmentStart("kept", 0, 1);
@@ -71,7 +83,11 @@ class LeaderlessPartitionTest {
     var kept = client.partitionOf(keptKey);
     var nodes = client.admin().image().nodes();
     String spare = nodes.keySet().stream().filter(id -> !lost.contains(id)).findAny().orElseThrow();
-    String from = lost.stream().filter(id -> nodes.get(id).az().equals(nodes.get(spare).az())).findAny().orElseThrow();
+    String from =
+        lost.stream()
+            .filter(id -> nodes.get(id).az().equals(nodes.get(spare).az()))
+            .findAny()
+            .orElseThrow();
     if (kept.replicas().contains(from)) {
       client.run(new JobSpec.Move(kept.partitionId(), from, spare));
     }

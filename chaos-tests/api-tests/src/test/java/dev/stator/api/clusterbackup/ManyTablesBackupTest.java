@@ -1,20 +1,19 @@
 package dev.stator.api.clusterbackup;
+
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.create;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.put;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.PropertyFamily;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
+import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.testing.Soak;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.time.Duration;
-import dev.stator.runtime.concurrent.Parallel;
-import dev.stator.model.cluster.PropertyFamily;
-import dev.stator.model.cluster.ClusterImage;
-import dev.stator.proto.tablebackup.ClusterBackupRecords;
-import dev.stator.testing.Await;
-import dev.stator.testing.cluster.TestClient;
 
 /** Backs up and restores a cluster with the most tables that it can have. */
 @Soak
@@ -66,7 +65,11 @@ class ManyTablesBackupTest {
           i ->
               assertEquals(
                   List.of(name(i)),
-                  client.attempt("Scan", "{`TableName`:`" + name(i) + "`,`ConsistentRead`:true}").require("Scan").json().findValuesAsText("S")));
+                  client
+                      .attempt("Scan", "{`TableName`:`" + name(i) + "`,`ConsistentRead`:true}")
+                      .require("Scan")
+                      .json()
+                      .findValuesAsText("S")));
     }
   }
 

@@ -1,9 +1,7 @@
 package dev.stator.api.clusterbackup;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.time.Instant;
-import dev.stator.model.pitr.PitrSettings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.tablebackup.BackupAdmin;
@@ -11,13 +9,14 @@ import dev.stator.admin.tablebackup.ClusterBackupAdmin;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.model.pitr.PitrSettings;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.testing.Soak;
-import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -88,7 +87,17 @@ class RestoreSourcesTest {
 
       restoreWithDamage(production, from);
       stopHalfway(production, target, from);
-      target.client().command(0, "cluster", "restore", from, "--time=" + time, "--drill", "--allow-partial", "--start-over");
+      target
+          .client()
+          .command(
+              0,
+              "cluster",
+              "restore",
+              from,
+              "--time=" + time,
+              "--drill",
+              "--allow-partial",
+              "--start-over");
       assertEquals(
           Map.of(
               "archived",
@@ -172,7 +181,8 @@ class RestoreSourcesTest {
       client.call(
           "UpdateContinuousBackups",
           "{`TableName`:`second`,`PointInTimeRecoverySpecification`:{`PointInTimeRecoveryEnabled`:true,`RecoveryPeriodInDays`:7}}");
-      client.await("the archive has a new state", () -> !files(log, ".json").getLast().equals(before));
+      client.await(
+          "the archive has a new state", () -> !files(log, ".json").getLast().equals(before));
       state = files(log, ".json").getLast();
     }
     Files.writeString(changes, "corrupt");
@@ -183,9 +193,17 @@ class RestoreSourcesTest {
     try (var target = start("target")) {
       refused(target, "first is left out", "--time=" + time, "--drill");
       assertEquals(Map.of("second", Set.of("early")), items(target));
-      refused(target, "first has its items of", "--time=" + time, "--drill", "--start-over", "--dry-run");
+      refused(
+          target,
+          "first has its items of",
+          "--time=" + time,
+          "--drill",
+          "--start-over",
+          "--dry-run");
 
-      target.client().command(0, "cluster", "restore", "--backup=latest", "--drill", "--start-over");
+      target
+          .client()
+          .command(0, "cluster", "restore", "--backup=latest", "--drill", "--start-over");
       assertEquals(Map.of("first", Set.of("early"), "second", Set.of("early")), items(target));
       assertEquals(objects, files(archives, ""));
     }
@@ -220,16 +238,23 @@ class RestoreSourcesTest {
     var earlier = backups.get(backups.size() - 2);
     var deleted = rowFile(production, newest);
     Files.delete(deleted);
-    TestClient.expect(production.client().stator("cluster", "backup", "verify", "latest"), 1, deleted.toString());
+    TestClient.expect(
+        production.client().stator("cluster", "backup", "verify", "latest"), 1, deleted.toString());
     target.client().admin().settings().set("backup.discovery-interval", "1s");
-    target.client().await(
-        "the target lists the damage",
-        () -> ClusterBackupRecords.available(target.image()).stream().anyMatch(ClusterBackup::damaged));
+    target
+        .client()
+        .await(
+            "the target lists the damage",
+            () ->
+                ClusterBackupRecords.available(target.image()).stream()
+                    .anyMatch(ClusterBackup::damaged));
 
     var damaged = rowFile(production, earlier);
     var aside = Files.move(damaged, directory.resolve("aside"));
-    String report = refused(target, "A newer backup was skipped", from, "--backup=latest", "--drill");
-    assertTrue(report.contains("backup " + earlier.id()) && report.contains("plain is left out"), report);
+    String report =
+        refused(target, "A newer backup was skipped", from, "--backup=latest", "--drill");
+    assertTrue(
+        report.contains("backup " + earlier.id()) && report.contains("plain is left out"), report);
     Files.move(aside, damaged);
     target.client().command(0, "cluster", "backup", "verify", earlier.id());
   }
@@ -238,7 +263,8 @@ class RestoreSourcesTest {
     var table =
         directory.resolve(
             "store/archive/cluster-backups/data/%s/%s/tables/%s"
-                .formatted(backup.clusterId(), backup.id(), site.client().table("plain").tableUuid()));
+                .formatted(
+                    backup.clusterId(), backup.id(), site.client().table("plain").tableUuid()));
     return files(table, ".rows").getFirst();
   }
 
@@ -246,7 +272,8 @@ class RestoreSourcesTest {
     var image = site.image();
     return directory.resolve(
         "store/archive/pitr/clusters/%s/%s"
-            .formatted(image.clusterId(), PitrSettings.of(image, site.client().table(table)).archiveId()));
+            .formatted(
+                image.clusterId(), PitrSettings.of(image, site.client().table(table)).archiveId()));
   }
 
   private static List<Path> files(Path parent, String suffix) throws IOException {

@@ -1,6 +1,5 @@
 package dev.stator.api.clusterbackup;
 
-import dev.stator.testing.TestProcess;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.api.authorization.Caller;
@@ -20,6 +19,7 @@ import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
+import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
 import java.net.URI;
@@ -95,7 +95,10 @@ record Site(
 
   /** Starts an open {@code stator local}. */
   static Site open(Path data, Path store) throws IOException {
-    return local(TestProcess.stator("local", "--port=0", "--data=" + data, "--object-store=" + store), data, null);
+    return local(
+        TestProcess.stator("local", "--port=0", "--data=" + data, "--object-store=" + store),
+        data,
+        null);
   }
 
   private boolean hasObjectStore() {

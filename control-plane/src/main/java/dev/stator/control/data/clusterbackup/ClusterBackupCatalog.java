@@ -51,7 +51,7 @@ public final class ClusterBackupCatalog implements ControlService {
         LOG.info("Deleted the objects of cluster backup {}", backup.id());
       }
       discover(services, objects);
- new ClusterBackupChecks(services).exchange();
+      new ClusterBackupChecks(services).exchange();
       long now = services.clock().time().earliestMillis();
       if (Math.abs(now - sweptMillis) >= SWEEP_INTERVAL.toMillis()) {
         sweep(services.image(), objects, now);
@@ -85,9 +85,11 @@ public final class ClusterBackupCatalog implements ControlService {
       if (!stays && own.contains(backup.id())) {
         // The record protects the data until the manifest is put back or the backup is deleted.
         if (!backup.damaged()) {
-          new ClusterBackupChecks(services).record(backup, objects.missingManifest(backup.id()).getMessage());
+          new ClusterBackupChecks(services)
+              .record(backup, objects.missingManifest(backup.id()).getMessage());
         }
-      } else if (!stays && services.change(
+      } else if (!stays
+          && services.change(
               List.of(
                   PropertyChange.replace(
                       backup.key(), before.properties().get(backup.key()), null)))) {
@@ -115,7 +117,7 @@ public final class ClusterBackupCatalog implements ControlService {
       unreadable.remove(id);
       if (manifest != null) {
         var backup = new ClusterBackupChecks(services).current(manifest.backup());
- services.change(List.of(ClusterBackupRecords.put(image, backup)));
+        services.change(List.of(ClusterBackupRecords.put(image, backup)));
       }
     } catch (ObjectStoreException e) {
       if (unreadable.add(id)) {
@@ -131,7 +133,8 @@ public final class ClusterBackupCatalog implements ControlService {
       var job = DataJob.find(image, id);
       if (nowMillis - BackupArn.createdMillis(id) > MARGIN.toMillis()
           && (job == null || (job.ended() && job.failure() != null))
-          && ClusterBackupRecords.find(image, id) == null && !objects.exists(id)) {
+          && ClusterBackupRecords.find(image, id) == null
+          && !objects.exists(id)) {
         objects.delete(image.clusterId(), id);
       }
     }

@@ -1,14 +1,15 @@
 package dev.stator.control.data.clusterbackup;
-import dev.stator.control.data.datajob.DataServices;
-import dev.stator.model.clusterbackup.ClusterBackup;
-import dev.stator.model.cluster.ClusterImage;
-import dev.stator.proto.tablebackup.ClusterBackupRecords;
+
 import dev.stator.archive.task.TaskFailures;
+import dev.stator.control.data.datajob.DataServices;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.clusterbackup.ClusterBackup;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps what is known about the damage of cluster backups, in the map and in the object store.

@@ -1,17 +1,14 @@
 package dev.stator.control.data.clusterbackup;
 
-import dev.stator.control.data.pitr.chain.Cuts;
-import java.util.stream.LongStream;
-import java.util.concurrent.atomic.AtomicReference;
-import dev.stator.archive.task.DataJobException;
-import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ManifestFiles;
+import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.data.capture.FeedRounds;
 import dev.stator.control.data.datajob.DataJobHandler;
 import dev.stator.control.data.datajob.JobContext;
+import dev.stator.control.data.pitr.chain.Cuts;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.clusterbackup.ClusterBackup;
@@ -20,6 +17,7 @@ import dev.stator.model.datajob.JobProgress;
 import dev.stator.model.encryption.KeyNames;
 import dev.stator.model.feed.FeedSubscription;
 import dev.stator.model.load.LoadTarget;
+import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.cluster.ClusterCodec;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.concurrent.Parallel;
@@ -31,6 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,13 +38,14 @@ import org.slf4j.LoggerFactory;
  * Backs up all tables at one cut, with the metadata. The job and the backup have the same ID.
  *
  * <p><b>The cut.</b> The job registers a feed consumer with before images on every table, until the
- * map has no table without one. The cut is the end of the millisecond of the highest registration, and that map is
- * the metadata. From its registration on, each table's feed has the changes that move a later copy
- * to any version. All writes of a transaction share one commit version, so the cut has all or none
- * of them, whichever tables they are in.
+ * map has no table without one. The cut is the end of the millisecond of the highest registration,
+ * and that map is the metadata. From its registration on, each table's feed has the changes that
+ * move a later copy to any version. All writes of a transaction share one commit version, so the
+ * cut has all or none of them, whichever tables they are in.
  *
  * <p><b>The copy.</b> {@link TableCopies} copies a few tables at a time. A table that is deleted
- * before its turn, or whose key or feed is lost, fails alone, and so does one whose partition stays without a leader ({@link LeaderWait}). The backup then names it.
+ * before its turn, or whose key or feed is lost, fails alone, and so does one whose partition stays
+ * without a leader ({@link LeaderWait}). The backup then names it.
  *
  * <p><b>Crashes.</b> The cut and each table's result are stored with the job, so a new leader
  * continues with the remaining tables. The manifest is written last.
@@ -61,7 +62,8 @@ public final class ClusterBackupJob implements DataJobHandler {
   record Registered(
       String tableKey, String tableUuid, long version, ArchiveKey key, String failure) {
     static Registered failed(TableRecord table, String why) {
-      return new Registered(ClusterCodec.tableKey(table), table.tableUuid(), 0, ArchiveKey.NONE, why);
+      return new Registered(
+          ClusterCodec.tableKey(table), table.tableUuid(), 0, ArchiveKey.NONE, why);
     }
   }
 
@@ -79,7 +81,7 @@ public final class ClusterBackupJob implements DataJobHandler {
     String id = context.job().id();
     if (!objects.exists(id)) {
       var leaders = new LeaderWait(services);
- var cut = context.remember("cut", Cut.class, () -> fixCut(context, leaders));
+      var cut = context.remember("cut", Cut.class, () -> fixCut(context, leaders));
       var manifest = prepare(context, cut, new TableCopies(context, cut, leaders).run());
       // A former leader stops here, and so cannot bring back a backup that has been deleted since.
       context.record(Map.of("commit", UUID.randomUUID().toString()));
@@ -102,7 +104,8 @@ public final class ClusterBackupJob implements DataJobHandler {
     return Cuts.versionAt(Cuts.firstMillisAfter(registrations.max().orElse(0)));
   }
 
-  private Cut fixCut(JobContext context, LeaderWait leaders) throws IOException, InterruptedException {
+  private Cut fixCut(JobContext context, LeaderWait leaders)
+      throws IOException, InterruptedException {
     var services = context.services();
     var registered = new ConcurrentHashMap<String, Registered>();
     var keys = new TableKeyCache(services.keys());
@@ -127,15 +130,17 @@ public final class ClusterBackupJob implements DataJobHandler {
                     services.keys(),
                     diff.between(Metadata.EMPTY, metadata, 0));
         return new Cut(
-            cutVersion(included.stream().mapToLong(Registered::version)),
-            millis,
-            pages,
-            included);
+            cutVersion(included.stream().mapToLong(Registered::version)), millis, pages, included);
       }
       var waitingFor = new AtomicReference<>("");
- context.progressFrom(() ->
+      context.progressFrom(() ->
           new JobProgress(
-              "cut", Math.min(registered.size(), tables.size()), tables.size(), 0, 0, Objects.requireNonNull(waitingFor.get())));
+              "cut",
+              Math.min(registered.size(), tables.size()),
+              tables.size(),
+              0,
+              0,
+              Objects.requireNonNull(waitingFor.get())));
       Parallel.<IOException>run(
           missing.size(),
           PARALLEL_COMMANDS,
@@ -159,9 +164,7 @@ public final class ClusterBackupJob implements DataJobHandler {
     String tableKey = ClusterCodec.tableKey(table);
     var key = keys.of(table);
     if (!key.failure().isEmpty()) {
-      registered.put(
-          table.tableUuid(),
-          Registered.failed(table, key.failure()));
+      registered.put(table.tableUuid(), Registered.failed(table, key.failure()));
       return;
     }
     try {
@@ -202,9 +205,11 @@ public final class ClusterBackupJob implements DataJobHandler {
     }
     // A failed job is repeated by its schedule, and displaces no earlier backup.
     if (!failures.isEmpty() && failures.size() == tables.size()) {
-      throw new DataJobException("NoTableCopied", "No table could be copied. " + failures.getFirst());
+      throw new DataJobException(
+          "NoTableCopied", "No table could be copied. " + failures.getFirst());
     }
-    var backup = new ClusterBackup(
+    var backup =
+        new ClusterBackup(
             context.job().id(),
             services.image().clusterId(),
             context.job().attribute(ClusterBackupRecords.SCHEDULE),
@@ -213,7 +218,9 @@ public final class ClusterBackupJob implements DataJobHandler {
             tables.values().stream().mapToLong(ClusterObjects.StoredTable::items).sum(),
             tables.values().stream().mapToLong(ClusterObjects.StoredTable::bytes).sum(),
             failures.size(),
-            failures.isEmpty() ? "" : failures.getFirst(), false, BackupRecord.Check.NONE);
+            failures.isEmpty() ? "" : failures.getFirst(),
+            false,
+            BackupRecord.Check.NONE);
     return new ClusterObjects.Manifest(backup, cut.metadata(), name);
   }
 
@@ -236,7 +243,8 @@ public final class ClusterBackupJob implements DataJobHandler {
               consumers.stopRecording(
                   FeedSubscription.of(tables.get(i).schema(), BackupRequests.consumerName(id), 0)));
     } catch (IOException e) {
-      LOG.info("The partitions will remove the consumers of cluster backup {}: {}", id, e.getMessage());
+      LOG.info(
+          "The partitions will remove the consumers of cluster backup {}: {}", id, e.getMessage());
     }
     try {
       var objects = new ClusterObjects(services.stores().archive());

@@ -8,7 +8,6 @@ import dev.stator.archive.tablebackup.VerifyFiles;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.model.clusterbackup.ClusterBackup;
-import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
@@ -47,8 +46,10 @@ public record ClusterBackupVerifier(DataServices services) {
     } catch (MissingObjectException | CorruptObjectException e) {
       problem = e.getMessage();
     }
-    new ClusterBackupChecks(services).record(backup,
-        problem == null && skipped && backup.damaged() ? backup.check().problem() : problem);
+    new ClusterBackupChecks(services)
+        .record(
+            backup,
+            problem == null && skipped && backup.damaged() ? backup.check().problem() : problem);
   }
 
   private @Nullable String problem(
@@ -62,5 +63,4 @@ public record ClusterBackupVerifier(DataServices services) {
     var damaged = files.firstDamaged(part, VerifyFiles.all(snapshot));
     return damaged == null ? null : damaged.problem();
   }
-
-  }
+}

@@ -1,14 +1,14 @@
 package dev.stator.control.data.clusterbackup;
 
-import dev.stator.archive.tablebackup.DamageMarkers;
-import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.store.ListedObject;
+import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStore;
+import dev.stator.archive.tablebackup.DamageMarkers;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.error.ErrorCode;
@@ -153,7 +153,7 @@ public record ClusterObjects(ObjectStore store) {
   void delete(String clusterId, String id) throws IOException {
     store.delete(MANIFESTS + id + JSON);
     markers().delete(id);
- store.deleteAll(dataPrefix(clusterId, id));
+    store.deleteAll(dataPrefix(clusterId, id));
   }
 
   /** Returns the IDs of the backups for which a cluster has written data, oldest first. */

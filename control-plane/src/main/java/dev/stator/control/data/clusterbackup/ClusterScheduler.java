@@ -1,10 +1,8 @@
 package dev.stator.control.data.clusterbackup;
 
-import java.util.Objects;
 import dev.stator.control.data.datajob.ControlService;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.health.Finding;
@@ -14,7 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +36,7 @@ public final class ClusterScheduler implements ControlService {
 
   private static ClusterSchedulePlanner.@Nullable Step next(DataServices services) {
     return ClusterSchedulePlanner.next(services.image(), services.clock().time());
-}
+  }
 
   @Override
   public List<Finding> findings(DataServices services) {
@@ -72,12 +70,15 @@ public final class ClusterScheduler implements ControlService {
     DataJob.all(image).reversed().stream()
         .filter(job -> job.kind() == DataJob.Kind.CLUSTER_BACKUP && job.ended())
         .findFirst()
-        .filter(job -> job.state() == DataJob.State.FAILED && job.attribute(ClusterBackupRecords.SCHEDULE).isEmpty())
+        .filter(job ->
+            job.state() == DataJob.State.FAILED
+                && job.attribute(ClusterBackupRecords.SCHEDULE).isEmpty())
         .ifPresent(job ->
             findings.add(
                 check.warning(
                     List.of(job.id()),
-                    "The last cluster backup has failed. " + Objects.requireNonNull(job.failure()).message(),
+                    "The last cluster backup has failed. "
+                        + Objects.requireNonNull(job.failure()).message(),
                     "Remove the cause, and run 'stator cluster backup create'.")));
     return findings;
   }

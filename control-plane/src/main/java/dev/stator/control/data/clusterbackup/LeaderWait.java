@@ -1,22 +1,21 @@
 package dev.stator.control.data.clusterbackup;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.Comparator;
-import java.util.Collection;
-import dev.stator.control.data.datajob.DataServices;
+
 import dev.stator.archive.task.DataJobException;
-import dev.stator.model.cluster.TableRecord;
+import dev.stator.control.data.datajob.DataServices;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.datajob.JobProgress;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.settings.BackupSettings;
-import dev.stator.model.datajob.JobProgress;
 import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds how long a cluster backup waits for partitions without a leader. Thread-safe.

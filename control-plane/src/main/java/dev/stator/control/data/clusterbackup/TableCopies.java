@@ -45,10 +45,12 @@ final class TableCopies {
   private final Set<ClusterBackupJob.Registered> written = ConcurrentHashMap.newKeySet();
 
   private final LeaderWait leaders;
- private final TableTally tally;
+  private final TableTally tally;
   private final CountDownLatch done = new CountDownLatch(1);
 
-  TableCopies(JobContext context, ClusterBackupJob.Cut cut, LeaderWait leaders) { this.context = context; this.leaders = leaders;
+  TableCopies(JobContext context, ClusterBackupJob.Cut cut, LeaderWait leaders) {
+    this.context = context;
+    this.leaders = leaders;
     this.services = context.services();
     this.cut = cut;
     this.tally = new TableTally(context, "copy", cut.tables().size());
@@ -91,7 +93,10 @@ final class TableCopies {
       try {
         new FeedRounds(services).consumers().stopRecording(subscription(table, current));
       } catch (IOException e) {
-        LOG.info("The feed of {} stays open until the backup ends: {}", table.tableKey(), e.getMessage());
+        LOG.info(
+            "The feed of {} stays open until the backup ends: {}",
+            table.tableKey(),
+            e.getMessage());
       }
     }
     tally.finish(table.tableUuid(), stored.items(), stored.bytes());
@@ -105,7 +110,9 @@ final class TableCopies {
     }
     try {
       var current = require(table);
-      leaders.await(current, reason -> tally.follow(table.tableUuid(), () -> JobProgress.NONE.waitingFor(reason)));
+      leaders.await(
+          current,
+          reason -> tally.follow(table.tableUuid(), () -> JobProgress.NONE.waitingFor(reason)));
       new FeedRounds(services).consumers().raiseClocks(subscription(table, current), cut.version());
       Consumer<JobProgress> report = progress -> tally.follow(table.tableUuid(), () -> progress);
       var capture = capture(table, current, report.andThen(leaders.guard(current)));

@@ -1,6 +1,5 @@
 package dev.stator.control.data.clusterrestore;
 
-import java.util.function.UnaryOperator;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.clusterbackup.HeartbeatWriter;
@@ -22,12 +21,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores an empty cluster from the object store. It writes nothing that belongs to the source, except that a replacement marks the damaged backups that it finds.
+ * Restores an empty cluster from the object store. It writes nothing that belongs to the source,
+ * except that a replacement marks the damaged backups that it finds.
  *
  * <ol>
  *   <li>{@link SourcePlanner} finds the metadata and each table's items. A dry run ends here.
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>Every step can be repeated, so a new leader runs the job again. A failed or cancelled job
- * keeps its finished tables, and the {@link ClusterRestore} lets a later job continue with the same source. A job that starts over deletes those tables once its own plan is accepted.
+ * keeps its finished tables, and the {@link ClusterRestore} lets a later job continue with the same
+ * source. A job that starts over deletes those tables once its own plan is accepted.
  *
  * <p>A drill leaves out triggers, Kinesis destinations, schedules and point-in-time recovery.
  * Paired regions are never saved, so no restore joins them.
@@ -73,7 +75,8 @@ public final class ClusterRestoreJob implements DataJobHandler {
     }
     if (plan.report().problemCount() > 0 && !request.allowPartial()) {
       throw SourceChoice.refused(
-          "The source cannot be restored exactly. Choose another one%s, or accept the listed problems with --allow-partial.".formatted(earlier == null ? "" : " with --start-over"));
+          "The source cannot be restored exactly. Choose another one%s, or accept the listed problems with --allow-partial."
+              .formatted(earlier == null ? "" : " with --start-over"));
     }
     if (!request.dryRun()) {
       var heartbeat = requireStopped(context, request, plan.source().clusterId());
@@ -81,7 +84,9 @@ public final class ClusterRestoreJob implements DataJobHandler {
         TableRestores.discard(context, discardedJobs(services.image(), request));
         update(
             context,
-            _ -> ClusterRestore.of(request, context.job().id()).with(ClusterRestore.Phase.LOADING, plan.source()));
+            _ ->
+                ClusterRestore.of(request, context.job().id())
+                    .with(ClusterRestore.Phase.LOADING, plan.source()));
       }
       restore(context, request, plan, heartbeat);
     }
@@ -150,7 +155,11 @@ public final class ClusterRestoreJob implements DataJobHandler {
     if (!request.allowPartial()) {
       throw SourceChoice.refused(
           "%s could not be loaded exactly. The others are kept. Remove the cause and repeat the command, or add --allow-partial.%s"
-              .formatted(Figures.count(problems, "table"), state(context).canStartOver() ? " To use an earlier source instead, add --start-over." : ""));
+              .formatted(
+                  Figures.count(problems, "table"),
+                  state(context).canStartOver()
+                      ? " To use an earlier source instead, add --start-over."
+                      : ""));
     }
   }
 
@@ -207,7 +216,9 @@ public final class ClusterRestoreJob implements DataJobHandler {
   /** Returns the earlier jobs whose tables a request deletes. */
   private static List<String> discardedJobs(ClusterImage image, RestoreRequest request) {
     var state = ClusterBackupRecords.restore(image);
-    return request.startOver() && state != null && state.canStartOver() ? state.jobIds() : List.of();
+    return request.startOver() && state != null && state.canStartOver()
+        ? state.jobIds()
+        : List.of();
   }
 
   private static ClusterRestore state(JobContext context) {
@@ -219,17 +230,18 @@ public final class ClusterRestoreJob implements DataJobHandler {
   }
 
   private static void update(JobContext context, UnaryOperator<ClusterRestore> edit)
-throws IOException, InterruptedException {
+      throws IOException, InterruptedException {
     var basis = context.services().image();
     PropertyBatches.applyAtomically(
-        context.services(),
-        List.of(ClusterBackupRecords.put(basis, edit.apply(state(context)))));
+        context.services(), List.of(ClusterBackupRecords.put(basis, edit.apply(state(context)))));
   }
 
   private static void requireEmpty(Metadata metadata, List<String> discardedJobs) {
     var image = metadata.image();
     String found =
-        image.tables().values().stream().anyMatch(table -> !TableRestores.isRestored(image, table, discardedJobs)) ? "tables"
+        image.tables().values().stream()
+                .anyMatch(table -> !TableRestores.isRestored(image, table, discardedJobs))
+            ? "tables"
             : !metadata.triggers().isEmpty()
                 ? "triggers"
                 : IdentityChanges.hasOwnIdentities(image)

@@ -1,13 +1,9 @@
 package dev.stator.control.data.clusterrestore;
 
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import dev.stator.proto.pitr.PitrProperties;
-import dev.stator.model.pitr.Damage;
-import dev.stator.archive.store.MissingObjectException;
-import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
+import dev.stator.archive.file.CorruptObjectException;
+import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.datajob.DataServices;
@@ -19,11 +15,15 @@ import dev.stator.control.data.pitr.chain.ManifestChain;
 import dev.stator.control.data.pitr.chain.StoreClock;
 import dev.stator.control.data.pitr.chain.StoredDamage;
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.pitr.Damage;
 import dev.stator.model.pitr.Integrity;
 import dev.stator.model.pitr.Window;
+import dev.stator.proto.pitr.PitrProperties;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the point-in-time archives of one cluster from the object store alone. Thread-safe. */
@@ -37,7 +37,8 @@ final class SourceArchives {
    *
    * @param damageAtEnd names the object that the times after the last window need, or is empty
    */
-  record Archive(ArchiveLayout layout, List<Window> windows, ArchiveKey key, long bytes, String damageAtEnd) {
+  record Archive(
+      ArchiveLayout layout, List<Window> windows, ArchiveKey key, long bytes, String damageAtEnd) {
     long latestMillis() {
       return windows.getLast().toMillis();
     }
@@ -66,7 +67,9 @@ final class SourceArchives {
       return null;
     }
     var known = PitrProperties.find(services.image(), layout.tableKey(), layout.archiveId());
-    var integrity = StoredDamage.merge(store, layout, tip, known == null ? Integrity.UNKNOWN : known.integrity());
+    var integrity =
+        StoredDamage.merge(
+            store, layout, tip, known == null ? Integrity.UNKNOWN : known.integrity());
     var windows = integrity.intact(tip.windows());
     if (windows.isEmpty()) {
       return null;
@@ -81,7 +84,10 @@ final class SourceArchives {
             .findFirst()
             .orElseThrow();
     return new Archive(
-        layout, windows, span.key(), span.bases().getLast().bytes(),
+        layout,
+        windows,
+        span.key(),
+        span.bases().getLast().bytes(),
         Stream.concat(stateDamage.stream(), later).findFirst().orElse(""));
   }
 
@@ -101,7 +107,8 @@ final class SourceArchives {
   }
 
   /** Falls back to the last intact state of a damaged chain, and adds the reason to a list. */
-  private ManifestChain.@Nullable Tip tip(ArchiveLayout layout, List<String> damage) throws IOException {
+  private ManifestChain.@Nullable Tip tip(ArchiveLayout layout, List<String> damage)
+      throws IOException {
     var locator = Locator.find(store, layout.locator());
     var last = locator == null ? null : locator.last();
     var indexed = heads.get(layout.archiveId());

@@ -1,12 +1,10 @@
 package dev.stator.control.data.clusterrestore;
 
-import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
-import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.archive.file.CorruptObjectException;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import dev.stator.archive.task.DataJobException;
+import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
+import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.clusterbackup.RestoreRequest;
 import dev.stator.runtime.text.Figures;
 import java.io.IOException;
@@ -14,7 +12,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which cluster and which backup a restore reads. It never guesses between clusters. */
 record SourceChoice(ClusterObjects objects, ClusterBackupChecks checks, String ownClusterId) {
@@ -51,7 +51,8 @@ record SourceChoice(ClusterObjects objects, ClusterBackupChecks checks, String o
       throw refused(
           skipped.isEmpty()
               ? "The cluster " + clusterId + " has no cluster backup. Use --time instead."
-              : "The cluster %s has no intact backup. %s %s".formatted(clusterId, skipped.getFirst(), DAMAGE_ADVICE));
+              : "The cluster %s has no intact backup. %s %s"
+                  .formatted(clusterId, skipped.getFirst(), DAMAGE_ADVICE));
     }
     skipped.forEach(problem -> notes.add("A newer backup was skipped. " + problem));
     return new RestoreRequest.Source(clusterId, backup.id(), 0);
@@ -69,8 +70,8 @@ record SourceChoice(ClusterObjects objects, ClusterBackupChecks checks, String o
             .formatted(backup.id(), Instant.ofEpochSecond(backup.createdMillis() / 1_000));
   }
 
-  private @Nullable ClusterBackup newest(String clusterId, Predicate<ClusterBackup> wanted, List<String> damaged)
-      throws IOException {
+  private @Nullable ClusterBackup newest(
+      String clusterId, Predicate<ClusterBackup> wanted, List<String> damaged) throws IOException {
     for (String id : objects.ids(clusterId).reversed()) {
       try {
         var manifest = objects.find(id);

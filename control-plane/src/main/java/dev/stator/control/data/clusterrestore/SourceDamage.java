@@ -1,17 +1,18 @@
 package dev.stator.control.data.clusterrestore;
-import dev.stator.control.data.datajob.JobContext;
-import dev.stator.control.data.datajob.DataServices;
-import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
-import dev.stator.control.data.pitr.ArchiveVerifier;
-import dev.stator.control.data.verification.DamageAfterFailure;
+
 import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.archive.task.DataJobException;
+import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
+import dev.stator.control.data.datajob.DataServices;
+import dev.stator.control.data.datajob.JobContext;
+import dev.stator.control.data.pitr.ArchiveVerifier;
+import dev.stator.control.data.verification.DamageAfterFailure;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records the damage on which the load of a table has failed, so that no later plan relies on the
@@ -50,7 +51,8 @@ final class SourceDamage {
         var verifier = new ArchiveVerifier(services);
         var archive = verifier.find(layout.tableKey(), layout.archiveId());
         if (archive != null) {
-          verifier.verify(archive, DamageAfterFailure.filesNamedIn(services, problem), /* complete= */ false);
+          verifier.verify(
+              archive, DamageAfterFailure.filesNamedIn(services, problem), /* complete= */ false);
         }
       }
     } catch (ObjectStoreException | DataJobException e) {

@@ -1,9 +1,9 @@
 package dev.stator.control.data.clusterrestore;
 
-import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.clusterbackup.MetadataPages;
 import dev.stator.control.data.pitr.chain.ArchiveLayout;
+import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.clusterbackup.RestoreReport;
 import dev.stator.model.clusterbackup.RestoreRequest;
 import java.util.List;
@@ -30,12 +30,14 @@ record SourcePlan(
    */
   record TableSource(
       String tableKey,
-      String backupId, ClusterObjects.@Nullable StoredTable copy,
+      String backupId,
+      ClusterObjects.@Nullable StoredTable copy,
       @Nullable ArchiveLayout archive,
       long millis,
       long bytes) {
     static TableSource of(String tableKey, ClusterBackup backup, ClusterObjects.StoredTable copy) {
-      return new TableSource(tableKey, backup.id(), copy, null, backup.createdMillis(), copy.bytes());
+      return new TableSource(
+          tableKey, backup.id(), copy, null, backup.createdMillis(), copy.bytes());
     }
 
     static TableSource of(String tableKey, SourceArchives.Archive archive, long millis) {

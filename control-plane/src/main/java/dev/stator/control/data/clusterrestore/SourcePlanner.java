@@ -1,10 +1,9 @@
 package dev.stator.control.data.clusterrestore;
 
-import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
-import java.util.stream.Stream;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStoreException;
+import dev.stator.control.data.clusterbackup.ClusterBackupChecks;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.clusterbackup.MetadataHistory;
 import dev.stator.control.data.clusterbackup.MetadataPages;
@@ -28,13 +27,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the metadata and each table's items for a source. It changes nothing but the records of damage. Whatever cannot be
- * restored exactly becomes a problem of the report, which the operator must accept.
+ * Finds the metadata and each table's items for a source. It changes nothing but the records of
+ * damage. Whatever cannot be restored exactly becomes a problem of the report, which the operator
+ * must accept.
  */
 final class SourcePlanner {
   private static final Logger LOG = LoggerFactory.getLogger(SourcePlanner.class);
@@ -50,9 +51,9 @@ final class SourcePlanner {
   private final DataServices services;
   private final RestoreRequest request;
   private final ClusterObjects objects;
- private final ClusterBackupChecks checks;
- private final SourceChoice choice;
- private final List<String> notes = new ArrayList<>();
+  private final ClusterBackupChecks checks;
+  private final SourceChoice choice;
+  private final List<String> notes = new ArrayList<>();
   private final List<SourcePlan.TableSource> tables = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
@@ -61,8 +62,8 @@ final class SourcePlanner {
     this.services = context.services();
     this.request = request;
     this.objects = new ClusterObjects(services.stores().archive());
- this.checks = new ClusterBackupChecks(services);
- this.choice = new SourceChoice(objects, checks, services.image().clusterId());
+    this.checks = new ClusterBackupChecks(services);
+    this.choice = new SourceChoice(objects, checks, services.image().clusterId());
   }
 
   /**
@@ -168,10 +169,13 @@ final class SourcePlanner {
                         : unreadable.getOrDefault(
                             table.key(), "It has no intact point-in-time archive.")));
           } else if (archive.latestUpTo(millis) == millis) {
-            tables.add(
-                SourcePlan.TableSource.of(table.key(), archive, millis));
+            tables.add(SourcePlan.TableSource.of(table.key(), archive, millis));
             if (latest && !archive.damageAtEnd().isEmpty()) {
-              notes.add("Later times of " + table.key() + " cannot be restored. " + archive.damageAtEnd());
+              notes.add(
+                  "Later times of "
+                      + table.key()
+                      + " cannot be restored. "
+                      + archive.damageAtEnd());
             }
           } else {
             behind.add(
@@ -259,8 +263,7 @@ final class SourcePlanner {
       var best = copies.get(table.tableKey());
       var archive = table.archive();
       if (archive != null && archive.latestUpTo(millis) > (best == null ? 0 : best.millis())) {
-        best =
-            SourcePlan.TableSource.of(table.tableKey(), archive, archive.latestUpTo(millis));
+        best = SourcePlan.TableSource.of(table.tableKey(), archive, archive.latestUpTo(millis));
       }
       if (best == null) {
         leaveOut(table.tableKey(), table.reason());
@@ -288,15 +291,16 @@ final class SourcePlanner {
     for (int i = 0; i < ids.size() && found.size() < behind.size(); i++) {
       try {
         var manifest = objects.find(ids.get(i));
-        if (manifest != null && manifest.backup().createdMillis() <= millis && !checks.current(manifest.backup()).damaged()) {
+        if (manifest != null
+            && manifest.backup().createdMillis() <= millis
+            && !checks.current(manifest.backup()).damaged()) {
           var copies = objects.tables(manifest, services.keys());
           for (var table : behind) {
             var copy = copies.get(table.tableUuid());
             if (copy != null && copy.isCopied() && keys.problem(copy.key()).isEmpty()) {
               found.putIfAbsent(
                   table.tableKey(),
-                  SourcePlan.TableSource.of(
-                      table.tableKey(), manifest.backup(), copy));
+                  SourcePlan.TableSource.of(table.tableKey(), manifest.backup(), copy));
             }
           }
         }

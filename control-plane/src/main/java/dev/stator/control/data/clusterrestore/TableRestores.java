@@ -1,9 +1,9 @@
 package dev.stator.control.data.clusterrestore;
 
-import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
+import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.clusterbackup.SavedMetadata;
 import dev.stator.control.data.clusterbackup.TableTally;
@@ -40,7 +40,10 @@ import org.slf4j.LoggerFactory;
  */
 final class TableRestores {
   private static final Logger LOG = LoggerFactory.getLogger(TableRestores.class);
-  /** Small tables mostly wait for the control plane, which applies concurrent changes in batches. */
+
+  /**
+   * Small tables mostly wait for the control plane, which applies concurrent changes in batches.
+   */
   private static final int PARALLEL_TABLES = 32;
 
   private static final int PARALLEL_LARGE_TABLES = 8;
@@ -58,7 +61,7 @@ final class TableRestores {
   private final SavedMetadata metadata;
   private final List<String> jobIds;
   private final SourceArchives archives;
- private final SourceDamage damage;
+  private final SourceDamage damage;
   private final Semaphore planning = new Semaphore(PARALLEL_PLANS, /* fair= */ true);
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
   private final Set<String> inexact = ConcurrentHashMap.newKeySet();
@@ -84,7 +87,7 @@ final class TableRestores {
     this.metadata = metadata;
     this.jobIds = jobIds;
     this.archives = archives;
- this.damage = new SourceDamage(context);
+    this.damage = new SourceDamage(context);
   }
 
   /** Deletes the tables that earlier jobs have created, and waits until they are gone. */
@@ -103,7 +106,11 @@ final class TableRestores {
               table = services.image().tables().get(key)) {
             // The AbandonedLoadReconciler deletes a table that is still being created.
             if (table.status() == TableRecord.Status.ACTIVE) {
-              services.reconcile().propose(new MetadataCommand.DeleteTable(key, table.revision(), table.schema().tableId()));
+              services
+                  .reconcile()
+                  .propose(
+                      new MetadataCommand.DeleteTable(
+                          key, table.revision(), table.schema().tableId()));
             }
             services.map().await(next -> !next.tables().containsKey(key), Duration.ofSeconds(1));
           }
@@ -114,11 +121,13 @@ final class TableRestores {
   Outcome run(List<SourcePlan.TableSource> tables) throws IOException, InterruptedException {
     var tally = new TableTally(context, "load", tables.size());
     // The size of an archive is that of its base, so its changes can make it large.
-    Predicate<SourcePlan.TableSource> isSmall = table -> table.archive() == null && table.bytes() <= SMALL_TABLE_BYTES_MAX;
+    Predicate<SourcePlan.TableSource> isSmall =
+        table -> table.archive() == null && table.bytes() <= SMALL_TABLE_BYTES_MAX;
     var small = tables.stream().filter(isSmall).toList();
     var large = tables.stream().filter(isSmall.negate()).toList();
     Parallel.<IOException>run(small.size(), PARALLEL_TABLES, i -> restore(small.get(i), tally));
-    Parallel.<IOException>run(large.size(), PARALLEL_LARGE_TABLES, i -> restore(large.get(i), tally));
+    Parallel.<IOException>run(
+        large.size(), PARALLEL_LARGE_TABLES, i -> restore(large.get(i), tally));
     return new Outcome(
         List.copyOf(failures.values()),
         inexact.stream()
@@ -153,7 +162,8 @@ final class TableRestores {
       failures.put(source.tableKey(), source.tableKey() + " is left out. " + failure.message());
       if (ofTable != null) {
         new TableLoads(ofTable).abort();
-        ofTable = null; }
+        ofTable = null;
+      }
       damage.record(source, FileVerifier.damageIn(failure));
     }
     var progress = ofTable == null ? JobProgress.NONE : ofTable.progress();

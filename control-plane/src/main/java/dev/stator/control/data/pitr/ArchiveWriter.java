@@ -127,7 +127,10 @@ final class ArchiveWriter {
     return writer;
   }
 
-  /** After damage, gives up the times that cannot be recovered, so that the table is protected again. */
+  /**
+   * After damage, gives up the times that cannot be recovered, so that the table is protected
+   * again.
+   */
   private static ManifestChain openChain(
       PitrCluster cluster, PitrArchive archive, @Nullable ChainHead known)
       throws IOException, InterruptedException {
@@ -142,9 +145,13 @@ final class ArchiveWriter {
           new Damage(new Window(1, 1), e.getMessage(), cluster.time().latestMillis(), Damage.LOST);
       ArchiveRecords.update(cluster, archive, each -> each.with(each.integrity().plus(hold)));
       var published = archive.stored(PitrProperties.watermarkMillis(cluster.image()));
-      var chain = ManifestChain.openDamaged(cluster.store(), layout, known, initial, cluster.keys(), published);
+      var chain =
+          ManifestChain.openDamaged(
+              cluster.store(), layout, known, initial, cluster.keys(), published);
       var kept = chain.tip().windows();
-      if (chain.tip().state().openSpan() == null && !published.isEmpty() && (kept.isEmpty() || kept.getLast().toMillis() < published.getLast().toMillis())) {
+      if (chain.tip().state().openSpan() == null
+          && !published.isEmpty()
+          && (kept.isEmpty() || kept.getLast().toMillis() < published.getLast().toMillis())) {
         var period =
             new Window(
                 kept.isEmpty() ? published.getFirst().fromMillis() : kept.getLast().toMillis() + 1,

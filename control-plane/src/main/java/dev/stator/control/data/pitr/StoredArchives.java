@@ -126,8 +126,10 @@ final class StoredArchives {
     if (tip == null || tip.windows().isEmpty()) {
       return null;
     }
-    var integrity = StoredDamage.merge(store, layout, tip, known == null ? Integrity.UNKNOWN : known.integrity());
-return new PitrArchive(
+    var integrity =
+        StoredDamage.merge(
+            store, layout, tip, known == null ? Integrity.UNKNOWN : known.integrity());
+    return new PitrArchive(
             layout.archiveId(),
             layout.clusterId(),
             tip.state().table(),

@@ -66,7 +66,8 @@ final class BackupDiscovery {
     unlisted = failed;
     if (before.clusterVersion() >= BackupSettings.VERIFY_SINCE_VERSION) {
       var marked = new HashSet<>(objects.markers().ids());
-      BackupRecords.withStatus(map.get(), BackupRecord.Status.DAMAGED).forEach(backup -> marked.add(backup.id()));
+      BackupRecords.withStatus(map.get(), BackupRecord.Status.DAMAGED)
+          .forEach(backup -> marked.add(backup.id()));
       marked.retainAll(stored);
       for (String id : marked) {
         exchangeDamage(id);

@@ -1,12 +1,12 @@
 package dev.stator.control.data.tablebackup;
 
-import dev.stator.archive.task.TaskFailures;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.tablebackup.VerifyFiles;
+import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.settings.BackupSettings;
@@ -100,7 +100,8 @@ public final class BackupVerifier {
               : current.damaged(problem, now);
       if (properties.change(List.of(BackupRecords.put(image, changed)))) {
         if (problem != null) {
-          LOG.error("Backup {} is damaged. {}", backup.arn(), problem); }
+          LOG.error("Backup {} is damaged. {}", backup.arn(), problem);
+        }
         if (backup.clusterId().equals(image.clusterId())) {
           publish(changed);
         }
@@ -114,7 +115,10 @@ public final class BackupVerifier {
     try {
       objects.markers().publish(backup.id(), backup.check());
     } catch (IOException e) {
-      LOG.warn("The damage marker of backup {} was not updated: {}", backup.arn(), TaskFailures.describe(e));
+      LOG.warn(
+          "The damage marker of backup {} was not updated: {}",
+          backup.arn(),
+          TaskFailures.describe(e));
     }
   }
 }

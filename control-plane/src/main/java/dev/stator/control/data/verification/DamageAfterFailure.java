@@ -62,7 +62,7 @@ public final class DamageAfterFailure implements DataJobHandler {
   private static void check(DataServices services, DataJob job, String problem)
       throws IOException, InterruptedException {
     var files = filesNamedIn(services, problem);
-var backup = backup(services.image(), job);
+    var backup = backup(services.image(), job);
     if (backup != null && backup.type() == BackupRecord.Type.USER) {
       new BackupVerifier(services).verify(backup, files, /* complete= */ false);
       return;
@@ -76,7 +76,8 @@ var backup = backup(services.image(), job);
   public static FileVerifier filesNamedIn(DataServices services, String problem) {
     return new FileVerifier(
         (_, all) -> all.only(file -> problem.contains(file.name())),
-        (_, task) -> services.tasks().runAnywhere(VerifyFiles.TASK, task, DataTaskClient.Listener.NONE),
+        (_, task) ->
+            services.tasks().runAnywhere(VerifyFiles.TASK, task, DataTaskClient.Listener.NONE),
         1);
   }
 

@@ -6,7 +6,6 @@ import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.cluster.IndexProperties;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.scaling.ScalableResource;
 import dev.stator.model.settings.ScalingSettings;

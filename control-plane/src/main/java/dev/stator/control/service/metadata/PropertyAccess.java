@@ -1,15 +1,15 @@
 package dev.stator.control.service.metadata;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.datajob.DataJob;
-import org.jspecify.annotations.Nullable;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.PropertyPattern.Writer;
+import dev.stator.model.datajob.DataJob;
 import dev.stator.runtime.grpc.RpcCaller;
 import dev.stator.runtime.security.ProcessRole;
 import io.grpc.Status;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that the caller of an RPC is a writer of the properties, as their family declares. */
 final class PropertyAccess {
@@ -34,7 +34,7 @@ final class PropertyAccess {
   }
 
   static boolean allows(ProcessRole role, PropertyChange change, ClusterImage image) {
- var writer = PropertyFamily.writerOf(change.key());
+    var writer = PropertyFamily.writerOf(change.key());
     return switch (role) {
       case ADMIN -> writer != Writer.CONTROL_PLANE;
       case ROUTER -> writer == Writer.ROUTER && !changesAdminJob(change, image);

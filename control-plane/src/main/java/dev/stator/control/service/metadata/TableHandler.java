@@ -76,7 +76,9 @@ final class TableHandler {
   private static List<PropertyChange> absoluteProperties(NewTable table) {
     return table.properties().entrySet().stream()
         .filter(each -> each.getKey().startsWith(ClusterProperties.ABSOLUTE))
-        .map(each -> PropertyChange.put(each.getKey().substring(ClusterProperties.ABSOLUTE.length()), each.getValue()))
+        .map(each ->
+            PropertyChange.put(
+                each.getKey().substring(ClusterProperties.ABSOLUTE.length()), each.getValue()))
         .toList();
   }
 

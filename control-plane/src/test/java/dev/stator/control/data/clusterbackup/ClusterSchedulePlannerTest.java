@@ -1,6 +1,5 @@
 package dev.stator.control.data.clusterbackup;
 
-import dev.stator.model.tablebackup.BackupRecord;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -16,6 +15,7 @@ import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.clusterbackup.RestoreRequest;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.tablebackup.BackupArn;
+import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.BackupSchedules;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
@@ -157,7 +157,17 @@ class ClusterSchedulePlannerTest {
 
   private static ClusterBackup backup(String id, String clusterId, long millis, int failedTables) {
     return new ClusterBackup(
-        id, clusterId, "nightly", millis, 10_000, 1L << 40, 1L << 50, failedTables, "", false, BackupRecord.Check.NONE);
+        id,
+        clusterId,
+        "nightly",
+        millis,
+        10_000,
+        1L << 40,
+        1L << 50,
+        failedTables,
+        "",
+        false,
+        BackupRecord.Check.NONE);
   }
 
   private void plan(long millis) {

@@ -117,7 +117,8 @@ class ArchiveVerifierTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aNewLeaderOffersAllTimesAfterTheLossOfTheStateThatAddedTheBase(boolean corrupt) throws Exception {
+  void aNewLeaderOffersAllTimesAfterTheLossOfTheStateThatAddedTheBase(boolean corrupt)
+      throws Exception {
     damage(stateManifest(), corrupt);
     pitr.failOver();
     for (int i = 0; i < 3; i++) {
@@ -158,7 +159,7 @@ class ArchiveVerifierTest {
     pitr.cluster.set(PitrSettings.key(table), new PitrSettings(archive().id(), 7).encode());
     pitr.rounds(1);
     long lost = pitr.writeAndRound(table);
- damage(earlier, true);
+    damage(earlier, true);
     damage(stateManifest(), true);
 
     pitr.failOver();

@@ -144,7 +144,7 @@ public final class BackupObjects {
   public void delete(BackupRecord backup) throws IOException {
     store.delete(manifestName(backup.id()));
     markers().delete(backup.id());
- store.deleteAll(dataPrefix(backup));
+    store.deleteAll(dataPrefix(backup));
   }
 
   /**

@@ -1,7 +1,8 @@
 package dev.stator.archive.tablebackup;
-import dev.stator.archive.store.ObjectStore;
-import dev.stator.archive.file.ManifestFiles;
+
 import dev.stator.archive.file.CorruptObjectException;
+import dev.stator.archive.file.ManifestFiles;
+import dev.stator.archive.store.ObjectStore;
 import dev.stator.model.tablebackup.BackupRecord.Check;
 import java.io.IOException;
 import java.util.Set;

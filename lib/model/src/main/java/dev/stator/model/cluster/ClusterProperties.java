@@ -1,7 +1,7 @@
 package dev.stator.model.cluster;
 
-import java.util.SortedSet;
 import java.util.NavigableMap;
+import java.util.SortedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -14,7 +14,8 @@ import org.pcollections.TreePMap;
  */
 public final class ClusterProperties {
   public static final ClusterProperties EMPTY =
-      new ClusterProperties(TreePMap.empty(), 0, new long[PropertyFamily.values().length], TableKeyIndex.EMPTY);
+      new ClusterProperties(
+          TreePMap.empty(), 0, new long[PropertyFamily.values().length], TableKeyIndex.EMPTY);
 
   /** The first cluster version that has properties. */
   public static final int SINCE_VERSION = 2;
@@ -36,7 +37,11 @@ public final class ClusterProperties {
 
   private final TableKeyIndex tableKeys;
 
-  private ClusterProperties(TreePMap<String, String> values, long heapBytes, long[] familyBytes, TableKeyIndex tableKeys) {
+  private ClusterProperties(
+      TreePMap<String, String> values,
+      long heapBytes,
+      long[] familyBytes,
+      TableKeyIndex tableKeys) {
     this.tableKeys = tableKeys;
     this.familyBytes = familyBytes;
     this.values = values;
@@ -128,7 +133,10 @@ public final class ClusterProperties {
       byFamily[index(family)] += growth;
     }
     return new ClusterProperties(
-        value == null ? values.minus(key) : values.plus(key, value), heapBytes + growth, byFamily, tableKeys.with(key, family, value != null));
+        value == null ? values.minus(key) : values.plus(key, value),
+        heapBytes + growth,
+        byFamily,
+        tableKeys.with(key, family, value != null));
   }
 
   public long heapBytes() {

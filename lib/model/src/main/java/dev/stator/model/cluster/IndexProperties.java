@@ -1,9 +1,8 @@
 package dev.stator.model.cluster;
 
-import java.util.TreeMap;
 import dev.stator.model.table.IndexSchema;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +50,8 @@ public final class IndexProperties {
         .filter(key -> {
           var table = ClusterProperties.tableOf(image, key);
           return table != null
-              && table.schema().globalIndexes().stream().noneMatch(index -> key.startsWith(key(table, index, "")));
+              && table.schema().globalIndexes().stream()
+                  .noneMatch(index -> key.startsWith(key(table, index, "")));
         })
         .toList();
   }

@@ -1,8 +1,9 @@
 package dev.stator.model.cluster;
-import org.pcollections.TreePSet;
-import org.pcollections.TreePMap;
+
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * The keys of the tables' properties by family. Immutable.
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ofIndexes the keys that belong to global indexes, of any family
  */
-record TableKeyIndex(TreePMap<PropertyFamily, TreePSet<String>> byFamily, TreePSet<String> ofIndexes) {
+record TableKeyIndex(
+    TreePMap<PropertyFamily, TreePSet<String>> byFamily, TreePSet<String> ofIndexes) {
   static final TableKeyIndex EMPTY = new TableKeyIndex(TreePMap.empty(), TreePSet.empty());
 
   TreePSet<String> of(PropertyFamily family) {

@@ -49,10 +49,10 @@ public record ClusterBackup(
   }
 
   public ClusterBackup with(BackupRecord.Check result) {
- return with(deleting, result);
-}
+    return with(deleting, result);
+  }
 
-public String key() {
+  public String key() {
     return PREFIX + id;
   }
 
@@ -61,11 +61,11 @@ public String key() {
   }
 
   public ClusterBackup markedDeleting() {
- return with(true, check);
-}
+    return with(true, check);
+  }
 
-private ClusterBackup with(boolean deleting, BackupRecord.Check check) {
-return new ClusterBackup(
+  private ClusterBackup with(boolean deleting, BackupRecord.Check check) {
+    return new ClusterBackup(
         id,
         clusterId,
         schedule,
@@ -74,6 +74,8 @@ return new ClusterBackup(
         items,
         bytes,
         failedTables,
-        firstFailure, deleting, check);
+        firstFailure,
+        deleting,
+        check);
   }
 }

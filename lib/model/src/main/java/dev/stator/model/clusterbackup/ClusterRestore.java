@@ -54,7 +54,10 @@ public record ClusterRestore(
     return new ClusterRestore(request, jobIds, next, source);
   }
 
-  /** Whether a restore from another source may delete this one's tables. It has changed nothing else. */
+  /**
+   * Whether a restore from another source may delete this one's tables. It has changed nothing
+   * else.
+   */
   public boolean canStartOver() {
     return phase == Phase.LOADING;
   }

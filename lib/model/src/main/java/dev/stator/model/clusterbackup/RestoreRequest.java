@@ -7,7 +7,8 @@ package dev.stator.model.clusterbackup;
  * @param allowPartial whether tables that cannot reach the source's time may be older or missing
  * @param startOver whether to delete the tables of a restore that has stopped while loading
  */
-public record RestoreRequest(Source source, boolean drill, boolean allowPartial, boolean dryRun, boolean startOver) {
+public record RestoreRequest(
+    Source source, boolean drill, boolean allowPartial, boolean dryRun, boolean startOver) {
   /** The ID that stands for the newest backup. */
   public static final String LATEST_BACKUP = "latest";
 

@@ -1,8 +1,8 @@
 package dev.stator.model.pitr;
 
-import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.TableRecord;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +36,6 @@ public record PitrSettings(String archiveId, int recoveryDays) {
   /** Returns the tables that have PITR enabled. */
   public static List<TableRecord> tables(ClusterImage image) {
     return image.propertySet().tableKeys(PropertyFamily.PITR).stream()
-        
         .map(key -> ClusterProperties.tableOf(image, key))
         .filter(Objects::nonNull)
         .toList();

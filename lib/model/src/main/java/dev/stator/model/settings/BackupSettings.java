@@ -56,7 +56,13 @@ public final class BackupSettings {
           "Rounds of point-in-time recovery whose change files are merged together.");
 
   public static final List<ClusterSetting<?>> ALL =
-      List.of(CPU_PERCENT, DISCOVERY_INTERVAL, LEADER_TIMEOUT, VERIFY_INTERVAL, VERIFY_RATE, MERGE_ROUNDS);
+      List.of(
+          CPU_PERCENT,
+          DISCOVERY_INTERVAL,
+          LEADER_TIMEOUT,
+          VERIFY_INTERVAL,
+          VERIFY_RATE,
+          MERGE_ROUNDS);
 
   private BackupSettings() {}
 }

@@ -1,5 +1,7 @@
 package dev.stator.model.cluster;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package dev.stator.router.delivery.kinesis;
 
-import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.cluster.TableRecord;
 import java.util.List;
 import java.util.UUID;

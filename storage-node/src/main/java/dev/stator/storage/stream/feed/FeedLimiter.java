@@ -154,7 +154,8 @@ public final class FeedLimiter implements FeatureService {
     for (var consumer : FeedRows.consumers(replica.state().reader().store())) {
       var key = consumer.key();
       if (map.version() > 0
-          && (abandoned.computeIfAbsent(key.name(), name -> BackupRequests.isAbandonedConsumer(map, name, now))
+          && (abandoned.computeIfAbsent(
+                  key.name(), name -> BackupRequests.isAbandonedConsumer(map, name, now))
               || isLeftOverFromDrop(consumer, map, now))) {
         var remove = LogCommand.of(new FeedCommand.RemoveConsumer(key.tableId(), key.name()));
         var _ = replica.partition().log().proposeBackground(CommandCodec.encode(remove).toArray());

@@ -70,7 +70,8 @@ public final class ClusterRestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--start-over",
-      description = "Delete the tables of a restore that has failed or was cancelled, and use this source instead.")
+      description =
+          "Delete the tables of a restore that has failed or was cancelled, and use this source instead.")
   private boolean startOver;
 
   @Option(names = "--dry-run", description = "Check the source and the keys, and show the plan.")

@@ -23,7 +23,9 @@ public final class IndexPropertyReconciler implements Reconciler {
     if (image.version() != checkedVersion) {
       checkedVersion = image.version();
       removals =
-          Stream.concat(IndexProperties.orphans(image).stream(), ResourcePolicyKeys.orphans(image).stream())
+          Stream.concat(
+                  IndexProperties.orphans(image).stream(),
+                  ResourcePolicyKeys.orphans(image).stream())
               .limit(KEYS_PER_COMMAND_MAX)
               .map(PropertyChange::remove)
               .toList();

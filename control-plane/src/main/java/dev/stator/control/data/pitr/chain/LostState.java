@@ -1,15 +1,16 @@
 package dev.stator.control.data.pitr.chain;
-import dev.stator.archive.store.ObjectStore;
-import dev.stator.archive.store.ObjectStoreException;
+
+import dev.stator.archive.cut.Base;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.ManifestFiles;
-import dev.stator.archive.cut.Base;
-import dev.stator.model.pitr.Window;
+import dev.stator.archive.store.ObjectStore;
+import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.control.data.pitr.chain.ManifestChain.Tip;
+import dev.stator.model.pitr.Window;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers the times after a manifest with a state that is missing or corrupt.
@@ -30,7 +31,8 @@ record LostState(ObjectStore store, ArchiveLayout layout, ArchiveKeys keys) {
    * @param known the archive's entry in the head index
    * @param last the number of the last manifest
    */
-  @Nullable Tip recover(Tip intact, ChainHead known, long last, Window published) throws IOException {
+  @Nullable Tip recover(Tip intact, ChainHead known, long last, Window published)
+      throws IOException {
     try {
       var before = intact.head();
       long lost = before.sequence() + 1;
@@ -51,7 +53,8 @@ record LostState(ObjectStore store, ArchiveLayout layout, ArchiveKeys keys) {
       LOG.warn("Replaced the missing or corrupt object {}", store.describe(layout.manifest(lost)));
       return new Tip(head.closedAt(published.toMillis()), state.closedAt(published.toMillis()));
     } catch (ObjectStoreException e) {
-      LOG.warn("The last state of archive {} was not recovered: {}", layout.archiveId(), e.getMessage());
+      LOG.warn(
+          "The last state of archive {} was not recovered: {}", layout.archiveId(), e.getMessage());
       return null;
     }
   }
@@ -72,19 +75,30 @@ record LostState(ObjectStore store, ArchiveLayout layout, ArchiveKeys keys) {
     if (state.copying() == 0 || intact.windows().stream().anyMatch(published::overlaps)) {
       return null;
     }
-    var base = ManifestFiles.read(store, layout.base(state.copying()), Base.class, keys.open(span.key()));
+    var base =
+        ManifestFiles.read(store, layout.base(state.copying()), Base.class, keys.open(span.key()));
     return base.latestAsOf() > Cuts.versionAt(published.fromMillis())
         ? null
-        : state.withBase(new Span.StoredBase(state.copying(), published.fromMillis(), base.rows(), base.bytes()));
+        : state.withBase(
+            new Span.StoredBase(
+                state.copying(), published.fromMillis(), base.rows(), base.bytes()));
   }
 
   private void relink(ChainHead before, String id) throws IOException {
     long sequence = before.sequence() + 1;
     var head =
         new ChainHead(
-            sequence, id, sequence, before.closedMillis(), before.logBytes(), before.logFiles(),
-            before.clockResets(), before.mark(), before.checkedFrom());
-    ManifestFiles.write(store, layout.manifest(sequence), new Manifest(head, before.id(), "", null));
+            sequence,
+            id,
+            sequence,
+            before.closedMillis(),
+            before.logBytes(),
+            before.logFiles(),
+            before.clockResets(),
+            before.mark(),
+            before.checkedFrom());
+    ManifestFiles.write(
+        store, layout.manifest(sequence), new Manifest(head, before.id(), "", null));
   }
 
   private Manifest read(long sequence) throws IOException {

@@ -68,17 +68,27 @@ public final class ManifestChain {
 
   /**
    * Continues a chain whose latest state cannot be read. It appends the last intact state, closed
-   * where that state was replaced or where {@link LostState} ends it. The caller must start a new span.
+   * where that state was replaced or where {@link LostState} ends it. The caller must start a new
+   * span.
    *
    * @param published the windows that the map has offered
    */
   public static ManifestChain openDamaged(
-      ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known, ArchiveState initial, ArchiveKeys keys, List<Window> published)
+      ObjectStore store,
+      ArchiveLayout layout,
+      @Nullable ChainHead known,
+      ArchiveState initial,
+      ArchiveKeys keys,
+      List<Window> published)
       throws IOException {
     long last = lastSequence(store, layout, known);
     var intact = lastIntact(store, layout, last);
-    if (intact != null && known != null && intact.head().sequence() < last && !published.isEmpty()) {
-      var recovered = new LostState(store, layout, keys).recover(intact, known, last, published.getLast());
+    if (intact != null
+        && known != null
+        && intact.head().sequence() < last
+        && !published.isEmpty()) {
+      var recovered =
+          new LostState(store, layout, keys).recover(intact, known, last, published.getLast());
       if (recovered != null) {
         return continueAfter(store, layout, last, recovered);
       }
@@ -93,8 +103,8 @@ public final class ManifestChain {
     return continueAfter(store, layout, last, new Tip(latest, state));
   }
 
-  private static ManifestChain continueAfter(ObjectStore store, ArchiveLayout layout, long last, Tip tip)
-      throws IOException {
+  private static ManifestChain continueAfter(
+      ObjectStore store, ArchiveLayout layout, long last, Tip tip) throws IOException {
     var latest = tip.head();
     var chain = new ManifestChain(store, layout, tip);
     var next =
@@ -113,8 +123,8 @@ public final class ManifestChain {
   }
 
   /** Returns the latest manifest that can be read together with its state, or null. */
-  public static @Nullable Tip lastIntact(ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known)
-      throws IOException {
+  public static @Nullable Tip lastIntact(
+      ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known) throws IOException {
     return lastIntact(store, layout, lastSequence(store, layout, known));
   }
 
@@ -171,7 +181,9 @@ public final class ManifestChain {
         : ManifestFiles.read(store, layout.manifest(last), Manifest.class).head();
   }
 
-  private static long lastSequence(ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known) throws IOException { var last = new AtomicLong(known == null ? 0 : known.sequence());
+  private static long lastSequence(
+      ObjectStore store, ArchiveLayout layout, @Nullable ChainHead known) throws IOException {
+    var last = new AtomicLong(known == null ? 0 : known.sequence());
     store.forEach(
         layout.log(),
         object ->

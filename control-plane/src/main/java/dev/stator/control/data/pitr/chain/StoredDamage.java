@@ -1,10 +1,10 @@
 package dev.stator.control.data.pitr.chain;
 
-import dev.stator.model.pitr.Integrity;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.model.pitr.Damage;
+import dev.stator.model.pitr.Integrity;
 import java.io.IOException;
 import java.util.List;
 
@@ -20,8 +20,11 @@ public record StoredDamage(List<Damage> damage) {
     }
   }
 
-  /** Adds the stored periods to what this cluster knows, unless it has verified the archive since. */
-  public static Integrity merge(ObjectStore store, ArchiveLayout layout, ManifestChain.Tip tip, Integrity known)
+  /**
+   * Adds the stored periods to what this cluster knows, unless it has verified the archive since.
+   */
+  public static Integrity merge(
+      ObjectStore store, ArchiveLayout layout, ManifestChain.Tip tip, Integrity known)
       throws IOException {
     var windows = tip.windows();
     var integrity = known;

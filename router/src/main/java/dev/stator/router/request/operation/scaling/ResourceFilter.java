@@ -1,7 +1,6 @@
 package dev.stator.router.request.operation.scaling;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.cluster.IndexProperties;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.proto.scaling.StoredScaling;
