@@ -1,6 +1,6 @@
 package dev.stator.api.clusterbackup;
 
-import static dev.stator.api.clusterbackup.RestoreSourcesTest.create;
+import static dev.stator.api.clusterbackup.RestoreSourcesTest.createTable;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.items;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.put;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.refused;
@@ -36,8 +36,8 @@ class LeaderlessPartitionTest {
     String complete;
     try (var site = Site.of(cluster)) {
       var client = site.client();
-      create(client, "lost", false);
-      create(client, "kept", false);
+      createTable(client, "lost", false);
+      createTable(client, "kept", false);
       var majority = separate(client);
       complete = backUpDuringWrites(site);
 

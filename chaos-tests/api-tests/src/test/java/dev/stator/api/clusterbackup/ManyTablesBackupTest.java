@@ -1,6 +1,6 @@
 package dev.stator.api.clusterbackup;
 
-import static dev.stator.api.clusterbackup.RestoreSourcesTest.create;
+import static dev.stator.api.clusterbackup.RestoreSourcesTest.createTable;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,7 +35,7 @@ class ManyTablesBackupTest {
           TABLES,
           CLIENTS,
           i -> {
-            create(client, name(i), false);
+            createTable(client, name(i), false);
             put(client, name(i), name(i));
           });
       start = report("Creation", start);

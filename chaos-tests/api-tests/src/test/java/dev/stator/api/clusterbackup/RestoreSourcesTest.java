@@ -39,7 +39,7 @@ class RestoreSourcesTest {
       target.client().command(2, "cluster", "restore", "--backup=latest");
       refused(target, "no cluster backup", "--backup=latest", "--drill");
       for (String table : List.of("archived", "deleted", "plain")) {
-        create(client, table, !table.equals("plain"));
+        createTable(client, table, !table.equals("plain"));
         put(client, table, "early");
       }
       client.command(
@@ -55,14 +55,14 @@ class RestoreSourcesTest {
           });
       client.command(0, "backup", "schedule", "remove", "often");
       client.await("no backup runs", () -> DataJob.active(production.image()).isEmpty());
-      create(client, "unsaved", false);
+      createTable(client, "unsaved", false);
       for (String table : List.of("archived", "deleted", "plain")) {
         put(client, table, "late");
       }
       var time = production.awaitArchived();
       put(client, "archived", "too late");
       client.call("DeleteTable", "{`TableName`:`deleted`}");
-      create(client, "later", true);
+      createTable(client, "later", true);
       production.awaitArchived();
 
       String id = production.image().clusterId();
@@ -118,7 +118,7 @@ class RestoreSourcesTest {
       var client = killed.client();
       client.admin().settings().set("backup.cpu-percent", "1");
       for (int i = 10; i < 30; i++) {
-        create(client, "table" + i, false);
+        createTable(client, "table" + i, false);
         put(client, "table" + i, "before");
       }
       id =
@@ -167,7 +167,7 @@ class RestoreSourcesTest {
     try (var lost = start("lost")) {
       var client = lost.client();
       for (String table : List.of("first", "second")) {
-        create(client, table, true);
+        createTable(client, table, true);
         put(client, table, "early");
       }
       lost.awaitArchived();
@@ -292,7 +292,7 @@ class RestoreSourcesTest {
     return TestClient.expect(command, 1, message);
   }
 
-  static void create(TestClient client, String table, boolean archived) {
+  static void createTable(TestClient client, String table, boolean archived) {
     client.call(
         "CreateTable",
         "{`TableName`:`%s`,`BillingMode`:`PAY_PER_REQUEST`,`KeySchema`:[{`AttributeName`:`k`,`KeyType`:`HASH`}],`AttributeDefinitions`:[{`AttributeName`:`k`,`AttributeType`:`S`}]}"
