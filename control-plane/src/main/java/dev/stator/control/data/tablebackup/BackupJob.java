@@ -9,9 +9,12 @@ import dev.stator.control.data.datajob.DataJobHandler;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.JobContext;
 import dev.stator.coordination.tablebackup.BackupRequests;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.feed.FeedSubscription;
 import dev.stator.model.tablebackup.BackupRecord;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.proto.tablebackup.BackupRecords;
 import java.io.IOException;
 import java.util.List;
@@ -80,11 +83,25 @@ public final class BackupJob implements DataJobHandler {
     }
     var table = BackupCapture.sourceTable(services.image(), backup.table());
     var key = services.keys().create(table);
-    return new Start(
+    var subscription =
         new FeedRounds(services)
             .consumers()
-            .register(table, BackupRequests.consumerName(backup.id()), /* beforeImages= */ true),
-        key);
+            .register(table, BackupRequests.consumerName(backup.id()), /* beforeImages= */ true);
+    requireAllItems(services.image(), table);
+    return new Start(subscription, key);
+  }
+
+  /**
+   * Fails while a refill has left a global table without some of its items. Such a backup would
+   * count as complete, and displace a complete one. Call it after the registration, which waits for
+   * the refill.
+   */
+  public static void requireAllItems(ClusterImage image, TableRecord table) {
+    if (!CopyBack.ofTable(image.propertySet(), table).isEmpty()) {
+      throw new DataJobException(
+          "ItemsMissing",
+          "The table lacks items until its other regions have copied them back. See 'stator cluster status'.");
+    }
   }
 
   @Override
