@@ -79,6 +79,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   private final AtomicBoolean completed = new AtomicBoolean();
   private volatile int readAhead = READ_AHEAD;
   private volatile boolean callerIsDone;
+  private volatile boolean sendFailed;
 
   private ExchangeStream(
       ItemExchange node, MemoryAccount memory, ServerCallStreamObserver<ReplyBatch> replies) {
@@ -230,7 +231,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   /** Runs on one thread at a time, until the queue is empty. */
   private void sendQueued() {
     do {
-      while (!replies.isReady() && !replies.isCancelled()) {
+      while (!replies.isReady() && isOpen()) {
         LockSupport.parkNanos(READY_POLL_NANOS);
       }
       sendBatch();
@@ -248,11 +249,16 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
       bytes += next.bytes;
     }
     try {
-      if (!batch.isEmpty() && !replies.isCancelled()) {
+      if (!batch.isEmpty() && isOpen()) {
         replies.onNext(ReplyBatchCodec.toMessage(batch));
       }
     } catch (RuntimeException e) {
       LOG.debug("Replies were dropped because their stream has ended", e);
+    } catch (Error e) {
+      // For example, direct memory is exhausted. gRPC has ended the call, so the router retries.
+      // This can be a partition's apply thread, where the error would stop the replica.
+      sendFailed = true;
+      LOG.error("A router's stream was closed because replies could not be sent", e);
     }
     queuedBytes.addAndGet(-bytes);
     memory.release(bytes);
@@ -261,11 +267,12 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     completeWhenDone();
   }
 
+  private boolean isOpen() {
+    return !sendFailed && !replies.isCancelled();
+  }
+
   private void completeWhenDone() {
-    if (callerIsDone
-        && unanswered.get() == 0
-        && !replies.isCancelled()
-        && completed.compareAndSet(false, true)) {
+    if (callerIsDone && unanswered.get() == 0 && isOpen() && completed.compareAndSet(false, true)) {
       replies.onCompleted();
     }
   }

@@ -1,5 +1,6 @@
 package dev.stator.storage.service;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.Bytes;
@@ -19,6 +20,7 @@ import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -210,6 +212,75 @@ class ExchangeStreamTest {
             });
     assertEquals(List.of(new StorageReply.Unknown(null), DONE), replies);
     assertEquals(0, memory.usedBytes());
+  }
+
+  @Test
+  void anErrorWhileSendingDoesNotReachTheApplyThread() {
+    var first = new CompletableFuture<StorageReply>();
+    var second = new CompletableFuture<StorageReply>();
+    var stream =
+        ExchangeStream.open(
+            call -> call.partitionId() == 1 ? first : second, memory, new OutOfDirectMemory());
+    stream.onNext(
+        CallBatchCodec.toMessage(
+            List.of(
+                new NumberedCall(0, new StorageCall.Get(1, 1, Bytes.EMPTY, true)),
+                new NumberedCall(1, new StorageCall.Get(2, 1, Bytes.EMPTY, true)))));
+    stream.onCompleted();
+    var reply = new StorageReply.Found(ITEM.slice(0, 1_000), 1_000, 1);
+    assertDoesNotThrow(() -> FlushScope.run(() -> first.complete(reply)));
+    second.complete(reply);
+    Await.until("the replies are discarded", () -> memory.usedBytes() == 0);
+  }
+
+  /** Like gRPC, ends the call when it cannot allocate a message, and does not cancel it. */
+  private static final class OutOfDirectMemory extends ServerCallStreamObserver<ReplyBatch> {
+    private volatile boolean closed;
+
+    @Override
+    public void onNext(ReplyBatch batch) {
+      closed = true;
+      throw new InternalError("Cannot reserve direct buffer memory");
+    }
+
+    @Override
+    public boolean isReady() {
+      return !closed;
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
+
+    @Override
+    public void onCompleted() {
+      throw new IllegalStateException("call already closed");
+    }
+
+    @Override
+    public void onError(Throwable failure) {}
+
+    @Override
+    public void setOnCancelHandler(Runnable handler) {}
+
+    @Override
+    public void setOnReadyHandler(Runnable handler) {}
+
+    @Override
+    public void setCompression(String compression) {}
+
+    @Override
+    public void setMessageCompression(boolean enable) {}
+
+    @Override
+    public void disableAutoRequest() {}
+
+    @Override
+    public void disableAutoInboundFlowControl() {}
+
+    @Override
+    public void request(int count) {}
   }
 
   @Test
