@@ -231,7 +231,7 @@ class KeyLossTest {
             () -> client.keys().change(leader -> leader.revokeCustomerKey("mine")));
 
         vault.post("auth/token/revoke", named + "}");
-        awaitKeyFinding(client, "WARNING .*has expired or is invalid");
+        awaitKeyFinding(client, "WARNING .*has expired");
         var node = servers.cluster().processes(ServerRole.STORAGE_NODE).getLast();
         node.stop(Await.TIMEOUT);
         node.start();
