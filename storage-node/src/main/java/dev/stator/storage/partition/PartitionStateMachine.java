@@ -68,6 +68,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   private volatile boolean releasedBase;
   private volatile Supplier<DiskNotice> disk = () -> DiskNotice.NONE;
   private volatile KeylessReplay replay = KeylessReplay.NONE;
+  private volatile @Nullable StoredRange rangeAtClose;
   private @Nullable Bootstrap bootstrap;
   private final AtomicReference<@Nullable PartitionStore> preopened = new AtomicReference<>();
   private volatile @Nullable EntryApplier applier;
@@ -384,6 +385,12 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     return reader.range();
   }
 
+  /** Like {@link #range}, but still known after a failure has closed the store. */
+  public @Nullable StoredRange lastRange() {
+    var range = range();
+    return range != null ? range : rangeAtClose;
+  }
+
   /** Returns the voters of the last configuration entry, or null if there was none. */
   public @Nullable StoredVoters voters() {
     return voters;
@@ -442,6 +449,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
 
   @Override
   public void close() {
+    rangeAtClose = lastRange();
     var store = reader.release();
     verifications.cancelAll();
     closeFeatures();

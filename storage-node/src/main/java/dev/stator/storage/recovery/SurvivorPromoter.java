@@ -128,8 +128,9 @@ public final class SurvivorPromoter {
     }
     var status = replica.partition().log().status();
     var applied = replica.state().applied();
-    var range = replica.state().range();
     boolean keyLost = !status.alive() && stopped(partitionId, status.fault()) == Condition.KEY_LOST;
+    // Raft closes the store of a stopped replica, which can still be the survivor.
+    var range = keyLost ? replica.state().lastRange() : replica.state().range();
     GroupRecovery.LogEnd end;
     try {
       end = keyLost ? storedLogEnd(partitionId, applied) : logEnd(partitionId, applied);

@@ -302,6 +302,9 @@ class RevocationTest {
 
     assertThrows(
         KeyUnavailableException.class, () -> replica.apply(Commands.command(Commands.add("a", 1))));
+    replica.current().close();
+    assertNull(replica.current().range());
+    assertEquals(TestReplica.EVERYTHING, replica.current().lastRange(), "a recovery needs it");
     keys.restore(TABLE_KEY);
     replica.reopen();
     assertEquals(Commands.item("a", 901), replica.item("a"));
