@@ -7,6 +7,7 @@ import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.TlsFailures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
@@ -153,7 +154,7 @@ public final class PeerClient implements AutoCloseable {
   Connection openLane(String address) throws IOException {
     long started = System.nanoTime();
     var call = new Call(address, started, started + timeoutNanos, () -> {});
-    var connection = connect(call, new Socket());
+    var connection = connect(call, new Socket(Proxy.NO_PROXY));
     var request = new Connection.Frame(Lane.KIND, new byte[0]);
     var reply = exchange(connection, /* isNew= */ true, request, call);
     if (reply.kind != Lane.KIND) {

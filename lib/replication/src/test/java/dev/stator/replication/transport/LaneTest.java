@@ -15,13 +15,18 @@ import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +81,29 @@ class LaneTest {
       assertArrayEquals(new byte[] {9}, call.reply());
     }
     assertArrayEquals(HELLO, LaneCall.start(lane, ECHO, HELLO).reply());
+  }
+
+  @Test
+  void theProxySettingsOfTheJvmAreIgnored() {
+    var original = ProxySelector.getDefault();
+    var askedPorts = new CopyOnWriteArrayList<Integer>();
+    ProxySelector.setDefault(
+        new ProxySelector() {
+          @Override
+          public List<Proxy> select(URI uri) {
+            askedPorts.add(uri.getPort());
+            return original.select(uri);
+          }
+
+          @Override
+          public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
+        });
+    try {
+      assertArrayEquals(HELLO, LaneCall.start(LaneCall.open(client, address), ECHO, HELLO).reply());
+    } finally {
+      ProxySelector.setDefault(original);
+    }
+    assertFalse(askedPorts.contains(server.address().getPort()));
   }
 
   @Test

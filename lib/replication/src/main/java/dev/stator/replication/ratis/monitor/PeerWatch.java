@@ -6,6 +6,7 @@ import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.Proxy;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +104,7 @@ public final class PeerWatch implements AutoCloseable {
     private void run() {
       boolean wasThere = false;
       while (!closed && !stopped) {
-        try (var connection = new Socket()) {
+        try (var connection = new Socket(Proxy.NO_PROXY)) {
           socket = connection;
           connection.connect(HostResolver.SYSTEM.resolve(address), CONNECT_TIMEOUT_MILLIS);
           connectedNanos = System.nanoTime();
