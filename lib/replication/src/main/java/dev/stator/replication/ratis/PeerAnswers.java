@@ -50,6 +50,9 @@ import org.slf4j.LoggerFactory;
  * the same leader has overtaken. Ratis checks and appends in two steps, and forgets voter changes
  * that come after the entries it is sent.
  *
+ * <p>It ignores the voters in an outdated snapshot notification. Ratis adopts them even from a
+ * leader that it rejects.
+ *
  * <p>It acknowledges entries only once they are on disk. Ratis waits only for the entries that a
  * request adds, so entries that are resent while still being written would be acknowledged at once.
  * A crash would then leave them on fewer disks than the leader counted.
@@ -138,7 +141,16 @@ final class PeerAnswers implements PeerServer.Service {
           && firstInLog(latest.install) > firstInLog(request.getNotification())) {
         asked.setNotification(latest.install);
       }
-      var reply = server.installSnapshot(asked.build());
+      InstallSnapshotReplyProto reply;
+      synchronized (
+          division.getStateMachine() instanceof RatisStateMachine<?> own
+              ? own.log().configurationLock()
+              : latest) {
+        if (hasOutdatedVoters(division, request)) {
+          asked.clearLastRaftConfigurationLogEntryProto();
+        }
+        reply = server.installSnapshot(asked.build());
+      }
       if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
         latest.install =
             reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? asked.getNotification() : null;
@@ -147,6 +159,17 @@ final class PeerAnswers implements PeerServer.Service {
           ? HoldFields.withFetchProgress(reply, own.fetchProgress())
           : reply;
     }
+  }
+
+  /** Whether a notification is from a deposed leader, or its leader's voter change overtook it. */
+  private static boolean hasOutdatedVoters(
+      RaftServer.Division division, InstallSnapshotRequestProto request) {
+    long ownIndex = division.getRaftConf().getLogEntryIndex();
+    var own = ownIndex < 0 ? null : division.getRaftLog().getTermIndex(ownIndex);
+    return request.getLeaderTerm() < division.getInfo().getCurrentTerm()
+        || (own != null
+            && own.getTerm() == request.getLeaderTerm()
+            && ownIndex > request.getLastRaftConfigurationLogEntryProto().getIndex());
   }
 
   private static long firstInLog(NotificationProto notification) {

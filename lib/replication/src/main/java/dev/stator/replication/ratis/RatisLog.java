@@ -40,6 +40,7 @@ final class RatisLog implements EntryLog {
   private final FollowerNotices notices = new FollowerNotices();
   private final PeerGate peers = new PeerGate();
   private final FollowerAcks acks = new FollowerAcks();
+  private final Object configurationLock = new Object();
   private volatile RaftServer.@Nullable Division division;
 
   RatisLog(
@@ -57,6 +58,14 @@ final class RatisLog implements EntryLog {
     this.calls = calls;
     this.executor = executor;
     this.memory = memory;
+  }
+
+  /**
+   * Orders snapshot notifications and a forced configuration, because Ratis adopts a notification's
+   * voters outside the division's monitor.
+   */
+  Object configurationLock() {
+    return configurationLock;
   }
 
   FailoverElection failoverElection() {

@@ -82,7 +82,9 @@ final class RatisRecovery implements GroupRecovery {
     }
     // The first request ends any leadership or candidacy, so that the log no longer changes.
     long leaderTerm = Math.max(term, division.getInfo().getCurrentTerm() + 1);
-    var _ = append(log, leaderTerm, List.of());
+    synchronized (log.configurationLock()) {
+      var _ = append(log, leaderTerm, List.of());
+    }
 
     var last = log.lastPosition();
     if (last.index() < 0) {

@@ -25,6 +25,7 @@ import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -134,6 +135,35 @@ class AppendAnswerTest {
       assertThrows(IOException.class, () -> new PeerAnswers(follower).append(request.build()));
       assertEquals(0, follower.getDivision(group).getRaftLog().getNextIndex());
     }
+  }
+
+  @Test
+  void aLateSnapshotNotificationDoesNotReplaceNewerVoters() throws Exception {
+    try (var follower = follower()) {
+      var port = new PeerAnswers(follower);
+      var change = request(-1, 2).addEntries(voters(TERM, 2, "n1", "n2", "n4"));
+      assertEquals(AppendResult.SUCCESS, Futures.get(port.append(change.build())).getResult());
+
+      for (long term : new long[] {TERM - 1, TERM}) {
+        var late =
+            InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(change.getServerRequest())
+                .setLeaderTerm(term)
+                .setLastRaftConfigurationLogEntryProto(voters(term, 0, "n1", "n2", "n3"));
+        late.getNotificationBuilder()
+            .setFirstAvailableTermIndex(TermIndex.valueOf(term, 1).toProto());
+        Futures.get(port.answer(PeerCalls.INSTALL_SNAPSHOT, late.build().toByteArray()));
+        assertEquals(2, follower.getDivision(group).getRaftConf().getLogEntryIndex());
+      }
+    }
+  }
+
+  private static LogEntryProto voters(long term, long index, String... ids) throws Exception {
+    var entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index);
+    for (String id : ids) {
+      entry.getConfigurationEntryBuilder().addPeers(RatisCalls.peer(peer(id)).getRaftPeerProto());
+    }
+    return entry.build();
   }
 
   private CompletableFuture<AppendEntriesReplyProto> send(
