@@ -40,6 +40,7 @@ public final class ClusterBackupRecords {
     return ClusterProperties.withPrefix(image, ClusterBackup.PREFIX).values().stream()
         .filter(text -> text.contains("\"deleting\":true"))
         .map(text -> decode(text, ClusterBackup.class))
+        .filter(ClusterBackup::deleting)
         .toList();
   }
 

@@ -74,7 +74,8 @@ final class LeaderWait {
         requireRecent(own, own.sinceNanos());
       }
       for (var any : scan()) {
-        requireRecent(any, advancedNanos.get());
+        long advanced = advancedNanos.get();
+        requireRecent(any, any.sinceNanos() - advanced > 0 ? any.sinceNanos() : advanced);
       }
     };
   }

@@ -112,10 +112,10 @@ public final class ClusterBackupRequests {
     if (earlier != null && earlier.isHalfDone(image)) {
       if (request.startOver() ? !earlier.canStartOver() : !request.continues(earlier.request())) {
         throw refused(
-            "This cluster holds a part of another restore. Repeat that command, or "
+            "This cluster holds a part of another restore. Repeat that command"
                 + (earlier.canStartOver()
-                    ? "add --start-over to delete its tables"
-                    : "start again with an empty cluster"));
+                    ? ", or add --start-over to delete its tables"
+                    : " without --start-over, or start again with an empty cluster"));
       }
       // The earlier restore can still be continued until the job has accepted the new source.
       next = earlier.continuedBy(request.startOver() ? earlier.request() : request, job.id());
