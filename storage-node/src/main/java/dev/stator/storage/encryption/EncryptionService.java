@@ -160,7 +160,7 @@ public final class EncryptionService implements FeatureService, KeyUsers {
     } catch (StoreClosedException | ReplicaEmptyException | StoreException | IOException e) {
       LOG.debug("The keys in use are not known at the moment", e);
       var unknown = new UsageReport(codec, state);
-      unknown.addUnknown();
+      unknown.addUnreadableReplica();
       return unknown.build(plaintextRemains);
     }
   }
@@ -173,7 +173,7 @@ public final class EncryptionService implements FeatureService, KeyUsers {
   private void add(@Nullable OpenReplica replica, UsageReport report, Set<PartitionStore> stores)
       throws IOException {
     if (replica == null || !replica.partition().log().status().alive()) {
-      report.addUnknown();
+      report.addUnreadableReplica();
       return;
     }
     // Copies are checked first, because installing one makes it the store.

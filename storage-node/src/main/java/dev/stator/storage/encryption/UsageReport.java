@@ -27,6 +27,7 @@ final class UsageReport {
   private int replicas;
   private int plainReplicas;
   private boolean incomplete;
+  private boolean hasUnreadableReplica;
 
   UsageReport(EncryptingCodec codec, EncryptionState keys) {
     this.codec = codec;
@@ -34,9 +35,15 @@ final class UsageReport {
     this.retired = keys.retiredKeyIds();
   }
 
-  /** Adds files whose keys are not known, such as a snapshot or a replica that is not open. */
+  /** Adds files whose keys are not known, such as a snapshot. */
   void addUnknown() {
     incomplete = true;
+  }
+
+  /** Adds a replica that cannot be read. It may hold rows of any table under a retired key. */
+  void addUnreadableReplica() {
+    addUnknown();
+    hasUnreadableReplica = true;
   }
 
   /**
@@ -91,6 +98,12 @@ final class UsageReport {
         long done = share.pending ? Math.min(share.scannedRows, total - 1) : total;
         progress.merge(share.tableId, new KeyUsage.Progress(done, total), KeyUsage.Progress::plus);
       }
+    }
+    if (hasUnreadableReplica) {
+      keys.tables().values().stream()
+          .filter(table -> !table.dropped() && !table.ring().retired().isEmpty())
+          .forEach(table ->
+              progress.merge(table.tableId(), new KeyUsage.Progress(0, 1), KeyUsage.Progress::plus));
     }
     if (hasPlaintext() || (incomplete && unknownMayBePlain)) {
       progress.put(

@@ -124,6 +124,18 @@ class ReencryptionTest {
   }
 
   @Test
+  void aRotationIsNotCompleteWhileAReplicaCannotBeRead() {
+    var before = new UsageReport(codec, keys.state());
+    before.addUnreadableReplica();
+    assertEquals(Map.of(), before.build(false).reencrypting());
+
+    keys.rotate(TABLE);
+    var after = new UsageReport(codec, keys.state());
+    after.addUnreadableReplica();
+    assertEquals(Set.of(TABLE), after.build(false).reencrypting().keySet());
+  }
+
+  @Test
   void aRotatedKeyIsNeededUntilAPassHasFinished() throws Exception {
     try (var replica = replica("a", encrypted)) {
       fill(replica);
