@@ -62,10 +62,7 @@ public record RefillSource(LoadTarget table, Kind kind, long millis, String back
         image.propertySet().withPrefix(GlobalTable.PROPERTY_PREFIX).values().stream()
             .map(GlobalTableCodec::decode)
             .toList();
-    var clusterBackup =
-        ClusterBackupRecords.own(image).stream()
-            .max(Comparator.comparingLong(ClusterBackup::createdMillis))
-            .orElse(null);
+    var clusterBackups = ClusterBackupRecords.own(image);
     var sources = new ArrayList<RefillSource>();
     for (var table : image.tables().values()) {
       if (table.status() == TableRecord.Status.DELETING
@@ -75,6 +72,7 @@ public record RefillSource(LoadTarget table, Kind kind, long millis, String back
       if (hasOtherRegions(table, globalTables)) {
         sources.add(without(table, Kind.OTHER_REGIONS));
       } else {
+        var clusterBackup = newestWith(table, clusterBackups);
         var newest = newest(image, table, backups.get(table.tableUuid()), clusterBackup);
         sources.add(
             newest.usesArchive() && !refills.test(table.name())
@@ -102,6 +100,21 @@ public record RefillSource(LoadTarget table, Kind kind, long millis, String back
         && global.schemaIncarnation(self) == identity.incarnation();
   }
 
+  /**
+   * A backup that ran after the loss lacks the lost partition's tables. One that may lack the table
+   * is therefore the last choice.
+   */
+  private static @Nullable ClusterBackup newestWith(
+      TableRecord table, List<ClusterBackup> backups) {
+    return backups.stream()
+        .filter(each -> !each.damaged() && table.createdMillis() <= each.createdMillis())
+        .filter(each -> !each.failedUuids().contains(table.tableUuid()))
+        .max(
+            Comparator.comparing(ClusterBackup::listsAllFailures)
+                .thenComparingLong(ClusterBackup::createdMillis))
+        .orElse(null);
+  }
+
   private static RefillSource newest(
       ClusterImage image,
       TableRecord table,
@@ -120,7 +133,7 @@ public record RefillSource(LoadTarget table, Kind kind, long millis, String back
     if (backup != null) {
       candidates.add(new RefillSource(target, Kind.BACKUP, backup.createdMillis(), backup.id()));
     }
-    if (clusterBackup != null && table.createdMillis() <= clusterBackup.createdMillis()) {
+    if (clusterBackup != null) {
       candidates.add(
           new RefillSource(
               target, Kind.CLUSTER_BACKUP, clusterBackup.createdMillis(), clusterBackup.id()));

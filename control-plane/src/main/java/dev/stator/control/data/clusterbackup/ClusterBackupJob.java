@@ -195,10 +195,12 @@ public final class ClusterBackupJob implements DataJobHandler {
         new ClusterObjects.StoredTables(tables),
         services.keys().open(cut.metadata().key()));
     var failures = new ArrayList<String>();
+    var failedUuids = new ArrayList<String>();
     for (var table : cut.tables()) {
       var stored = Objects.requireNonNull(tables.get(table.tableUuid()));
       if (!stored.isCopied()) {
         failures.add(table.tableKey() + ": " + stored.failure());
+        failedUuids.add(table.tableUuid());
         LOG.warn(
             "The cluster backup {} lacks the table {}", context.job().id(), failures.getLast());
       }
@@ -219,6 +221,7 @@ public final class ClusterBackupJob implements DataJobHandler {
             tables.values().stream().mapToLong(ClusterObjects.StoredTable::bytes).sum(),
             failures.size(),
             failures.isEmpty() ? "" : failures.getFirst(),
+            failedUuids,
             false,
             BackupRecord.Check.NONE);
     return new ClusterObjects.Manifest(backup, cut.metadata(), name);

@@ -166,6 +166,7 @@ class ClusterSchedulePlannerTest {
         1L << 50,
         failedTables,
         "",
+        List.of(),
         false,
         BackupRecord.Check.NONE);
   }

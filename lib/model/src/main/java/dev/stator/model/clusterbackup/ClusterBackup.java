@@ -1,6 +1,7 @@
 package dev.stator.model.clusterbackup;
 
 import dev.stator.model.tablebackup.BackupRecord;
+import java.util.List;
 
 /**
  * A backup of all tables at one cut, with the cluster's metadata. The map holds only this summary;
@@ -12,6 +13,7 @@ import dev.stator.model.tablebackup.BackupRecord;
  * @param tables the number of tables whose items it has
  * @param failedTables the number of tables that could not be copied
  * @param firstFailure names one of those tables and the reason, or is empty
+ * @param failedUuids the UUIDs of the first of those tables
  * @param deleting whether its objects are being deleted
  * @param check what verifications have found
  */
@@ -25,6 +27,7 @@ public record ClusterBackup(
     long bytes,
     int failedTables,
     String firstFailure,
+    List<String> failedUuids,
     boolean deleting,
     BackupRecord.Check check) {
   /** Starts the property key of every cluster backup. */
@@ -37,15 +40,23 @@ public record ClusterBackup(
   public static final int RECORDS_MAX = 1_000;
 
   private static final int FAILURE_CHARS_MAX = 300;
+  private static final int FAILED_UUIDS_MAX = 8;
 
   public ClusterBackup {
     firstFailure = firstFailure.substring(0, Math.min(firstFailure.length(), FAILURE_CHARS_MAX));
+    failedUuids =
+        failedUuids == null ? List.of() : failedUuids.stream().limit(FAILED_UUIDS_MAX).toList();
     check = check == null ? BackupRecord.Check.NONE : check;
   }
 
   /** Whether an object is missing or corrupt. */
   public boolean damaged() {
     return check.hasProblem();
+  }
+
+  /** Whether {@link #failedUuids} has every table that could not be copied. */
+  public boolean listsAllFailures() {
+    return failedUuids.size() == failedTables;
   }
 
   public ClusterBackup with(BackupRecord.Check result) {
@@ -75,6 +86,7 @@ public record ClusterBackup(
         bytes,
         failedTables,
         firstFailure,
+        failedUuids,
         deleting,
         check);
   }
