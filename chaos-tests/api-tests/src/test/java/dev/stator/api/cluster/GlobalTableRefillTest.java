@@ -84,6 +84,7 @@ class GlobalTableRefillTest {
       assertTrue(refused.text().contains("accepts no writes to their keys"), refused.text());
       client.call("UpdateItem", UPDATE.formatted(kept.iterator().next()));
       TestClient.expect(client.stator("doctor"), 1, WAITING);
+      TestClient.expect(client.stator("cluster", "backup", "create"), 1, "The table lacks items");
       TestClient.expect(
           client.stator("cluster", "recover", "--all", "--timeout=0", "--json"),
           1,

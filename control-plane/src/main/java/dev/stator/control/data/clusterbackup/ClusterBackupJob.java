@@ -9,6 +9,7 @@ import dev.stator.control.data.capture.FeedRounds;
 import dev.stator.control.data.datajob.DataJobHandler;
 import dev.stator.control.data.datajob.JobContext;
 import dev.stator.control.data.pitr.chain.Cuts;
+import dev.stator.control.data.tablebackup.BackupJob;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.clusterbackup.ClusterBackup;
@@ -173,9 +174,12 @@ public final class ClusterBackupJob implements DataJobHandler {
               .consumers()
               .register(
                   table, BackupRequests.consumerName(context.job().id()), /* beforeImages= */ true);
+      BackupJob.requireAllItems(services.image(), table);
       registered.put(
           table.tableUuid(),
           new Registered(tableKey, table.tableUuid(), subscription.version(), key.key(), ""));
+    } catch (DataJobException e) {
+      registered.put(table.tableUuid(), Registered.failed(table, e.failure().message()));
     } catch (IOException e) {
       var current = LoadTarget.of(table).find(services.image());
       if (current != null && MetadataDiff.isSaved(current)) {
