@@ -103,7 +103,8 @@ final class UsageReport {
       keys.tables().values().stream()
           .filter(table -> !table.dropped() && !table.ring().retired().isEmpty())
           .forEach(table ->
-              progress.merge(table.tableId(), new KeyUsage.Progress(0, 1), KeyUsage.Progress::plus));
+              progress.merge(
+                  table.tableId(), new KeyUsage.Progress(0, 1), KeyUsage.Progress::plus));
     }
     if (hasPlaintext() || (incomplete && unknownMayBePlain)) {
       progress.put(
