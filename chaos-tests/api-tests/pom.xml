@@ -10,6 +10,10 @@
   <artifactId>api-tests</artifactId>
   <name>Stator api-tests</name>
   <description>Black-box tests of the built distribution: API, clients, commands and compatibility</description>
+  <properties>
+    <!-- The tags that the secure conformance run omits. ./build integration omits more. -->
+    <stator.test.secureExcludes>open-cluster</stator.test.secureExcludes>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
     <!-- Only for its lists of operations. -->
@@ -78,9 +82,9 @@
               <skip>${stator.test.oneLayout}</skip>
               <skipTests>${skipTests}</skipTests>
               <includes><include>**/conformance/**/*Test.java</include></includes>
-              <!-- The integration tier runs every conformance test in this layout, also those without @Slow. -->
+              <!-- The integration tier selects @Slow tests, but this execution also needs the untagged ones. -->
               <groups>any() | none()</groups>
-              <excludedGroups>open-cluster,${excludedGroups}</excludedGroups>
+              <excludedGroups>${stator.test.secureExcludes},${excludedGroups}</excludedGroups>
               <systemPropertyVariables>
                 <stator.test.splitNewTables>1</stator.test.splitNewTables>
                 <stator.test.secure>true</stator.test.secure>

@@ -29,6 +29,13 @@ class ChaosRunTest {
     run(60, "--split-new-tables", "4", "--secure");
   }
 
+  /** The first torn write cuts the power of all processes. */
+  @Test
+  void aPowerCutWithTornWritesLosesNothing() {
+    run(0, words("--faults torn-write --storage-nodes 3 --reshape none --load minimal"));
+  }
+
+  @Soak
   @Test
   void shortRunWithOverlappingDiskAndClockFaultsViolatesNothing() {
     run(
@@ -38,6 +45,7 @@ class ChaosRunTest {
                 + "--storage-nodes 3 --reshape none --load minimal"));
   }
 
+  @Soak
   @Test
   void aSkippedFsyncIsCaught() {
     run(0, "--planted-bug", "skipped-fsync", "--storage-nodes", "3");

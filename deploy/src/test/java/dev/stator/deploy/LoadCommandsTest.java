@@ -11,7 +11,7 @@ import dev.stator.client.operate.top.TopCommand;
 import dev.stator.deploy.local.LocalCluster;
 import dev.stator.deploy.local.LocalConfig;
 import dev.stator.testing.Await;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import io.prometheus.client.CollectorRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /** {@code bench}, {@code top} and {@code insights} against local mode. They print to System.out. */
-@Slow
+@Soak
 @Isolated
 class LoadCommandsTest {
   @TempDir Path data;

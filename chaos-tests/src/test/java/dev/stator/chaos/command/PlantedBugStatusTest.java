@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ThrowawayCluster;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
 /** {@code stator cluster status} on a real cluster whose nodes run with planted bugs. */
-@Slow
+@Soak
 @Timeout(120)
 class PlantedBugStatusTest {
   @Test

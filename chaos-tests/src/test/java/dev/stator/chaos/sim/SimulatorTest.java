@@ -130,7 +130,14 @@ class SimulatorTest {
     assertEquals(once.fingerprint(), again.fingerprint(), "seed " + seed);
   }
 
+  /** The sample that CI runs. */
+  @Test
+  void theLocalIndexCheckFindsItsBug() throws IOException {
+    aFeatureCheckFindsItsBug(Defect.LOCAL_INDEX_ROW_LEFT, "wrong local index");
+  }
+
   /** Each bug must be found by the check of its own feature, not by a side effect. */
+  @Soak
   @ParameterizedTest
   @CsvSource({
     "LATE_INDEX_ROWS_TAKEN, wrong global index",
@@ -141,7 +148,7 @@ class SimulatorTest {
     "RECORD_DOUBLED_AT_SPLIT, the stream has a duplicate"
   })
   void aFeatureCheckFindsItsBug(Defect defect, String message) throws IOException {
-    // Fixed seeds, so that the time in CI is bounded. Only even seeds have indexes and TTL.
+    // Fixed seeds, so that the time is bounded. Only even seeds have indexes and TTL.
     for (long seed = 0; seed < 200; seed += 2) {
       var violation = new Trial(seed, disk, defect).run();
       if (violation != null && violation.contains(message)) {

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.testing.Await;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.Prerequisites;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code stator experiment} as a user does, in a copy of the examples. */
-@Slow
+@Soak
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ExperimentTest {
   private static final Path EXAMPLES = Checkout.ROOT.resolve("deploy/examples/experiments");
@@ -94,7 +93,6 @@ class ExperimentTest {
     assertTrue(run("unprocessed-items", 0).at("/load/operations").asInt() > 40);
   }
 
-  @Soak
   @Test
   void leaderFailover() throws IOException {
     assertTrue(
@@ -102,19 +100,16 @@ class ExperimentTest {
             .containsAll(List.of("fault", "election", "recovery")));
   }
 
-  @Soak
   @Test
   void zoneOutage() throws IOException {
     assertTrue(run("zone-outage", 0).findValuesAsText("text").contains("kill zone A: c1, n1, r1"));
   }
 
-  @Soak
   @Test
   void scaleOut() throws IOException {
     assertTrue(eventKinds(run("scale-out", 0)).containsAll(List.of("split", "new-node")));
   }
 
-  @Soak
   @Test
   void regionOutage() throws IOException {
     assertEquals(
@@ -126,7 +121,6 @@ class ExperimentTest {
     return report.path("events").findValuesAsText("kind");
   }
 
-  @Soak
   @Test
   void aCommandOnAClusterMissesFaultsThatNeverReachIt() throws IOException {
     requireBoto3();
@@ -163,7 +157,6 @@ class ExperimentTest {
         missed);
   }
 
-  @Soak
   @Test
   void ctrlCLeavesNoProcessAndNoReport() throws IOException {
     Files.writeString(

@@ -95,6 +95,7 @@ class SecureCommandsTest {
     expect(1, wrong, "InvalidSignatureException");
   }
 
+  @Soak
   @Test
   void filesAreImportedAndExported(@TempDir Path folder) throws IOException {
     var file = Files.writeString(folder.resolve("in.csv"), "id,name\n1,Ann\n");

@@ -10,7 +10,6 @@ import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Prerequisites;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Secures an open {@code stator local} that has data, and uses it with the unmodified AWS CLI. */
-@Slow
+@Soak
 class SecureLocalTest {
   private static final String LOCAL = "exec stator local --port 0 --data \"it's data\"";
   private static final String GET =
@@ -61,7 +60,6 @@ class SecureLocalTest {
     }
   }
 
-  @Soak
   @Test
   void inMemoryKeysAreDeletedWithTheData() {
     Path keys;

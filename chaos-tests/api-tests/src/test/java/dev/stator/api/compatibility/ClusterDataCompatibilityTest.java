@@ -4,6 +4,7 @@ import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -11,8 +12,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Opens the recorded data directories of {@code stator cluster start}. */
 @Slow
 final class ClusterDataCompatibilityTest {
+  /** Outside the soak tier, only the releases that have no secure directory to open instead. */
   static List<String> clusterDirectories() throws IOException {
-    return Tier.choose(Fixtures.releases(), Fixtures.with("cluster.tar.xz"));
+    var withoutSecure = new ArrayList<>(Fixtures.releases());
+    withoutSecure.removeAll(LocalDataCompatibilityTest.secureDirectories());
+    return Tier.choose(withoutSecure, Fixtures.with("cluster.tar.xz"));
   }
 
   @ParameterizedTest

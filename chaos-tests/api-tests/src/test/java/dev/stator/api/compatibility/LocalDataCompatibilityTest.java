@@ -2,9 +2,7 @@ package dev.stator.api.compatibility;
 
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
-import dev.stator.testing.Tier;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,11 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Opens the recorded data directories of {@code stator local}. */
 @Slow
 final class LocalDataCompatibilityTest {
-  /** Outside the soak tier, only releases that have no secure directory. */
   static List<String> localDirectories() throws IOException {
-    var withoutSecure = new ArrayList<>(Fixtures.releases());
-    withoutSecure.removeAll(secureDirectories());
-    return Tier.choose(withoutSecure, Fixtures.with("local.tar.xz"));
+    return Fixtures.with("local.tar.xz");
   }
 
   static List<String> secureDirectories() throws IOException {
@@ -29,6 +24,7 @@ final class LocalDataCompatibilityTest {
     Fixtures.check("secure", release);
   }
 
+  @Soak
   @ParameterizedTest
   @MethodSource("localDirectories")
   void opensLocalDataDirectory(String release) {

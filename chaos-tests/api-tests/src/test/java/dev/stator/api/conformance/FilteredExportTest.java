@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.api.harness.Conformance;
 import dev.stator.api.harness.ExportFiles;
+import dev.stator.api.harness.OneLayout;
 import dev.stator.api.harness.RawAnswer;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.StoreDirectory;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.services.dynamodb.model.ExportStatus;
 
 /** Sends JSON, because the Java SDK lacks FilterSpecification. All exports are started at once. */
 @Conformance
+@OneLayout
 class FilteredExportTest {
   private static final String BUCKET = "filtered-export-test";
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.api.harness.Conformance;
+import dev.stator.api.harness.OneLayout;
 import dev.stator.api.harness.OpenClusterOnly;
 import dev.stator.api.harness.RawAnswer;
 import dev.stator.api.harness.RawClient;
@@ -160,6 +161,7 @@ class HttpTest {
   }
 
   @Test
+  @OneLayout
   void tooLargeABodyIsRefusedAndItsSenderGetsToKnow() {
     var spaces = " ".repeat(16 << 20);
     var answer = raw.call("ListTables", "{" + spaces + "}");

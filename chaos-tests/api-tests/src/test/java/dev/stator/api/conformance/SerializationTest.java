@@ -3,6 +3,7 @@ package dev.stator.api.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.api.harness.Conformance;
+import dev.stator.api.harness.OneLayout;
 import dev.stator.api.harness.RawClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * JSON that is none, or has another shape than the request; quotes are single here for legibility.
  */
 @Conformance
+@OneLayout
 class SerializationTest {
   private static final String PACKAGE = "com.amazonaws.dynamodb.v20120810.";
 

@@ -8,17 +8,16 @@ import dev.stator.api.differential.generator.TableShape;
 import dev.stator.api.harness.RawClient;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Seeds;
-import dev.stator.testing.Slow;
-import dev.stator.testing.Tier;
+import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares Stator with dynalite, an independent implementation of the DynamoDB API. */
-@Slow
+@Soak
 class DynaliteTest {
-  private static final int STEPS = Tier.choose(1_000, 6_000);
+  private static final int STEPS = 6_000;
   private static final List<KnownDifference> KNOWN =
       Stream.of(
               DynaliteErrorDifferences.WORDING,

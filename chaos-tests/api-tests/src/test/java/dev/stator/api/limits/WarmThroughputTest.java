@@ -7,12 +7,12 @@ import dev.stator.api.harness.RawRequest;
 import dev.stator.model.Bytes;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A request that names the on-demand default of 12,000 and 4,000 warm units gets partitions. */
-@Slow
+@Soak
 class WarmThroughputTest {
   private static final String WARM =
       "'WarmThroughput':{'ReadUnitsPerSecond':12000,'WriteUnitsPerSecond':4000}";

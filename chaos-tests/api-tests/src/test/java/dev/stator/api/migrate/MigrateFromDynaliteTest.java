@@ -7,7 +7,7 @@ import dev.stator.api.differential.Dynalite;
 import dev.stator.api.harness.Conformance;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** The scan and the comparison against an independent implementation, which has no streams. */
-@Slow
+@Soak
 @Conformance
 class MigrateFromDynaliteTest {
   @Test

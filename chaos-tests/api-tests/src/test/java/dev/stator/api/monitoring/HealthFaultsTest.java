@@ -18,7 +18,6 @@ import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Seeds;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Injects faults into real processes. Each finding must appear and clear in every output. */
+@Soak
 class HealthFaultsTest {
   private static final Expected STORE_GONE =
       new Expected("OBJECT_STORE", "FAILURE", "object store is unavailable");
@@ -100,7 +100,6 @@ class HealthFaultsTest {
   }
 
   @Test
-  @Slow
   void aDeadMemberFailsTheStatusAndALostObjectStoreOnlyWarns() throws IOException {
     start(List.of());
     var member = follower();
@@ -118,7 +117,6 @@ class HealthFaultsTest {
   }
 
   @Test
-  @Soak
   void everyFaultAppearsAndClears() throws IOException {
     var kinesis = closing.add(new Kinesalite());
     var flags = new ArrayList<>(kinesis.flags(temp));
@@ -152,7 +150,6 @@ class HealthFaultsTest {
 
   /** The table's partition is on n2, n3 and n4, and its index on n1, n2 and n3. */
   @Test
-  @Soak
   void aStalledIndexAndALargeStreamAppearAndClear() throws IOException {
     Prerequisites.program("unshare");
     Prerequisites.require("root".equals(System.getProperty("user.name")), "this test needs root");

@@ -28,6 +28,7 @@ class ClientsTest {
     endpoint = stator.endpoint().toString();
   }
 
+  @Soak
   @Test
   void awsCli() {
     Prerequisites.program("aws");

@@ -16,6 +16,7 @@ import dev.stator.storage.read.RowResult;
 import dev.stator.storage.row.RowFormat;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
 import java.io.IOException;
 import java.time.Duration;
@@ -114,6 +115,13 @@ class TransactionSimulationTest {
         TransactionSimulation.run(seed, TransactionBug.NONE));
   }
 
+  /** The sample that CI runs. */
+  @Test
+  void theBankCheckerFindsAPartialCommit() throws IOException {
+    aHistoryCheckerFindsThePlantedBug(TransactionBug.PARTIAL_COMMIT, "bank");
+  }
+
+  @Soak
   @ParameterizedTest
   @CsvSource({
     "PARTIAL_COMMIT, bank",

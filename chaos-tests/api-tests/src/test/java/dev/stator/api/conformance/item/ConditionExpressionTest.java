@@ -2,6 +2,7 @@ package dev.stator.api.conformance.item;
 
 import dev.stator.api.conformance.ItemCalls;
 import dev.stator.api.harness.Conformance;
+import dev.stator.api.harness.OneLayout;
 import dev.stator.api.harness.RawAnswer;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** ConditionExpression: what holds for an item, and what is refused in which words. */
 @Conformance
+@OneLayout
 class ConditionExpressionTest {
   private static final String ITEM =
       "{'pk':{'S':'item'},'n':{'N':'5'},'s':{'S':'hello'},'b':{'B':'AQI='},'t':{'BOOL':true},'z':{'NULL':true},"

@@ -2,6 +2,7 @@ package dev.stator.api.conformance.item;
 
 import dev.stator.api.conformance.ItemCalls;
 import dev.stator.api.harness.Conformance;
+import dev.stator.api.harness.OneLayout;
 import dev.stator.api.harness.RawAnswer;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** UpdateExpression: what it makes of an item, and what is refused in which words. */
 @Conformance
+@OneLayout
 class UpdateExpressionTest {
   private static final String ITEM =
       "{'pk':{'S':'item'},'n':{'N':'5'},'l':{'L':[{'N':'0'},{'N':'1'}]},'m':{'M':{'x':{'N':'1'}}},'ss':{'SS':['a']}}";

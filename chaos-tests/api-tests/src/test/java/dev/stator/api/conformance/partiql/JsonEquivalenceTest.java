@@ -9,6 +9,7 @@ import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.from
 
 import dev.stator.api.conformance.partiql.ClauseGenerator.Clause;
 import dev.stator.api.harness.Conformance;
+import dev.stator.api.harness.OneLayout;
 import dev.stator.api.harness.Tables;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Tier;
@@ -29,8 +30,9 @@ import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
 
 /** Generated statements have the same results and effects as the equivalent JSON requests. */
 @Conformance
+@OneLayout
 class JsonEquivalenceTest {
-  private static final int ROUNDS = Tier.choose(60, 5_000);
+  private static final int ROUNDS = Tier.choose(30, 5_000);
   private static final Map<ReturnValue, String> RETURNING =
       new TreeMap<>(
           Map.of(

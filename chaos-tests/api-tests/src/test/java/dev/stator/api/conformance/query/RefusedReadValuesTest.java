@@ -1,6 +1,7 @@
 package dev.stator.api.conformance.query;
 
 import dev.stator.api.harness.Conformance;
+import dev.stator.api.harness.OneLayout;
 import dev.stator.api.harness.RawClient;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * are refused before the table is looked for: there is none here.
  */
 @Conformance
+@OneLayout
 class RefusedReadValuesTest {
   private static final String INVALID = "One or more parameter values were invalid: ";
   private static final String START = "The provided starting key is invalid: ";
