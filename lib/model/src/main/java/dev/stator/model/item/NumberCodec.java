@@ -262,7 +262,7 @@ public final class NumberCodec {
     if (array[offset] == ZERO) {
       return 0;
     }
-    int flip = array[offset] == NEGATIVE ? 0xff : 0;
+    int flip = flip(array[offset]);
     int pairs = Math.min(length - 3, 9);
     long digits = 0;
     for (int i = 0; i < pairs; i++) {
@@ -271,12 +271,17 @@ public final class NumberCodec {
     int scale = ((array[offset + 1] ^ flip) & 0xff) - EXPONENT_BIAS - pairs;
     double magnitude =
         scale < 0 ? (double) digits / POWERS[-scale] : (double) digits * POWERS[scale];
-    return (float) (flip == 0 ? magnitude : -magnitude);
+    return Float.intBitsToFloat(Float.floatToRawIntBits((float) magnitude) | flip << 31);
+  }
+
+  /** Returns 0xff for NEGATIVE, otherwise 0. A branch on a vector's signs would be mispredicted. */
+  private static int flip(byte sign) {
+    return (~sign >> 7) & 0xff;
   }
 
   /** Whether {@link #toFloat} is finite. Numbers below 10^38 need no conversion. */
   public static boolean fitsFloat(byte[] array, int offset, int length) {
-    int flip = array[offset] == NEGATIVE ? 0xff : 0;
+    int flip = flip(array[offset]);
     return array[offset] == ZERO
         || ((array[offset + 1] ^ flip) & 0xff) - EXPONENT_BIAS <= 19
         || Float.isFinite(toFloat(array, offset, length));

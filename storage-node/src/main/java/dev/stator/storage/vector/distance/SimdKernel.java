@@ -1,8 +1,11 @@
 package dev.stator.storage.vector.distance;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.nio.ByteOrder;
 
 /**
  * The kernel that uses the JDK's Vector API. {@link Kernels} loads that module first.
@@ -13,9 +16,12 @@ import java.lang.invoke.MethodType;
 final class SimdKernel implements Kernel {
   static final int LANES;
 
+  private static final ValueLayout.OfFloat STORED_FLOAT =
+      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final Object ZERO;
   private static final float[] ZEROS;
   private static final MethodHandle LOAD;
+  private static final MethodHandle LOAD_STORED;
   private static final MethodHandle ADD;
   private static final MethodHandle SUBTRACT;
   private static final MethodHandle MULTIPLY;
@@ -38,6 +44,16 @@ final class SimdKernel implements Kernel {
       LOAD =
           MethodHandles.insertArguments(load, 0, species)
               .asType(MethodType.methodType(Object.class, float[].class, int.class));
+      var loadStored =
+          lookup.findStatic(
+              floats,
+              "fromMemorySegment",
+              MethodType.methodType(
+                  floats, speciesType, MemorySegment.class, long.class, ByteOrder.class));
+      LOAD_STORED =
+          MethodHandles.insertArguments(
+                  MethodHandles.insertArguments(loadStored, 3, STORED_FLOAT.order()), 0, species)
+              .asType(MethodType.methodType(Object.class, MemorySegment.class, long.class));
       ADD = binary(lookup, "add");
       SUBTRACT = binary(lookup, "sub");
       MULTIPLY = binary(lookup, "mul");
@@ -112,6 +128,54 @@ final class SimdKernel implements Kernel {
     }
     for (; i < left.length; i++) {
       float difference = left[i] - right[i];
+      sum += difference * difference;
+    }
+    return sum;
+  }
+
+  static float dotProduct(float[] left, MemorySegment file, long offset) {
+    int i = 0;
+    float sum;
+    try {
+      Object sums = (Object) LOAD.invokeExact(ZEROS, 0);
+      for (; i <= left.length - LANES; i += LANES) {
+        Object product =
+            (Object)
+                MULTIPLY.invokeExact(
+                    (Object) LOAD.invokeExact(left, i),
+                    (Object) LOAD_STORED.invokeExact(file, offset + (long) i * Float.BYTES));
+        sums = (Object) ADD.invokeExact(product, sums);
+      }
+      sum = (float) SUM.invokeExact(sums);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
+    for (; i < left.length; i++) {
+      sum += left[i] * file.get(STORED_FLOAT, offset + (long) i * Float.BYTES);
+    }
+    return sum;
+  }
+
+  static float squaredDistance(float[] left, MemorySegment file, long offset) {
+    int i = 0;
+    float sum;
+    try {
+      Object sums = (Object) LOAD.invokeExact(ZEROS, 0);
+      for (; i <= left.length - LANES; i += LANES) {
+        Object difference =
+            (Object)
+                SUBTRACT.invokeExact(
+                    (Object) LOAD.invokeExact(left, i),
+                    (Object) LOAD_STORED.invokeExact(file, offset + (long) i * Float.BYTES));
+        Object square = (Object) MULTIPLY.invokeExact(difference, difference);
+        sums = (Object) ADD.invokeExact(square, sums);
+      }
+      sum = (float) SUM.invokeExact(sums);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
+    for (; i < left.length; i++) {
+      float difference = left[i] - file.get(STORED_FLOAT, offset + (long) i * Float.BYTES);
       sum += difference * difference;
     }
     return sum;

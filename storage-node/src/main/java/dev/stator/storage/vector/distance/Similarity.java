@@ -1,6 +1,7 @@
 package dev.stator.storage.vector.distance;
 
 import dev.stator.model.table.DistanceFunction;
+import java.lang.foreign.MemorySegment;
 
 /** Ranks vectors in the same order as a {@link DistanceFunction}. Higher is better. */
 public enum Similarity {
@@ -61,5 +62,26 @@ public enum Similarity {
     return squares >= SQUARES_MIN && Float.isFinite(squares)
         ? (float) -Math.sqrt(squares)
         : -DistanceFunction.EUCLIDEAN.score(left, right);
+  }
+
+  /** Whether {@link #inPlace} can be used. Without SIMD, comparing a copy is faster. */
+  public static boolean comparesInPlace() {
+    return Kernels.BEST instanceof SimdKernel;
+  }
+
+  /**
+   * Compares a prepared vector with one in a mapped file. Returns NaN if the sum overflows or
+   * underflows, and the caller must use {@link #between}.
+   */
+  public float inPlace(float[] left, MemorySegment file, long offset) {
+    if (this == DOT_PRODUCT) {
+      float product = SimdKernel.dotProduct(left, file, offset);
+      return Float.isFinite(product) ? product : Float.NaN;
+    }
+    float squares = SimdKernel.squaredDistance(left, file, offset);
+    if (squares < SQUARES_MIN || !Float.isFinite(squares)) {
+      return Float.NaN;
+    }
+    return this == COSINE ? -squares : (float) -Math.sqrt(squares);
   }
 }

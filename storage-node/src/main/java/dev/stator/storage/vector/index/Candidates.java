@@ -29,7 +29,14 @@ public final class Candidates {
   /** The vectors that a graph search compares for each candidate that it keeps. An estimate. */
   private static final int COMPARISONS_PER_CANDIDATE = 20;
 
-  private static final int ENTRY_POINTS = 8;
+  private static final int ENTRY_POINTS = 4;
+
+  private static final int BATCH_ENTRIES = 16;
+  private static final int SHARE_MIN = 16;
+  private static final int DEVIATIONS = 3;
+
+  /** The entries of one segment that are searched. */
+  private record Part(int index, @Nullable FixedBitSet selected, int matching) {}
 
   private record Hit(float similarity, int segment, int doc) {}
 
@@ -52,58 +59,97 @@ public final class Candidates {
   }
 
   /**
-   * Adds the nearest entries of one segment.
+   * Searches all segments. Each graph is first asked for a share of the candidates that follows its
+   * size. One whose candidates all turn out to be among the best is asked again, for all.
    *
-   * @param selected the entries to search, or null for all live ones
+   * @param selections the entries to search in each segment, or null for all live ones
    */
-  void search(int index, @Nullable FixedBitSet selected) throws IOException {
-    var segment = segments.get(index);
-    int matching = selected == null ? segment.numDocs() : selected.cardinality();
-    if (matching == 0) {
-      return;
+  void search(List<@Nullable FixedBitSet> selections) throws IOException {
+    var parts = new ArrayList<Part>();
+    for (int i = 0; i < segments.size(); i++) {
+      var selected = selections.get(i);
+      int matching = selected == null ? segments.get(i).numDocs() : selected.cardinality();
+      if (matching > 0) {
+        eligible += matching;
+        parts.add(new Part(i, selected, matching));
+      }
     }
-    eligible += matching;
-    // Every document has a vector, so its number is also the vector's ordinal.
-    var scorer =
-        new SimilarityScorer.Comparison(
-            similarity, segment.getFloatVectorValues(Fields.VECTOR), target);
-    Bits accepted = selected == null ? segment.getLiveDocs() : selected;
-    if (prefersGraph(segment, matching) && searchGraph(index, scorer, accepted, matching)) {
-      return;
+    var worstFound = new float[parts.size()];
+    for (int i = 0; i < parts.size(); i++) {
+      worstFound[i] = search(parts.get(i), share(parts.get(i)));
     }
-    comparisons += matching;
-    var docs =
-        selected == null
-            ? DocIdSetIterator.all(segment.maxDoc())
-            : new BitSetIterator(selected, matching);
-    for (int doc = docs.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = docs.nextDoc()) {
-      if (accepted == null || accepted.get(doc)) {
-        offer(scorer.score(doc), index, doc);
+    for (int i = 0; i < parts.size(); i++) {
+      var part = parts.get(i);
+      if (share(part) < count && worstFound[i] > worstKept) {
+        best.removeIf(hit -> hit.segment == part.index);
+        worstKept = Float.NEGATIVE_INFINITY;
+        search(part, count);
       }
     }
   }
 
+  /** If entries are spread at random, a segment rarely has more of the best ones than this. */
+  private int share(Part part) {
+    double fraction = (double) part.matching / eligible;
+    double mean = count * fraction;
+    double share = mean + DEVIATIONS * Math.sqrt(mean * (1 - fraction));
+    return Math.min(count, Math.max(SHARE_MIN, (int) Math.ceil(share)));
+  }
+
+  /**
+   * Offers a segment's nearest entries. Returns the similarity of the worst that a graph search has
+   * found, or negative infinity if all entries were compared.
+   */
+  private float search(Part part, int wanted) throws IOException {
+    var segment = segments.get(part.index);
+    // Every document has a vector, so its number is also the vector's ordinal.
+    var scorer = new Comparison(similarity, segment.getFloatVectorValues(Fields.VECTOR), target);
+    Bits accepted = part.selected == null ? segment.getLiveDocs() : part.selected;
+    if (prefersGraph(segment, part.matching, wanted)) {
+      var graph = GraphFormat.graph(segment);
+      var collector = new TopKnnCollector(wanted, part.matching, entryPoints(graph, scorer));
+      HnswGraphSearcher.search(scorer, collector, graph, accepted);
+      comparisons += collector.visitedCount();
+      // Otherwise the search has found too little, or has cost more than an exact one.
+      if (!collector.earlyTerminated() && collector.numCollected() == wanted) {
+        var hits = collector.topDocs().scoreDocs;
+        for (var hit : hits) {
+          offer(hit.score, part.index, hit.doc);
+        }
+        return hits[wanted - 1].score;
+      }
+    }
+    compareAll(part, scorer, accepted);
+    return Float.NEGATIVE_INFINITY;
+  }
+
   /** A graph search also visits the entries that do not match, in proportion to their number. */
-  private boolean prefersGraph(SegmentReader segment, int matching) {
-    double expected = (double) COMPARISONS_PER_CANDIDATE * count * segment.maxDoc() / matching;
+  private static boolean prefersGraph(SegmentReader segment, int matching, int wanted) {
+    double expected = (double) COMPARISONS_PER_CANDIDATE * wanted * segment.maxDoc() / matching;
     return GraphFormat.hasGraph(segment.getSegmentInfo().info) && expected < matching;
   }
 
-  /** Returns false if the search finds too little, or costs more than an exact one. */
-  private boolean searchGraph(
-      int index, RandomVectorScorer scorer, @Nullable Bits accepted, int matching)
+  private void compareAll(Part part, Comparison scorer, @Nullable Bits accepted)
       throws IOException {
-    var graph = GraphFormat.graph(segments.get(index));
-    var collector = new TopKnnCollector(count, matching, entryPoints(graph, scorer));
-    HnswGraphSearcher.search(scorer, collector, graph, accepted);
-    comparisons += collector.visitedCount();
-    if (collector.earlyTerminated() || collector.numCollected() < count) {
-      return false;
+    comparisons += part.matching;
+    var docs =
+        part.selected == null
+            ? DocIdSetIterator.all(scorer.maxOrd())
+            : new BitSetIterator(part.selected, part.matching);
+    var batch = new int[BATCH_ENTRIES];
+    var scores = new float[BATCH_ENTRIES];
+    for (int doc = docs.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; ) {
+      int size = 0;
+      for (; size < batch.length && doc != DocIdSetIterator.NO_MORE_DOCS; doc = docs.nextDoc()) {
+        if (accepted == null || accepted.get(doc)) {
+          batch[size++] = doc;
+        }
+      }
+      scorer.bulkScore(batch, scores, size);
+      for (int i = 0; i < size; i++) {
+        offer(scores[i], part.index, batch[i]);
+      }
     }
-    for (var hit : collector.topDocs().scoreDocs) {
-      offer(hit.score, index, hit.doc);
-    }
-    return true;
   }
 
   /**

@@ -31,7 +31,7 @@ public final class GraphFormat extends KnnVectorsFormat {
   /** The most neighbours of a node in the upper levels. The lowest level has twice as many. */
   private static final int NEIGHBOURS_MAX = 16;
 
-  private static final int BUILD_CANDIDATES = 100;
+  private static final int BUILD_CANDIDATES = 64;
 
   private final FlatVectorsFormat vectors = new Lucene99FlatVectorsFormat(new SimilarityScorer());
 

@@ -20,6 +20,7 @@ import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 /** An index at one moment. Used by one thread, which must close it. */
@@ -52,11 +53,12 @@ public final class IndexSnapshot implements AutoCloseable {
   public Candidates nearest(
       float[] vector, int count, @Nullable Condition condition, @Nullable List<KeyRange> ranges)
       throws IOException {
-    var candidates = new Candidates(segments, definition, vector, count);
-    for (int i = 0; i < segments.size(); i++) {
-      var filter = new SegmentFilter(segments.get(i), definition);
-      candidates.search(i, filter.select(condition, ranges));
+    var selections = new ArrayList<@Nullable FixedBitSet>();
+    for (var segment : segments) {
+      selections.add(new SegmentFilter(segment, definition).select(condition, ranges));
     }
+    var candidates = new Candidates(segments, definition, vector, count);
+    candidates.search(selections);
     return candidates;
   }
 

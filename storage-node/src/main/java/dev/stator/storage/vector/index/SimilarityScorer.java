@@ -60,29 +60,4 @@ final class SimilarityScorer implements FlatVectorsScorer {
       VectorSimilarityFunction tag, KnnVectorValues values, byte[] target) {
     throw new UnsupportedOperationException("a vector index holds only floats");
   }
-
-  /** Compares one vector with those of a segment. Used by one thread. */
-  static final class Comparison
-      extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
-    private final Similarity similarity;
-    private final FloatVectorValues vectors;
-    private final float[] target;
-
-    Comparison(Similarity similarity, FloatVectorValues vectors, float[] target) {
-      super(vectors);
-      this.similarity = similarity;
-      this.vectors = vectors;
-      this.target = target;
-    }
-
-    @Override
-    public float score(int ordinal) throws IOException {
-      return similarity.between(target, vectors.vectorValue(ordinal));
-    }
-
-    @Override
-    public void setScoringOrdinal(int ordinal) throws IOException {
-      System.arraycopy(vectors.vectorValue(ordinal), 0, target, 0, target.length);
-    }
-  }
 }
