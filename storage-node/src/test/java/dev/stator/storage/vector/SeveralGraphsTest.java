@@ -33,7 +33,15 @@ class SeveralGraphsTest {
     var random = new Random(Seeds.get());
     var definition =
         new VectorIndex(
-            1, "near", "v", 2, DistanceFunction.EUCLIDEAN, IndexProjection.ALL, null, List.of(), false);
+            1,
+            "near",
+            "v",
+            2,
+            DistanceFunction.EUCLIDEAN,
+            IndexProjection.ALL,
+            null,
+            List.of(),
+            false);
     try (var files = IndexFiles.open(root, definition, null)) {
       for (int graph = 0; graph < GRAPHS; graph++) {
         for (int i = 0; i < ENTRIES; i++) {

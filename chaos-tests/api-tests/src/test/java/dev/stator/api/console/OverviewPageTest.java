@@ -24,7 +24,7 @@ class OverviewPageTest {
 
     assertThat(page.locator(".stats")).containsText("3 of 3");
     // The nodes report the disk of the machine that runs the test.
-    assertThat(page.locator("main")).containsText(Pattern.compile("Healthy|90% of its disk"));
+    assertThat(page.locator("main")).containsText(Pattern.compile("Healthy|Only .* are free"));
     assertThat(console.role(AriaRole.RADIO, "1 h")).isChecked();
     assertThat(page.locator("figure canvas")).hasCount(6);
     var request =
