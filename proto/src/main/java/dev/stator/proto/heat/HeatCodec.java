@@ -146,6 +146,7 @@ public final class HeatCodec {
         .setWriteUnits(rates.writeUnits())
         .setThrottledReads(rates.throttledReads())
         .setThrottledWrites(rates.throttledWrites())
+        .setSearchUnits(rates.searchUnits())
         .build();
   }
 
@@ -267,7 +268,8 @@ public final class HeatCodec {
         message.getReadUnits(),
         message.getWriteUnits(),
         message.getThrottledReads(),
-        message.getThrottledWrites());
+        message.getThrottledWrites(),
+        message.getSearchUnits());
   }
 
   private static SplitAdvice decode(SplitAdviceMessage message) {

@@ -3,6 +3,7 @@ package dev.stator.storage.heat;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.ItemOrder;
 import dev.stator.model.key.KeyFields;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.ItemWrite;
@@ -11,6 +12,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.PutItems;
 import dev.stator.proto.log.ReplicaCommand;
+import dev.stator.proto.vector.VectorSearch;
 import dev.stator.storage.read.PartitionReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,10 +125,23 @@ record Access(ItemOrder order, Bytes key, Shape shape) {
     }
     var index = table.globalIndex(read.index());
     var order = index == null ? ItemOrder.of(table) : ItemOrder.of(table, index);
-    var range = read.range();
+    return List.of(ofRange(order, read.range()));
+  }
+
+  /** Returns one access for each range of a vector search, or none if the table is unknown. */
+  static List<Access> ofSearch(VectorSearch search, PartitionReader reader) {
+    var table = reader.table(search.tableId());
+    if (table == null) {
+      return List.of();
+    }
+    var order = ItemOrder.of(table);
+    return search.ranges().stream().map(range -> ofRange(order, range)).toList();
+  }
+
+  private static Access ofRange(ItemOrder order, KeyRange range) {
     var collection = KeyFields.collection(order, range.start());
     boolean query =
         collection != null && range.equals(range.intersection(KeyFields.rangeOf(collection)));
-    return List.of(new Access(order, range.start(), query ? Shape.QUERY : Shape.SCAN));
+    return new Access(order, range.start(), query ? Shape.QUERY : Shape.SCAN);
   }
 }

@@ -13,13 +13,14 @@ final class CallCost {
 
   /**
    * Returns the cost of one of a call's accesses. A prepare has the whole cost of its transactional
-   * writes. Each of a read transaction's two rounds costs as much as a consistent read.
+   * writes. Each of a read transaction's two rounds costs as much as a consistent read. A vector search consumes no capacity, but counts as an eventually consistent read of the bytes that it examined.
    */
   static double units(StorageCall call, StorageReply reply, int access) {
     return switch (reply) {
       case StorageReply.Found found -> CapacityUnits.read(found.size(), !isEventualRead(call));
       case StorageReply.Ranged(var page) ->
           CapacityUnits.read(page.scannedBytes() + page.fetchedBytes(), !isEventualRead(call));
+      case StorageReply.Matched(var found) -> CapacityUnits.read(found.examinedBytes(), false);
       case StorageReply.Observed(var seen) -> CapacityUnits.read(seen.size(), true);
       case StorageReply.Written(Outcome.Each(var outcomes)) -> 2 * units(outcomes.get(access));
       case StorageReply.Written(var outcome) -> units(outcome);

@@ -79,7 +79,11 @@ final class HeatCalls implements CallHandler {
       return reply;
     }
     double units = CallCost.units(call, reply, 0);
-    if (units > 0) {
+    if (units > 0 && call instanceof StorageCall.SearchVectors(_, var search)) {
+      var accesses = Access.ofSearch(search, reader);
+      accesses.forEach(
+          access -> sampler.record(access, Sample.Kind.SEARCH, units / accesses.size()));
+    } else if (units > 0) {
       var kind =
           CallCost.isEventualRead(call) ? Sample.Kind.ANY_REPLICA_READ : kind(call, reply, 0);
       double weight = sampler.count(kind, units);

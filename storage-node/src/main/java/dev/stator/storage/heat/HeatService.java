@@ -250,7 +250,7 @@ public final class HeatService implements FeatureService, IndexLoad {
 
   private HeatRates totals(OpenReplica open) {
     var replica = tracked.get(open.partition().partitionId());
-    return replica == null ? HeatRates.ZERO : replica.sampler.totals();
+    return replica == null ? HeatRates.ZERO : replica.sampler.totals().withoutSearches();
   }
 
   @Override

@@ -7,21 +7,24 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Counts one partition's load exactly, and samples its keys. Throttled requests are sampled
- * separately, so that neither kind displaces the other. Thread-safe.
+ * Counts one partition's load exactly, and samples its keys. Throttled requests and vector searches are sampled
+ * separately, so that no kind displaces another. Thread-safe.
  */
 final class LoadSampler {
   private final DoubleAdder readUnits = new DoubleAdder();
   private final DoubleAdder writeUnits = new DoubleAdder();
   private final DoubleAdder throttledReads = new DoubleAdder();
   private final DoubleAdder throttledWrites = new DoubleAdder();
+  private final DoubleAdder searchUnits = new DoubleAdder();
   private final SampleBuffer accepted;
   private final SampleBuffer throttled;
+  private final SampleBuffer searches;
   private HeatRates drainedTotals = HeatRates.ZERO;
 
   LoadSampler(MemoryAccount memory, Supplier<RandomGenerator> random) {
     this.accepted = new SampleBuffer(memory, random);
     this.throttled = new SampleBuffer(memory, random);
+    this.searches = new SampleBuffer(memory, random);
   }
 
   /**
@@ -33,6 +36,7 @@ final class LoadSampler {
     var counter =
         switch (kind) {
           case READ, ANY_REPLICA_READ -> readUnits;
+          case SEARCH -> searchUnits;
           case INSERT, WRITE -> writeUnits;
           case THROTTLED_READ -> throttledReads;
           case THROTTLED_WRITE -> throttledWrites;
@@ -54,13 +58,16 @@ final class LoadSampler {
   }
 
   private SampleBuffer buffer(Sample.Kind kind) {
+    if (kind == Sample.Kind.SEARCH) {
+      return searches;
+    }
     return kind.throttled() ? throttled : accepted;
   }
 
   /** Returns the counts since the sampler was created. */
   HeatRates totals() {
     return new HeatRates(
-        readUnits.sum(), writeUnits.sum(), throttledReads.sum(), throttledWrites.sum());
+        readUnits.sum(), writeUnits.sum(), throttledReads.sum(), throttledWrites.sum()).plus(HeatRates.ofSearches(searchUnits.sum()));
   }
 
   /** Ends a window of this length. */
@@ -71,12 +78,14 @@ final class LoadSampler {
     return new LoadWindow(
         counts,
         seconds,
-        accepted.drain(counts.load()),
-        throttled.drain(counts.demand() - counts.load()));
+        accepted.drain(counts.withoutSearches().load()),
+        throttled.drain(counts.demand() - counts.load()),
+        searches.drain(counts.searchUnits()));
   }
 
   void close() {
     accepted.close();
     throttled.close();
+    searches.close();
   }
 }

@@ -21,7 +21,8 @@ record LoadWindow(
     HeatRates counts,
     double seconds,
     SampleBuffer.Drained accepted,
-    SampleBuffer.Drained throttled) {
+    SampleBuffer.Drained throttled,
+    SampleBuffer.Drained searches) {
   /** A key that was sampled only once or twice says nothing about its rate. */
   private static final double HOT_KEY_SAMPLES_MIN = 2.5;
 
@@ -36,6 +37,7 @@ record LoadWindow(
   List<Sample> samples() {
     var all = new ArrayList<>(accepted.samples());
     all.addAll(throttled.samples());
+    all.addAll(searches.samples());
     return all;
   }
 
@@ -50,12 +52,13 @@ record LoadWindow(
       var part = sum(own);
       var share =
           new HeatRates(
-              rates.readUnits() * ratio(part.readUnits(), all.readUnits()),
+              rates.withoutSearches().readUnits() * ratio(part.withoutSearches().readUnits(), all.withoutSearches().readUnits()),
               rates.writeUnits() * ratio(part.writeUnits(), all.writeUnits()),
               rates.throttledReads() * ratio(part.throttledReads(), all.throttledReads()),
               rates.throttledWrites() * ratio(part.throttledWrites(), all.throttledWrites()));
+      var searched = HeatRates.ofSearches(rates.searchUnits() * ratio(part.searchUnits(), all.searchUnits()));
       var access = own.getFirst().access();
-      tables.add(new TableHeat(access.tableId(), access.indexId(), share, 0, advisor.apply(own)));
+      tables.add(new TableHeat(access.tableId(), access.indexId(), share.plus(searched), 0, advisor.apply(own)));
     }
     return tables;
   }

@@ -12,6 +12,8 @@ record Sample(Access access, Kind kind, double weight) {
     READ,
     /** A read of the kind that routers spread over all replicas. */
     ANY_REPLICA_READ,
+    /** A vector search. It has no part in the choice of split keys or hot keys. */
+    SEARCH,
     /** A write that created its item. */
     INSERT,
     WRITE,
@@ -43,6 +45,7 @@ record Sample(Access access, Kind kind, double weight) {
     double count = weight / kind.weight();
     return switch (kind) {
       case READ, ANY_REPLICA_READ -> new HeatRates(count, 0, 0, 0);
+      case SEARCH -> HeatRates.ofSearches(count);
       case INSERT, WRITE -> new HeatRates(0, count, 0, 0);
       case THROTTLED_READ -> new HeatRates(0, 0, count, 0);
       case THROTTLED_WRITE -> new HeatRates(0, 0, 0, count);

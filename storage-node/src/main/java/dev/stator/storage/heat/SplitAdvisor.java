@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The candidates surround the load median: the two ends of its item collection and, if the
  * collection can be divided, the two sides of the median key. A key or collection with half of the
  * load always contains the median, so the same candidates isolate it from other load.
+ *
+ * <p>Vector searches are ignored. After a split, both halves would be searched.
  */
 final class SplitAdvisor {
   private static final int SAMPLES_MIN = 20;
@@ -78,9 +80,10 @@ final class SplitAdvisor {
    * @param replicas how many replicas share the eventually consistent reads
    */
   static SplitAdvice advise(List<Sample> samples, KeyRange range, int replicas, double seconds) {
-    return samples.size() < SAMPLES_MIN
+    var divisible = samples.stream().filter(sample -> sample.kind() != Sample.Kind.SEARCH).toList();
+    return divisible.size() < SAMPLES_MIN
         ? SplitAdvice.NONE
-        : new SplitAdvisor(samples, range, replicas, seconds).advise();
+        : new SplitAdvisor(divisible, range, replicas, seconds).advise();
   }
 
   private SplitAdvice advise() {

@@ -9,6 +9,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.HeatRates;
 import dev.stator.model.heat.IndexThrottle;
+import dev.stator.model.heat.KeyBand;
 import dev.stator.model.heat.KeyText;
 import dev.stator.model.heat.TableHeat;
 import dev.stator.model.heat.TableLookup;
@@ -30,6 +31,8 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCommand;
+import dev.stator.proto.vector.VectorMatches;
+import dev.stator.proto.vector.VectorSearch;
 import dev.stator.replication.Proposal;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.Features;
@@ -38,6 +41,7 @@ import dev.stator.storage.fixture.TestLog;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.serving.CallResources;
+import dev.stator.storage.serving.Partition;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.testing.Seeds;
 import java.io.IOException;
@@ -45,6 +49,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +87,9 @@ class HeatCallsTest {
   private final LoadSampler sampler = new LoadSampler(memory, () -> random);
   private final IndexBackpressure backpressure =
       new IndexBackpressure(now::get, () -> new LoadSampler(memory, () -> random));
+  private final PartitionLimits limits =
+      new PartitionLimits(() -> new PartitionLimits.UnitsPerSecond(LIMIT, LIMIT), now::get);
+  private Partition partition;
   private TestReplica replica;
   private TestLog log;
   private HeatCalls calls;
@@ -95,11 +103,9 @@ class HeatCallsTest {
     replica.apply(Commands.setTable(), Commands.set(OTHER));
     replica.apply(Commands.command(new LogCommand.RaiseSemanticsVersion(2)));
     log = new TestLog(replica);
-    var partition =
+    partition =
         Features.STANDARD.partition(
             TestReplica.ID, log, replica.current(), CallResources.forSimulation(memory), _ -> null);
-    var limits =
-        new PartitionLimits(() -> new PartitionLimits.UnitsPerSecond(LIMIT, LIMIT), now::get);
     calls = new HeatCalls(partition, partition, sampler, limits, backpressure, () -> true);
     heat = new ReplicaHeat(partition, sampler);
     heat.checkTenure(0);
@@ -230,6 +236,33 @@ class HeatCallsTest {
     assertEquals(replica.row("large").size(), partition.tables().getFirst().bytes());
     assertEquals("id=\"large\"", KeyText.describe(Commands.TABLE, measured.hotKeys().getFirst()));
     assertEquals(8, measured.hotKeys().getFirst().perSecond());
+  }
+
+  @Test
+  void searchesAreMeasuredButDoNotAffectSplitKeysOrHotKeys() {
+    var ranges = Keyspace.tableRanges(OTHER);
+    var search =
+        new VectorSearch(OTHER.tableId(), 1, ranges, Bytes.EMPTY, 1, null, null, null, null, 1, false);
+    var found = new StorageReply.Matched(new VectorMatches(List.of(), 800 << 10, KeyRange.ALL));
+    var searches =
+        new HeatCalls(
+            partition, _ -> CompletableFuture.completedFuture(found), sampler, limits, backpressure, () -> true);
+    for (int i = 0; i < 40; i++) {
+      call(get("k" + i, true));
+      for (int repeat = 0; repeat < 25; repeat++) {
+        searches.call(new StorageCall.SearchVectors(TestReplica.ID, search)).join();
+      }
+    }
+    var measured = measure(SECOND);
+
+    var load = measured.partition();
+    assertEquals(new HeatRates(100_040, 0, 0, 0, 100_000), load.rates());
+    assertEquals(
+        List.of(HeatRates.ofSearches(100_000), new HeatRates(40, 0, 0, 0)),
+        load.tables().stream().map(TableHeat::rates).toList());
+    assertEquals(0.5, load.split().leftShare(), 0.1);
+    assertTrue(measured.hotKeys().stream().allMatch(key -> key.tableId() == TABLE_ID));
+    assertEquals(100_040, heat.drainBands().stream().mapToDouble(KeyBand::readUnits).sum(), 1);
   }
 
   @Test

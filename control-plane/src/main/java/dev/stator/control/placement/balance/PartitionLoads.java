@@ -12,13 +12,20 @@ import dev.stator.model.heat.TableHeat;
 import dev.stator.model.heat.TableLookup;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.Slices;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Converts measured heat to the policy's input, for one round. */
+/**
+ * Converts measured heat to the policy's input, for one round.
+ *
+ * <p>Vector searches are left out. A split adds to their cost, because both halves are searched, and
+ * a leader transfer does not move them, because all replicas answer.
+ */
 final class PartitionLoads {
   private final ClusterImage image;
   private final Map<Slices, Integer> partitionCounts = new HashMap<>();
@@ -31,7 +38,7 @@ final class PartitionLoads {
   }
 
   PartitionLoad of(PartitionHeat heat) {
-    var rates = heat.rates();
+    var rates = heat.rates().withoutSearches();
     return new PartitionLoad(
         rates.readUnits(),
         rates.writeUnits(),
@@ -45,7 +52,7 @@ final class PartitionLoads {
     if (heat.tables().isEmpty()) {
       return null;
     }
-    var busiest = heat.tables().getFirst();
+    var busiest = Collections.max(heat.tables(), Comparator.comparingDouble(table -> table.rates().withoutSearches().demand()));
     // A partition limit applies to each table separately, so only that table's load must be
     // divided.
     var advice = busiest.rates().throttled() > 0 ? busiest.split() : heat.split();

@@ -188,6 +188,21 @@ class BalancerTest extends BalancerFixture {
   }
 
   @Test
+  void searchesNeitherCauseNorPreventASplit() throws InterruptedException {
+    startHot();
+    var searches = HeatRates.ofSearches(1_000_000);
+    var advice = SplitAdvice.spread(MEDIAN, 0.5);
+    load.put(1L, new TableHeat(TABLE_ID, 0, searches, 1_000, advice));
+    run(30);
+    assertEquals(List.of(), jobs("SPLIT_HEAT"));
+    assertEquals(List.of(), balancer.status().findings());
+
+    var throttled = searches.plus(new HeatRates(0, 100, 0, 100));
+    load.put(1L, new TableHeat(TABLE_ID, 0, throttled, 1_000, advice));
+    runUntil("the partition is split", () -> !jobs("SPLIT_HEAT").isEmpty());
+  }
+
+  @Test
   void onlyASaturatedMachineIsAHealthFinding() throws InterruptedException {
     startHot();
     set("balancer.split-requires-gain", "true");
