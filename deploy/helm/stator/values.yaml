@@ -41,7 +41,7 @@ security:
   # and credentials. Each pod gets only the files of its role.
   keysSecret: ""
 
-# Where backups, exports and imports are stored; see docs/operate/backup/object-store.md. Set either url or volumeClaim.
+# Stores backups and the files of exports, imports and bulk puts; see docs/operate/backup/object-store.md. Set either url or volumeClaim.
 objectStore:
   # s3://BUCKET/PREFIX
   url: ""
@@ -58,7 +58,7 @@ objectStore:
   # An existing ReadWriteMany PersistentVolumeClaim to use as a directory. It must be writable by UID 10001, because
   # Kubernetes usually does not apply fsGroup to shared volumes.
   volumeClaim: ""
-  # The buckets that exports and imports may use. * matches any text.
+  # The buckets that exports, imports and bulk puts may use. * matches any text.
   buckets: ["*"]
 
 # Settings of all three roles, by their names in docs/reference/configuration.md. Each role also has its own "settings".

@@ -11,7 +11,7 @@ final class ObjectStoreOptions {
       names = "--object-store",
       paramLabel = "LOCATION",
       description =
-          "Directory or s3://BUCKET/PREFIX for backups, exports and imports (default: DIR/object-store).")
+          "Directory or s3://BUCKET/PREFIX for backups, exports, imports and bulk puts (default: DIR/object-store).")
   private @Nullable String location;
 
   @Option(
@@ -50,7 +50,7 @@ final class ObjectStoreOptions {
   @Option(
       names = "--object-store-buckets",
       paramLabel = "NAME[,..]",
-      description = "Buckets that exports and imports may use, or none (default: *).")
+      description = "Buckets that exports, imports and bulk puts may use, or none (default: *).")
   private @Nullable String buckets;
 
   List<String> flags() {

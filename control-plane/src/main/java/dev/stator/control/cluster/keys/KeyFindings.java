@@ -70,7 +70,7 @@ final class KeyFindings {
       findings.add(
           KEYS.warning(
               subjects,
-              "The key %s could not be loaded after a restart. %s"
+              "A check of the key %s fails, so a restart would not load it. %s"
                   .formatted(key.name(), check.problem()),
               "Restore the key file, the Vault token or Vault before you restart a server. To revoke the key, run 'stator keys revoke'."));
     }

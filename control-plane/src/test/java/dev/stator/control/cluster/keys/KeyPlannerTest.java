@@ -357,7 +357,7 @@ class KeyPlannerTest {
     assertEquals(
         List.of(
             "FAILURE n1: The node lacks the key k, and is not ready. timeout",
-            "WARNING n2: The key k could not be loaded after a restart. timeout",
+            "WARNING n2: A check of the key k fails, so a restart would not load it. timeout",
             "WARNING n3: Key k: It expires."),
         findings());
 

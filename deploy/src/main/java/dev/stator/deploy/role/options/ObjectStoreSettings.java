@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The settings that say where backups, exports and imports are stored. */
+/** The settings of the object store. */
 public final class ObjectStoreSettings {
   private static final Setting<String> ENDPOINT =
       Setting.of(
@@ -36,7 +36,7 @@ public final class ObjectStoreSettings {
               "object-store-buckets",
               "NAME[,..]",
               text -> text.equals("none") ? List.<String>of() : Values.list(Values.text(text)),
-              "Buckets that exports and imports may use, or none. * matches any text.")
+              "Buckets that exports, imports and bulk puts may use, or none. * matches any text.")
           .withDefault("*")
           .inheritedByChildren();
 
@@ -53,7 +53,7 @@ public final class ObjectStoreSettings {
                 "object-store",
                 "DIR|s3://BUCKET/PREFIX",
                 text -> text.contains(":/") ? text : environment.path(text).toString(),
-                "Where backups, exports and imports are stored. " + defaultNote)
+                "Stores backups and the files of exports, imports and bulk puts. " + defaultNote)
             .inheritedByChildren();
     this.credentials = ServiceAccessSettings.credentials("object-store", environment);
     this.caFile = ServiceAccessSettings.caFile("object-store", environment);
@@ -77,7 +77,7 @@ public final class ObjectStoreSettings {
   /** Validates the settings and their files. */
   public void check(Settings settings, Consumer<String> warnings) {
     ServiceAccessSettings.checkFiles(
-        read(settings).access(), "Backups, exports and imports", settings, warnings);
+        read(settings).access(), "Backups, exports, imports and bulk puts", settings, warnings);
   }
 
   public ObjectStoreConfig read(Settings settings) {

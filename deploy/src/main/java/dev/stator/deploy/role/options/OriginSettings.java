@@ -24,7 +24,7 @@ public final class OriginSettings {
               "trusted-proxies",
               "CIDR[,..]",
               text -> TrustedProxies.parse(Values.list(text)),
-              "Reverse proxies whose X-Forwarded-For, -Proto and -Host headers are believed.")
+              "Reverse proxies whose X-Forwarded-For, -Proto and -Host headers are trusted.")
           .inheritedByChildren();
 
   private OriginSettings() {}

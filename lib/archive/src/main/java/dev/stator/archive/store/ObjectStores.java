@@ -70,7 +70,7 @@ public final class ObjectStores implements AutoCloseable {
     if (config.usesS3() && name.equalsIgnoreCase(config.archiveBucket())) {
       throw new ObjectStoreException(
           ObjectStoreException.ACCESS_DENIED,
-          "The bucket %s holds the cluster's backups. Use another bucket for exports and imports."
+          "The bucket %s holds the cluster's backups. Use another bucket for exports, imports and bulk puts."
               .formatted(name));
     }
     if (!allows(name)) {

@@ -193,7 +193,7 @@ final class Delivery {
           backoff.reset();
         } else {
           var rest = done == 0 ? piece : piece.from(done).anew();
-          refused(rest, "its answer says that changes failed", 1);
+          refused(rest, "its response reports failed changes", 1);
         }
       }
       case Refused(var why) -> refused(piece, why, size);
@@ -324,7 +324,7 @@ final class Delivery {
     } catch (RequestException e) {
       LOG.debug("Cannot check whether shard {} was trimmed: {}", shard, e.getMessage());
     }
-    return giveUp(piece, gone, Reason.TRIMMED, "the stream does not keep it any more");
+    return giveUp(piece, gone, Reason.TRIMMED, "trimmed from the stream before delivery");
   }
 
   private Piece giveUp(Piece piece, int count, Reason reason, String why)

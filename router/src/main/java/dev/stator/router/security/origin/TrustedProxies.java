@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reverse proxies whose X-Forwarded headers are believed. Each proxy appends to these headers,
+ * The reverse proxies whose X-Forwarded headers are trusted. Each proxy appends to these headers,
  * so a client can forge their start but not their end.
  */
 public final class TrustedProxies {
