@@ -517,6 +517,18 @@ groups:
           description: Partition {{ $labels.partition }} is {{ $value | humanizeDuration }} behind in updating global indexes.
           runbook_url: docs/operate/runbook.md#statorindexlag
 
+      - alert: StatorVectorIndexBehind
+        expr: >-
+          max by (cluster, namespace, node) (stator_vector_lag_seconds{job=~".*stator.*"}) > 10
+          or max by (cluster, namespace, node) (stator_vector_indexes_incomplete{job=~".*stator.*"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: A vector index stays incomplete or lags
+          description: A vector index on node {{ $labels.node }} has been incomplete or over 10 seconds behind for 30 minutes.
+          runbook_url: docs/operate/runbook.md#statorvectorindexbehind
+
       - alert: StatorExpiryLag
         expr: max by (cluster, namespace, partition) (stator_partition_expiry_lag_seconds{job=~".*stator.*"}) > 3600
         for: 15m

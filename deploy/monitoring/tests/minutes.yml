@@ -799,6 +799,27 @@ tests:
           - labels: ALERTS{alertname="StatorIndexLag", alertstate="firing", severity="warning", partition="3"}
             value: 1
 
+  - name: StatorVectorIndexBehind
+    interval: 1m
+    input_series:
+      - series: stator_vector_lag_seconds{job="stator", instance="db1:7202", node="n1"}
+        values: 9x39 11x39
+      - series: stator_vector_indexes_incomplete{job="stator", instance="db2:7202", node="n2"}
+        values: 0x39 1x39
+      - series: stator_vector_indexes_incomplete{job="stator", instance="db3:7202", node="n3"}
+        values: 0x39 1x14 0x24
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorVectorIndexBehind"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorVectorIndexBehind"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorVectorIndexBehind", alertstate="firing", severity="warning", node="n1"}
+            value: 1
+          - labels: ALERTS{alertname="StatorVectorIndexBehind", alertstate="firing", severity="warning", node="n2"}
+            value: 1
+
   - name: StatorExpiryLag
     interval: 1m
     input_series:

@@ -136,6 +136,7 @@ public final class NodeCodec {
         .setFault(replica.fault())
         .setSnapshot(encode(replica.snapshot()))
         .setSemanticsVersion(VersionCodec.encode(replica.semanticsVersion()))
+        .setVerifyingVectors(replica.verifyingVectors())
         .build();
   }
 
@@ -159,7 +160,8 @@ public final class NodeCodec {
         message.getIndexLagMillis(),
         message.getFault(),
         decode(message.getSnapshot()),
-        VersionCodec.decode(message.getSemanticsVersion()));
+        VersionCodec.decode(message.getSemanticsVersion()),
+        message.getVerifyingVectors());
   }
 
   private static ReplicaStatus.Snapshot encode(SnapshotProgress snapshot) {

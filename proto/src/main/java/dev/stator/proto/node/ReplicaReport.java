@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param fault what stopped it, or empty
  * @param snapshot the snapshot transfer that this replica is receiving
  * @param semanticsVersion the semantics version that the replica has applied
+ * @param verifyingVectors whether the replica is verifying an active vector index, and may be
+ *     unable to search it until then
  */
 public record ReplicaReport(
     long partitionId,
@@ -45,7 +47,8 @@ public record ReplicaReport(
     long indexLagMillis,
     String fault,
     SnapshotProgress snapshot,
-    int semanticsVersion) {
+    int semanticsVersion,
+    boolean verifyingVectors) {
   /** Role of a replica that the node should have and could not open. */
   public static final String NOT_OPEN = "CLOSED";
 
@@ -94,7 +97,8 @@ public record ReplicaReport(
         indexLagMillis,
         fault,
         SnapshotProgress.NONE,
-        ClusterVersion.OLDEST);
+        ClusterVersion.OLDEST,
+        false);
   }
 
   /** Whether the replica stopped at data of a newer release. Rebuilding it would not help. */

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The cluster map says which replicas count. This excludes learners and replicas that were moved
  * away, and includes replicas that the node lacks, also those of a node that it replaces.
  *
+ * <p>A replica that is verifying an active vector index has not caught up, because it may be unable
+ * to answer searches.
+ *
  * <p>A ready node tolerates more lag, and gives a new partition the same time to start. Elections,
  * splits and moves therefore do not make it unready. A partition counts as new only if a recent
  * check did not see it, because checks can be days apart.
@@ -36,8 +40,10 @@ public final class ReplicaReadiness {
    * The state of an open replica.
    *
    * @param lag see {@link dev.stator.replication.ReplicatedLog#lag}
+   * @param verifyingVectors how long it has been verifying an active vector index, or null
    */
-  record Progress(GroupStatus status, @Nullable Duration lag) {}
+  record Progress(
+      GroupStatus status, @Nullable Duration lag, @Nullable Duration verifyingVectors) {}
 
   private final String nodeId;
   private final LagLimits limits;
@@ -61,17 +67,28 @@ public final class ReplicaReadiness {
     this.nanoClock = nanoClock;
   }
 
-  public static ReplicaReadiness of(String nodeId, Duration electionTimeout, Replicas replicas) {
+  /**
+   * @param verifyingVectors see {@link Progress}
+   */
+  public static ReplicaReadiness of(
+      String nodeId,
+      Duration electionTimeout,
+      Replicas replicas,
+      Function<OpenReplica, @Nullable Duration> verifyingVectors) {
     return new ReplicaReadiness(
-        nodeId, LagLimits.of(electionTimeout), id -> progress(replicas.get(id)), System::nanoTime);
+        nodeId,
+        LagLimits.of(electionTimeout),
+        id -> progress(replicas.get(id), verifyingVectors),
+        System::nanoTime);
   }
 
-  private static @Nullable Progress progress(@Nullable OpenReplica replica) {
+  private static @Nullable Progress progress(
+      @Nullable OpenReplica replica, Function<OpenReplica, @Nullable Duration> verifyingVectors) {
     if (replica == null) {
       return null;
     }
     var log = replica.partition().log();
-    return new Progress(log.status(), log.lag());
+    return new Progress(log.status(), log.lag(), verifyingVectors.apply(replica));
   }
 
   /** Returns why the node is not ready, or null. */
@@ -132,10 +149,13 @@ public final class ReplicaReadiness {
     if (!ready && !status.voters().contains(nodeId)) {
       return "is not a voter yet";
     }
-    if (limits.allows(replica.lag(), ready)) {
-      return null;
+    if (!limits.allows(replica.lag(), ready)) {
+      return status.leader() == null ? "has no leader" : "is behind its leader " + status.leader();
     }
-    return status.leader() == null ? "has no leader" : "is behind its leader " + status.leader();
+    var verifying = replica.verifyingVectors();
+    return verifying == null || (ready && verifying.compareTo(limits.toStayReady()) <= 0)
+        ? null
+        : "is comparing a vector index with its table";
   }
 
   private static String summary(List<String> reasons, int replicaCount) {

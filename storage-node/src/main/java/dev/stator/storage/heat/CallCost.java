@@ -13,7 +13,9 @@ final class CallCost {
 
   /**
    * Returns the cost of one of a call's accesses. A prepare has the whole cost of its transactional
-   * writes. Each of a read transaction's two rounds costs as much as a consistent read. A vector search consumes no capacity, but counts as an eventually consistent read of the bytes that it examined.
+   * writes. Each of a read transaction's two rounds costs as much as a consistent read. A vector
+   * search consumes no capacity, but counts as an eventually consistent read of the bytes that it
+   * examined.
    */
   static double units(StorageCall call, StorageReply reply, int access) {
     return switch (reply) {

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Counts one partition's load exactly, and samples its keys. Throttled requests and vector searches are sampled
- * separately, so that no kind displaces another. Thread-safe.
+ * Counts one partition's load exactly, and samples its keys. Throttled requests and vector searches
+ * are sampled separately, so that no kind displaces another. Thread-safe.
  */
 final class LoadSampler {
   private final DoubleAdder readUnits = new DoubleAdder();
@@ -67,7 +67,8 @@ final class LoadSampler {
   /** Returns the counts since the sampler was created. */
   HeatRates totals() {
     return new HeatRates(
-        readUnits.sum(), writeUnits.sum(), throttledReads.sum(), throttledWrites.sum()).plus(HeatRates.ofSearches(searchUnits.sum()));
+            readUnits.sum(), writeUnits.sum(), throttledReads.sum(), throttledWrites.sum())
+        .plus(HeatRates.ofSearches(searchUnits.sum()));
   }
 
   /** Ends a window of this length. */

@@ -52,13 +52,17 @@ record LoadWindow(
       var part = sum(own);
       var share =
           new HeatRates(
-              rates.withoutSearches().readUnits() * ratio(part.withoutSearches().readUnits(), all.withoutSearches().readUnits()),
+              rates.withoutSearches().readUnits()
+                  * ratio(part.withoutSearches().readUnits(), all.withoutSearches().readUnits()),
               rates.writeUnits() * ratio(part.writeUnits(), all.writeUnits()),
               rates.throttledReads() * ratio(part.throttledReads(), all.throttledReads()),
               rates.throttledWrites() * ratio(part.throttledWrites(), all.throttledWrites()));
-      var searched = HeatRates.ofSearches(rates.searchUnits() * ratio(part.searchUnits(), all.searchUnits()));
+      var searched =
+          HeatRates.ofSearches(rates.searchUnits() * ratio(part.searchUnits(), all.searchUnits()));
       var access = own.getFirst().access();
-      tables.add(new TableHeat(access.tableId(), access.indexId(), share.plus(searched), 0, advisor.apply(own)));
+      tables.add(
+          new TableHeat(
+              access.tableId(), access.indexId(), share.plus(searched), 0, advisor.apply(own)));
     }
     return tables;
   }

@@ -14,6 +14,7 @@ import dev.stator.storage.health.FirstContacts;
 import dev.stator.storage.planted.PlantedBug;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.vector.VectorHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +60,7 @@ final class ReplicaReports {
       }
       var replica = replicas.get(entry.partitionId());
       if (replica != null) {
-        reports.add(report(entry.partitionId(), replica));
+        reports.add(report(entry.partitionId(), replica, map));
       } else if (replicas.reopened()) {
         reports.add(
             absent(
@@ -108,7 +109,7 @@ final class ReplicaReports {
     return new ClockReport(clock.trusted(), clock.holdRemainingMillis(), leadMillis, partitionId);
   }
 
-  private static ReplicaReport report(long partitionId, OpenReplica replica) {
+  private static ReplicaReport report(long partitionId, OpenReplica replica, ClusterImage map) {
     var status = replica.partition().log().status();
     var range = replica.state().range();
     return new ReplicaReport(
@@ -130,7 +131,8 @@ final class ReplicaReports {
         GsiFeature.progress(replica.state()).lagMillis(),
         status.fault(),
         replica.state().snapshotProgress(),
-        replica.state().semanticsVersion());
+        replica.state().semanticsVersion(),
+        VectorHealth.verifyingFor(replica.state(), map) != null);
   }
 
   /** Reports a replica that is in the catalog but is not open. */

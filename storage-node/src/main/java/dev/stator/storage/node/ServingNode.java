@@ -53,6 +53,7 @@ import dev.stator.storage.snapshot.SnapshotFetcher;
 import dev.stator.storage.snapshot.SnapshotSender;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.store.file.ReplicaFolder;
+import dev.stator.storage.vector.VectorHealth;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -181,7 +182,12 @@ final class ServingNode implements AutoCloseable {
     this.replication = replication;
     this.confirmer =
         new ClockConfirmer(clock, new PeerClocks(identity.nodeId(), replicas, channels)::compare);
-    this.readiness = ReplicaReadiness.of(identity.nodeId(), config.electionTimeout(), replicas);
+    this.readiness =
+        ReplicaReadiness.of(
+            identity.nodeId(),
+            config.electionTimeout(),
+            replicas,
+            replica -> VectorHealth.verifyingFor(replica.state(), replicas.map()));
     this.reports =
         new ReplicaReports(
             identity,

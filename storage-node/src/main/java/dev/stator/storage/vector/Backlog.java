@@ -38,6 +38,7 @@ final class Backlog {
 
   private final List<KeyRange> slices;
   private final MemoryAccount memory;
+  private final VerificationTimes times = new VerificationTimes(System::nanoTime);
 
   /** The time at which each key was queued, oldest first. */
   private final Map<Bytes, Long> queued = new LinkedHashMap<>();
@@ -88,6 +89,11 @@ final class Backlog {
   /** Makes the whole range unverified. */
   synchronized void invalidate() {
     release(queued);
+    if (unverified.isEmpty()) {
+      times.started();
+    } else {
+      times.restarted();
+    }
     unverified = Ranges.within(slices, range);
     foreign = KeyRange.ALL.minus(range);
     generation++;
@@ -102,12 +108,19 @@ final class Backlog {
 
   /** Follows a split or a merge. */
   synchronized void setRange(KeyRange changed) {
+    if (unverified.isEmpty()) {
+      times.started();
+    }
     var ranges = new ArrayList<>(Ranges.within(unverified, changed));
     changed.minus(range).forEach(added -> ranges.addAll(Ranges.within(slices, added)));
     unverified = List.copyOf(ranges);
     foreign = KeyRange.ALL.minus(changed);
     range = changed;
     generation++;
+  }
+
+  VerificationTimes times() {
+    return times;
   }
 
   synchronized KeyRange range() {

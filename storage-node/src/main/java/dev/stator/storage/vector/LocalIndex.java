@@ -125,6 +125,15 @@ final class LocalIndex {
     return backlog;
   }
 
+  /** Whether the table's key is available. */
+  boolean isReadable() {
+    return readable.getAsBoolean();
+  }
+
+  boolean lacksDiskSpace() {
+    return resources.diskExhausted();
+  }
+
   GraphBuilder builder() {
     return builder;
   }

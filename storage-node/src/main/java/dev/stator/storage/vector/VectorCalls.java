@@ -29,7 +29,7 @@ public final class VectorCalls implements CallHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VectorCalls.class);
 
   /** An index whose oldest queued change has waited longer does not answer. */
-  private static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private static final StorageReply INCOMPLETE = new StorageReply.IndexIncomplete();
 

@@ -77,6 +77,10 @@ public final class VectorFeature implements PartitionFeature {
     startIndexes(null);
   }
 
+  List<LocalIndex> indexes() {
+    return List.copyOf(indexes.values());
+  }
+
   @Nullable VectorResources resources() {
     return resources;
   }

@@ -1,5 +1,6 @@
 package dev.stator.storage.vector;
 
+import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.memory.MemoryUse;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
@@ -10,9 +11,11 @@ import java.util.List;
 
 /** Gives the replicas of a node what their vector indexes need, and reports the metrics. */
 public final class VectorService implements FeatureService {
+  private final String nodeId;
   private final VectorResources resources;
 
   public VectorService(NodeContext node) {
+    this.nodeId = node.nodeId();
     this.resources =
         new VectorResources(
             node.memory().account(MemoryUse.VECTOR_INDEXES),
@@ -29,12 +32,17 @@ public final class VectorService implements FeatureService {
   }
 
   @Override
+  public List<Finding> findings() {
+    return VectorHealth.findings(nodeId, resources.indexes());
+  }
+
+  @Override
   public void collectMetrics(ReplicaMetrics metrics) {
     var indexes = List.copyOf(resources.indexes());
     metrics.node(
         "stator_vector_indexes_incomplete",
         "Vector indexes of the node's replicas that are being built or compared with their tables",
-        (double) indexes.stream().filter(index -> !index.backlog().unverified().isEmpty()).count());
+        (double) indexes.stream().filter(VectorHealth::isIncomplete).count());
     metrics.node(
         "stator_vector_queued_items",
         "Changed items that are waiting to be indexed",

@@ -25,6 +25,7 @@ class ReplicaReadinessTest {
   private final TreeMap<Bytes, PartitionRecord> partitions = new TreeMap<>();
   private final Map<Long, Progress> replicas = new HashMap<>();
   private long seconds;
+  private @Nullable Duration verifyingVectors;
   private final ReplicaReadiness readiness =
       new ReplicaReadiness(
           "n1",
@@ -64,6 +65,24 @@ class ReplicaReadinessTest {
   }
 
   @Test
+  void vectorIndexesMustBeVerifiedButAReadyNodeToleratesAShortVerification() {
+    assign(1, VOTERS);
+    verifyVectors(Duration.ZERO);
+    assertBehind("partition 1 is comparing a vector index with its table");
+    verifyVectors(null);
+    assertNull(reason());
+    verifyVectors(Duration.ofSeconds(5));
+    assertNull(reason());
+    verifyVectors(Duration.ofSeconds(11));
+    assertBehind("partition 1 is comparing a vector index with its table");
+  }
+
+  private void verifyVectors(@Nullable Duration elapsed) {
+    verifyingVectors = elapsed;
+    follow(1, "n2", Duration.ZERO);
+  }
+
+  @Test
   void aReadyNodeGivesANewPartitionTimeToStart() {
     assertNull(reason());
     assign(1, VOTERS);
@@ -93,7 +112,8 @@ class ReplicaReadinessTest {
     assign(1, VOTERS);
     replicas.put(
         1L,
-        new Progress(new GroupStatus("CLOSED", null, false, 1, 1, 1, VOTERS, 0, false, "x"), null));
+        new Progress(
+            new GroupStatus("CLOSED", null, false, 1, 1, 1, VOTERS, 0, false, "x"), null, null));
     assertBehind("partition 1 has stopped");
   }
 
@@ -122,7 +142,9 @@ class ReplicaReadinessTest {
     replicas.put(
         id,
         new Progress(
-            new GroupStatus("FOLLOWER", leader, false, 1, 1, 1, VOTERS, 0, true, ""), lag));
+            new GroupStatus("FOLLOWER", leader, false, 1, 1, 1, VOTERS, 0, true, ""),
+            lag,
+            verifyingVectors));
   }
 
   private static NodeRecord node(String id, @Nullable String replacedBy) {

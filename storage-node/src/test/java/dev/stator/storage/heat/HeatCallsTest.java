@@ -242,11 +242,17 @@ class HeatCallsTest {
   void searchesAreMeasuredButDoNotAffectSplitKeysOrHotKeys() {
     var ranges = Keyspace.tableRanges(OTHER);
     var search =
-        new VectorSearch(OTHER.tableId(), 1, ranges, Bytes.EMPTY, 1, null, null, null, null, 1, false);
+        new VectorSearch(
+            OTHER.tableId(), 1, ranges, Bytes.EMPTY, 1, null, null, null, null, 1, false);
     var found = new StorageReply.Matched(new VectorMatches(List.of(), 800 << 10, KeyRange.ALL));
     var searches =
         new HeatCalls(
-            partition, _ -> CompletableFuture.completedFuture(found), sampler, limits, backpressure, () -> true);
+            partition,
+            _ -> CompletableFuture.completedFuture(found),
+            sampler,
+            limits,
+            backpressure,
+            () -> true);
     for (int i = 0; i < 40; i++) {
       call(get("k" + i, true));
       for (int repeat = 0; repeat < 25; repeat++) {

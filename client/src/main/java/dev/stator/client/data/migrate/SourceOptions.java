@@ -70,7 +70,8 @@ final class SourceOptions {
   @Option(
       names = "--source-ca-bundle",
       paramLabel = "FILE",
-      description = "Certificate authorities of the source. Default: those of the JDK and the operating system.")
+      description =
+          "Certificate authorities of the source. Default: those of the JDK and the operating system.")
   private @Nullable Path caBundle;
 
   List<HostPort> addresses() {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts measured heat to the policy's input, for one round.
  *
- * <p>Vector searches are left out. A split adds to their cost, because both halves are searched, and
- * a leader transfer does not move them, because all replicas answer.
+ * <p>Vector searches are left out. A split adds to their cost, because both halves are searched,
+ * and a leader transfer does not move them, because all replicas answer.
  */
 final class PartitionLoads {
   private final ClusterImage image;
@@ -52,7 +52,10 @@ final class PartitionLoads {
     if (heat.tables().isEmpty()) {
       return null;
     }
-    var busiest = Collections.max(heat.tables(), Comparator.comparingDouble(table -> table.rates().withoutSearches().demand()));
+    var busiest =
+        Collections.max(
+            heat.tables(),
+            Comparator.comparingDouble(table -> table.rates().withoutSearches().demand()));
     // A partition limit applies to each table separately, so only that table's load must be
     // divided.
     var advice = busiest.rates().throttled() > 0 ? busiest.split() : heat.split();

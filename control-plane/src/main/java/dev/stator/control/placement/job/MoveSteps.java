@@ -35,6 +35,11 @@ import org.slf4j.LoggerFactory;
  * <p>The group's own configuration decides who votes. If the target is lost while the source still
  * votes, the target is removed and the move fails without changing anything. Once the source has
  * left, the move cannot fail: the target is an ordinary voter, alive or not.
+ *
+ * <p>The target builds its vector indexes after the copy, and the source cannot search once it has
+ * left the group. A move therefore starts only when the replicas that remain can search. Keeping
+ * the source as a fourth voter instead would put half of the votes in one zone. Only a sole replica
+ * stays until the target can search.
  */
 final class MoveSteps {
   private static final Logger LOG = LoggerFactory.getLogger(MoveSteps.class);
@@ -55,6 +60,7 @@ final class MoveSteps {
   private final PartitionLeaders leaders;
   private final StalledJobs stalls;
   private final StalledJobs unreachableTargets;
+  private final StalledJobs vectorWaits;
   private final Map<Long, MoveProgress> progressByJob = new ConcurrentHashMap<>();
 
   MoveSteps(
@@ -64,10 +70,12 @@ final class MoveSteps {
     this.leaders = leaders;
     this.stalls = stalls;
     this.unreachableTargets = new StalledJobs(nanoTime);
+    this.vectorWaits = new StalledJobs(nanoTime);
   }
 
   void retainOnly(Collection<Long> jobIds) {
     unreachableTargets.retainOnly(jobIds);
+    vectorWaits.retainOnly(jobIds);
     progressByJob.keySet().retainAll(jobIds);
   }
 
@@ -181,6 +189,10 @@ final class MoveSteps {
       if (crowding != null) {
         return JobUpdates.failed(context, job, crowding);
       }
+      var verifying = otherVerifyingNode(context, metadata.image(), move, partition);
+      if (verifying != null) {
+        return awaitVectorIndexes(context, job, verifying);
+      }
       JobUpdates.progress(context, job, "copies to " + move.to());
     }
     var joining = partition.withReplicas(replaced(partition, move));
@@ -188,6 +200,50 @@ final class MoveSteps {
     return created instanceof OrderResult.Done
         ? null
         : retryOrFail(context, job, move.to() + " cannot join: " + created);
+  }
+
+  /**
+   * Returns a node whose replica remains and is verifying a vector index, or null. There is no
+   * reason to wait for it if the source cannot search either.
+   */
+  private @Nullable String otherVerifyingNode(
+      ReconcileContext context, ClusterImage image, Move move, PartitionRecord partition) {
+    var source = currentStatus(context, image, move.from(), move);
+    if (source == null || !source.alive() || source.verifyingVectors()) {
+      return null;
+    }
+    return without(partition.replicas(), move.from()).stream()
+        .filter(nodeId -> verifiesVectors(context, image, nodeId, move))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private boolean verifiesVectors(
+      ReconcileContext context, ClusterImage image, String nodeId, Move move) {
+    var replica = currentStatus(context, image, nodeId, move);
+    return replica != null && replica.alive() && replica.verifyingVectors();
+  }
+
+  /** Queries the node, because its last heartbeat may precede the copy of the previous move. */
+  private @Nullable ReplicaReport currentStatus(
+      ReconcileContext context, ClusterImage image, String nodeId, Move move) {
+    var node = image.nodes().get(nodeId);
+    return node == null || !reports.alive(nodeId)
+        ? null
+        : context.orders().replicaStatus(node, move.partitionId());
+  }
+
+  private boolean awaitVectorIndexes(ReconcileContext context, JobRecord job, String nodeId)
+      throws InterruptedException {
+    if (vectorWaits.stalledFor(job.jobId(), stallTimeout(job))) {
+      return JobUpdates.failed(
+          context,
+          job,
+          "Node %s is still building a vector index; nothing was changed. Try again when it is ready."
+              .formatted(nodeId));
+    }
+    JobUpdates.progress(context, job, WAITS + "the vector indexes on " + nodeId);
+    return false;
   }
 
   /** The balancer's job must not wait for a node that the balancer already treats as lost. */
@@ -336,6 +392,12 @@ final class MoveSteps {
       var added = changeVoters(context, image, job, partition, withTarget);
       if (!(added instanceof OrderResult.Done)) {
         return added;
+      }
+      if (partition.replicas().size() == 1 && verifiesVectors(context, image, move.to(), move)) {
+        String progress = "builds the vector indexes on " + move.to();
+        JobUpdates.progress(context, job, progress);
+        stalls.clear(job.jobId());
+        return new OrderResult.Working(progress);
       }
     }
     return context.orders().transferLeadership(leader.node(), partition.partitionId(), successor);

@@ -33,6 +33,7 @@ public abstract class ControlPlaneFixture {
   @TempDir Path folder;
   protected FakeNodes nodes = new FakeNodes();
   protected FakeControlPlane control;
+  protected int replicationFactor = 3;
 
   @SuppressWarnings("NullAway.Init")
   protected ControlPlaneFixture() {}
@@ -40,7 +41,7 @@ public abstract class ControlPlaneFixture {
   /** Starts over with a leader that crashes once, before or after the effect with this number. */
   protected void begin(int crash, boolean after) {
     nodes = new FakeNodes();
-    control = new FakeControlPlane(folder, nodes);
+    control = new FakeControlPlane(folder, nodes, replicationFactor);
     control.crashAt(crash, after);
   }
 

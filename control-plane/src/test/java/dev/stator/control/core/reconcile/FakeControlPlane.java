@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FakeControlPlane implements ReconcileContext {
   private final FakeNodes nodes;
+  private final int replicationFactor;
   private final MetadataState state;
   private final AtomicInteger effects = new AtomicInteger();
   private int crashAt = Integer.MAX_VALUE;
@@ -61,7 +62,8 @@ public final class FakeControlPlane implements ReconcileContext {
   private NodeReports reports = new NodeReports(() -> jobNanos, () -> 0);
   private List<Reconciler> reconcilers = List.of();
 
-  public FakeControlPlane(Path folder, FakeNodes nodes) {
+  public FakeControlPlane(Path folder, FakeNodes nodes, int replicationFactor) {
+    this.replicationFactor = replicationFactor;
     this.nodes = nodes;
     this.state =
         new MetadataState(
@@ -118,7 +120,7 @@ public final class FakeControlPlane implements ReconcileContext {
     reconcilers =
         List.of(
             new ClusterIdReconciler(),
-            new InitialPartitionsReconciler(reports, 3, 3, 3, 3),
+            new InitialPartitionsReconciler(reports, 3, 3, 3, replicationFactor),
             new JobReconciler(reports, leaders, () -> jobNanos),
             new TableReconciler(leaders, reports),
             new IndexReconciler(leaders, builds),

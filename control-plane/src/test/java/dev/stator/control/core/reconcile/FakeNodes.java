@@ -12,6 +12,7 @@ import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.proto.node.ReplicaReport;
+import dev.stator.proto.node.SnapshotProgress;
 import dev.stator.proto.node.VersionedResult;
 import dev.stator.proto.vector.VectorIndexStatus;
 import dev.stator.rpc.node.NodeClient.Backfill;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,9 @@ public final class FakeNodes implements OrderClient {
   /** The state of vector indexes, by node and partition. */
   public volatile BiFunction<String, Long, @Nullable VectorIndexStatus> vectorStatuses =
       (_, _) -> null;
+
+  /** The nodes whose replicas are verifying a vector index. */
+  public final Set<String> verifyingVectors = ConcurrentHashMap.newKeySet();
 
   private final Map<String, Set<Long>> replicas = new HashMap<>();
   private final Map<Long, FakeGroup> groups = new TreeMap<>();
@@ -521,7 +526,10 @@ public final class FakeNodes implements OrderClient {
               0,
               0,
               0,
-              ""));
+              "",
+              SnapshotProgress.NONE,
+              ClusterVersion.OLDEST,
+              verifyingVectors.contains(nodeId)));
     }
     for (var partitionId : removed.getOrDefault(nodeId, Set.of())) {
       statuses.add(

@@ -129,6 +129,59 @@ class JobsTest extends ControlPlaneFixture {
   }
 
   @Test
+  void aMoveWaitsUntilTheRemainingReplicasCanSearch() throws InterruptedException {
+    cluster(5);
+    nodes.verifyingVectors.add("n4");
+    var first = submit(new JobSpec.Move(1, "n3", "n4"));
+    var second = submit(new JobSpec.Move(1, "n2", "n5"));
+    control.rounds(10);
+    assertEquals(State.DONE, job(first).state());
+    assertEquals("waits for the vector indexes on n4", job(second).progress());
+    assertEquals(Set.of("n1", "n2", "n4"), nodes.holders(1));
+
+    control.pass(Duration.ofMinutes(30));
+    control.settle();
+    assertTrue(job(second).why().startsWith("Node n4 is still building a vector index"));
+
+    submit(new JobSpec.Move(1, "n2", "n5"));
+    control.rounds(3);
+    nodes.verifyingVectors.clear();
+    control.settle();
+    assertWell(1, Set.of("n1", "n4", "n5"), "the index is complete");
+  }
+
+  @Test
+  void aSourceThatCannotSearchIsReplacedAtOnce() throws InterruptedException {
+    cluster(5);
+    nodes.verifyingVectors.addAll(List.of("n1", "n2"));
+    var verifying = submit(new JobSpec.Move(1, "n2", "n4"));
+    control.settle();
+    assertEquals(State.DONE, job(verifying).state());
+    nodes.stop("n3", true);
+    control.pass(Duration.ofMinutes(1));
+    var down = submit(new JobSpec.Move(1, "n3", "n5"));
+    control.settle();
+    assertEquals(State.DONE, job(down).state());
+  }
+
+  @Test
+  void aSoleReplicaStaysUntilTheTargetCanSearch() throws InterruptedException {
+    replicationFactor = 1;
+    cluster(4);
+    String source = partition(1).replicas().getFirst();
+    nodes.verifyingVectors.add("n4");
+    var move = submit(new JobSpec.Move(1, source, "n4"));
+    control.rounds(3);
+    control.pass(Duration.ofHours(1));
+    control.rounds(3);
+    assertEquals("builds the vector indexes on n4", job(move).progress());
+    assertEquals(Set.of(source, "n4"), group(1).voters);
+    nodes.verifyingVectors.clear();
+    control.settle();
+    assertWell(1, Set.of("n4"), "the index is complete");
+  }
+
+  @Test
   void aTargetThatDiesForGoodLeavesThePartitionAsItWas() throws InterruptedException {
     cluster(4);
     var move = submit(new JobSpec.Move(1, "n3", "n4"));

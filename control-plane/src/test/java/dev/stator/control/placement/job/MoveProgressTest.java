@@ -75,6 +75,7 @@ class MoveProgressTest {
         0,
         "",
         snapshot,
-        1);
+        1,
+        false);
   }
 }

@@ -11,7 +11,11 @@ package dev.stator.model.heat;
  * @param searchUnits the part of the read units that stands for vector searches
  */
 public record HeatRates(
-    double readUnits, double writeUnits, double throttledReads, double throttledWrites, double searchUnits) {
+    double readUnits,
+    double writeUnits,
+    double throttledReads,
+    double throttledWrites,
+    double searchUnits) {
   public static final HeatRates ZERO = new HeatRates(0, 0, 0, 0);
 
   /** A write unit counts as this many read units, as in DynamoDB's Contributor Insights. */
@@ -48,7 +52,11 @@ public record HeatRates(
 
   public HeatRates times(double factor) {
     return new HeatRates(
-        factor * readUnits, factor * writeUnits, factor * throttledReads, factor * throttledWrites, factor * searchUnits);
+        factor * readUnits,
+        factor * writeUnits,
+        factor * throttledReads,
+        factor * throttledWrites,
+        factor * searchUnits);
   }
 
   public HeatRates plus(HeatRates other) {
