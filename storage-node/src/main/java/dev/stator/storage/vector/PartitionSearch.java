@@ -9,9 +9,7 @@ import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.vector.index.IndexSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +39,6 @@ final class PartitionSearch {
   private final Semaphore largeScans;
   private final float[] vector;
   private final TopMatches best;
-  private final Set<Bytes> seen = new HashSet<>();
   private int unchangedMatches;
   private long examinedBytes;
 
@@ -109,6 +106,7 @@ final class PartitionSearch {
       var candidates =
           snapshot.nearest(vector, count, search.condition(), count == first ? null : ranges);
       examinedBytes += candidates.examinedBytes();
+      unchangedMatches = 0;
       if (candidates.take(entry -> !Ranges.contain(ranges, entry.key()) || check(entry))) {
         return true;
       }
@@ -118,7 +116,7 @@ final class PartitionSearch {
 
   /** Returns whether more candidates are needed. */
   private boolean check(IndexSnapshot.Stored entry) {
-    var item = seen.add(entry.key()) ? source.item(entry.key()) : null;
+    var item = source.item(entry.key());
     if (item != null
         && offer(entry.key(), item)
         && source.fingerprint(item) == entry.fingerprint()) {

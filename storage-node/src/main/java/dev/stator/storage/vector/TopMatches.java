@@ -18,12 +18,13 @@ final class TopMatches {
     this.distance = distance;
   }
 
+  /** Ignores a key that is among the matches, because a repeated search offers it again. */
   void offer(Bytes key, float score, Bytes item) {
     int position = matches.size();
     while (position > 0 && distance.compare(score, (float) matches.get(position - 1).score()) < 0) {
       position--;
     }
-    if (position == search.topK()) {
+    if (position == search.topK() || contains(key)) {
       return;
     }
     matches.add(position, new VectorMatches.Match(key, score, search.project(item)));
@@ -40,6 +41,15 @@ final class TopMatches {
         bytes += match.item().length();
       }
     }
+  }
+
+  private boolean contains(Bytes key) {
+    for (var match : matches) {
+      if (match.rowKey().equals(key)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   List<VectorMatches.Match> matches() {
