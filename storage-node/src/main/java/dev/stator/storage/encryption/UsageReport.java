@@ -1,5 +1,8 @@
 package dev.stator.storage.encryption;
 
+import dev.stator.storage.vector.VectorFeature;
+import dev.stator.storage.store.KeyUse;
+import java.util.function.Predicate;
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.encryption.KeyUsage;
 import dev.stator.model.encryption.WrappedKey;
@@ -53,9 +56,12 @@ final class UsageReport {
     var store = state.store();
     var policy = new RewritePolicy(codec, state);
     var pending = new HashSet<Integer>();
-    for (var use : store.keys().uses()) {
+    Predicate<KeyUse> isOutdated = use -> retired.contains(use.keyId()) || policy.needsRewrite(use);
+    var uses = new HashSet<>(store.keys().uses());
+    uses.addAll(state.features().get(VectorFeature.class).keyUses(isOutdated));
+    for (var use : uses) {
       needed.add(use.keyId());
-      if (retired.contains(use.keyId()) || policy.needsRewrite(use)) {
+      if (isOutdated.test(use)) {
         pending.add(policy.tableOf(use));
       }
     }
@@ -64,7 +70,9 @@ final class UsageReport {
         .filter(keyId -> keyId >= oldestLogKeyId)
         .forEach(needed::add);
     boolean plain =
-        store.keys().hasPlainValues() || state.logKeys().oldestKeyId() == ValueCodec.NO_KEY;
+        store.keys().hasPlainValues()
+            || uses.stream().anyMatch(use -> use.keyId() == ValueCodec.NO_KEY)
+            || state.logKeys().oldestKeyId() == ValueCodec.NO_KEY;
     replicas++;
     plainReplicas += plain ? 1 : 0;
     for (var table : state.reader().tables()) {

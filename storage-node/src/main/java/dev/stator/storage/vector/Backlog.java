@@ -54,6 +54,7 @@ final class Backlog {
   /** Ranges outside the partition's in which the index may still have entries. */
   private List<KeyRange> foreign;
 
+  private long progress;
   private boolean closed;
 
   /** Starts with the whole range unverified. */
@@ -158,6 +159,7 @@ final class Backlog {
   /** Forgets the keys that were taken. */
   synchronized void indexed() {
     release(taken);
+    progress++;
   }
 
   synchronized @Nullable Unverified nextUnverified() {
@@ -165,6 +167,7 @@ final class Backlog {
   }
 
   synchronized void verified(KeyRange compared, long ofGeneration) {
+    progress++;
     if (ofGeneration == generation) {
       unverified = Ranges.without(unverified, compared);
     }
@@ -179,9 +182,15 @@ final class Backlog {
   }
 
   synchronized void purged(KeyRange emptied, long ofGeneration) {
+    progress++;
     if (ofGeneration == generation) {
       foreign = Ranges.without(foreign, emptied);
     }
+  }
+
+  /** Returns a number that grows after each change of the index's entries or of its ranges. */
+  synchronized long version() {
+    return generation + progress;
   }
 
   synchronized int keys() {

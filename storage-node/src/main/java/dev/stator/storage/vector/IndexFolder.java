@@ -1,5 +1,11 @@
 package dev.stator.storage.vector;
 
+import dev.stator.storage.store.KeyUse;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.List;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.VectorIndex;
 import dev.stator.runtime.file.DurableFile;
@@ -17,11 +23,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one index, and its files while they are open. The caller serializes all calls,
- * except those of {@link #files}.
+ * except those of {@link #files} and {@link #oldestKeyUse}.
  */
 final class IndexFolder {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFolder.class);
   private static final int UNKNOWN = -1;
+  private static final String ENCRYPTED = ".encrypted";
+  private static final Pattern NAME = Pattern.compile("([0-9a-f]{1,8})-[0-9a-f]+(\\.encrypted)?");
 
   private final Path root;
   private final Path path;
@@ -33,7 +41,8 @@ final class IndexFolder {
   /** The entries in the closed files, if this process has written or verified them. */
   private int expectedItems = UNKNOWN;
 
-  private int rotatedKeyId = ValueCodec.NO_KEY;
+  /** If known, every file durably has this data key or a later one. */
+  private volatile int rotatedKeyId = ValueCodec.NO_KEY;
 
   /**
    * @param onContentLost called before the files lose changes that they have shown
@@ -51,7 +60,26 @@ final class IndexFolder {
     return Integer.toHexString(table.tableId())
         + "-"
         + Long.toHexString(index.id())
-        + (codec.encrypts() ? ".encrypted" : "");
+        + (codec.encrypts() ? ENCRYPTED : "");
+  }
+
+  /** Reads the data keys of the files in an index's directory. It needs none of these keys. */
+  static List<KeyUse> readKeyUses(Path folder, ValueCodec codec) throws IOException {
+    var name = NAME.matcher(String.valueOf(folder.getFileName()));
+    if (!name.matches()) {
+      return List.of();
+    }
+    int tableId = Integer.parseUnsignedInt(name.group(1), 16);
+    var keyIds = name.group(2) == null ? Set.of(ValueCodec.NO_KEY) : FileKeys.keyIds(folder, codec);
+    return keyIds.stream().map(keyId -> new KeyUse(KeyUse.KEYSPACE, tableId, keyId)).toList();
+  }
+
+  /** Returns the oldest data key that a file may have, or null if only the files can tell. */
+  @Nullable KeyUse oldestKeyUse() {
+    int keyId = rotatedKeyId;
+    return keyId == ValueCodec.NO_KEY
+        ? null
+        : new KeyUse(KeyUse.KEYSPACE, source.table().tableId(), keyId);
   }
 
   Path path() {
@@ -63,15 +91,21 @@ final class IndexFolder {
     return files;
   }
 
-  /** Opens the files, unless they are open. Replaces damaged files with an empty index. */
-  IndexFiles open() throws IOException {
+  /**
+   * Opens the files, unless they are open. Replaces damaged files with an empty index.
+   *
+   * @param cancelled ends a verification with a {@link CancellationException}
+   */
+  IndexFiles open(BooleanSupplier cancelled) throws IOException {
     var opened = files;
     if (opened != null) {
       return opened;
     }
     createRoot();
     try {
-      opened = openAndCheck();
+      opened = openAndCheck(cancelled);
+    } catch (CancellationException e) {
+      throw e;
     } catch (IOException | RuntimeException | AssertionError | InternalError e) {
       if (!source.store().codec().hasKeyOf(source.table().tableId())) {
         throw e;
@@ -79,7 +113,7 @@ final class IndexFolder {
       LOG.warn("The vector index in {} is damaged, and is rebuilt from the table", path, e);
       resources.rebuilds.increment();
       delete();
-      opened = openAndCheck();
+      opened = openAndCheck(cancelled);
     }
     files = opened;
     resources.filesOpened();
@@ -95,11 +129,11 @@ final class IndexFolder {
     }
   }
 
-  private IndexFiles openAndCheck() throws IOException {
+  private IndexFiles openAndCheck(BooleanSupplier cancelled) throws IOException {
     var opened = IndexFiles.open(path, source.definition(), keys());
     try (var snapshot = Objects.requireNonNull(opened.snapshot())) {
       if (expectedItems == UNKNOWN) {
-        snapshot.verifyChecksums();
+        snapshot.verifyChecksums(cancelled);
       } else if (snapshot.items() != expectedItems) {
         throw new IOException("it has " + snapshot.items() + " entries, not " + expectedItems);
       }
@@ -121,6 +155,7 @@ final class IndexFolder {
   /** Replaces the closed files with links to those of another index, which must not change. */
   void copyFrom(IndexFiles parent) throws IOException {
     createRoot();
+    rotatedKeyId = ValueCodec.NO_KEY;
     DurableFile.delete(path);
     Files.createDirectory(path);
     parent.copyTo(path);
@@ -171,6 +206,7 @@ final class IndexFolder {
 
   void delete() throws IOException {
     abandon();
+    rotatedKeyId = ValueCodec.NO_KEY;
     DurableFile.delete(path);
   }
 }

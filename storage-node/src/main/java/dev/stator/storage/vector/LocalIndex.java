@@ -1,5 +1,9 @@
 package dev.stator.storage.vector;
 
+import dev.stator.proto.vector.VectorIndexStatus;
+import dev.stator.model.key.Keyspace;
+import dev.stator.storage.store.KeyUse;
+import java.util.concurrent.CancellationException;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.storage.row.StoreException;
@@ -54,6 +58,9 @@ final class LocalIndex {
   private long committedNanos = System.nanoTime();
   private volatile boolean closed;
   private boolean deleted;
+  private volatile @Nullable CachedStatus cachedStatus;
+
+  private record CachedStatus(VectorIndexStatus status, long backlogVersion) {}
 
   /**
    * The index for one search.
@@ -147,6 +154,10 @@ final class LocalIndex {
     return folder.path();
   }
 
+  @Nullable KeyUse oldestKeyUse() {
+    return folder.oldestKeyUse();
+  }
+
   boolean isClosed() {
     return closed;
   }
@@ -190,18 +201,26 @@ final class LocalIndex {
   }
 
   /** Returns false if the files no longer have what the handoff describes. */
-  private boolean copyTo(IndexFolder child, SplitHandoff handoff) throws IOException {
-    lock.lock();
+  private boolean copyTo(LocalIndex child, SplitHandoff handoff) throws IOException {
+    while (!tryLock()) { // A verification can hold the lock for minutes.
+      if (child.isStopped() || Thread.currentThread().isInterrupted()) {
+        handoffs.remove(handoff);
+        return false;
+      }
+    }
     try {
       if (closed) {
         return false;
       }
-      var files = open();
+      var files = open(() -> isStopped() || child.isStopped());
       if (!handoffs.contains(handoff)) {
         return false;
       }
-      child.copyFrom(files);
+      folder.followKeyRotation();
+      child.folder.copyFrom(files);
       return true;
+    } catch (CancellationException e) {
+      return false;
     } finally {
       handoffs.remove(handoff);
       lock.unlock();
@@ -209,12 +228,21 @@ final class LocalIndex {
     }
   }
 
+  /** Whether the index is closed, or its table's key is revoked. */
+  private boolean isStopped() {
+    return closed || !readable.getAsBoolean();
+  }
+
   private IndexFiles open() throws IOException {
+    return open(this::isStopped);
+  }
+
+  private IndexFiles open(BooleanSupplier cancelled) throws IOException {
     var parent = origin;
     if (parent != null) {
       origin = null;
       try {
-        if (!parent.index().copyTo(folder, parent)) {
+        if (!parent.index().copyTo(this, parent)) {
           folder.abandon();
         }
       } catch (IOException | RuntimeException | Error e) {
@@ -223,7 +251,7 @@ final class LocalIndex {
       }
     }
     usedNanos = System.nanoTime();
-    return folder.open();
+    return folder.open(cancelled);
   }
 
   private void scheduleUpdate() {
@@ -233,7 +261,7 @@ final class LocalIndex {
   }
 
   private boolean mayUpdate() {
-    return !closed && readable.getAsBoolean() && !resources.diskExhausted();
+    return !isStopped() && !resources.diskExhausted();
   }
 
   private void update() {
@@ -307,7 +335,7 @@ final class LocalIndex {
     nextUpdateNanos = System.nanoTime() + RETRY_NANOS;
     if (failure instanceof StoreException) {
       onStoreDamage.accept(failure);
-    } else if (!closed && readable.getAsBoolean()) {
+    } else if (!isStopped()) {
       LOG.warn("The vector index in {} has failed, and is checked and repaired", path(), failure);
       resources.failures.increment();
     }
@@ -363,6 +391,31 @@ final class LocalIndex {
     return snapshot == null ? null : new View(snapshot, unverified);
   }
 
+  /**
+   * Returns null if the index has verified nothing. A complete index that has not changed since the
+   * last call stays closed. A backfill includes the first graph, so that searches are fast once the
+   * index is active.
+   */
+  @Nullable VectorIndexStatus status(KeyRange range) throws IOException {
+    long version = backlog.version();
+    var cached = cachedStatus;
+    if (cached != null && cached.backlogVersion == version && cached.status.range().equals(range)) {
+      return cached.status;
+    }
+    var ranges = backlog.nextForeign() == null ? null : List.of(range);
+    try (var view = view(Ranges.within(Keyspace.tableRanges(source.table()), range))) {
+      var snapshot = view == null ? null : view.snapshot();
+      if (view == null || snapshot == null) {
+        return null;
+      }
+      var size = snapshot.size(ranges);
+      boolean complete = view.unverified().isEmpty() && builder.hasInitialGraph(snapshot);
+      var status = new VectorIndexStatus(complete, size.items(), size.bytes(), range);
+      cachedStatus = complete ? new CachedStatus(status, version) : null;
+      return status;
+    }
+  }
+
   /** Does the periodic work, about once a second. */
   void maintain() {
     handoffs.removeIf(SplitHandoff::hasExpired);
@@ -374,7 +427,7 @@ final class LocalIndex {
     }
     var files = folder.files();
     try {
-      if (closed || !readable.getAsBoolean()) {
+      if (isStopped()) {
         if (files != null) {
           folder.abandon(); // A revoked key must not stay in use.
         }
@@ -430,7 +483,10 @@ final class LocalIndex {
     }
   }
 
-  /** Waits for the current update. Nothing writes to the directory afterwards. */
+  /**
+   * Waits for the current update, but cancels a verification or a merge. Nothing writes to the
+   * directory afterwards.
+   */
   void close() {
     close(false);
   }

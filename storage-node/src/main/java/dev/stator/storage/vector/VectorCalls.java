@@ -3,7 +3,6 @@ package dev.stator.storage.vector;
 import dev.stator.model.Bytes;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.Keyspace;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.vector.VectorIndexStatus;
@@ -155,17 +154,9 @@ public final class VectorCalls implements CallHandler {
         status == null ? new VectorIndexStatus(false, 0, 0, range.keys()) : status);
   }
 
-  /** A backfill includes the first graph, so that searches are fast once the index is active. */
   private static @Nullable VectorIndexStatus status(LocalIndex index, KeyRange range) {
-    try (var view =
-        index.view(Ranges.within(Keyspace.tableRanges(index.source().table()), range))) {
-      var snapshot = view == null ? null : view.snapshot();
-      if (view == null || snapshot == null) {
-        return null;
-      }
-      var size = snapshot.size(index.backlog().nextForeign() == null ? null : List.of(range));
-      boolean complete = view.unverified().isEmpty() && index.builder().hasInitialGraph(snapshot);
-      return new VectorIndexStatus(complete, size.items(), size.bytes(), range);
+    try {
+      return index.status(range);
     } catch (IOException | RuntimeException | InternalError e) {
       suspectDamage(index, e);
       return null;

@@ -1,5 +1,11 @@
 package dev.stator.storage.vector;
 
+import java.nio.file.DirectoryIteratorException;
+import dev.stator.storage.row.ValueCodec;
+import dev.stator.storage.row.StoreException;
+import dev.stator.storage.store.KeyUse;
+import java.util.function.Predicate;
+import java.util.Set;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
@@ -54,6 +60,7 @@ public final class VectorFeature implements PartitionFeature {
   private record State(PartitionCore core, KeyRange range, List<TableSchema> tables) {}
 
   private final Path root;
+  private final ValueCodec codec;
   private final Consumer<Throwable> onFault;
   private final Map<Id, LocalIndex> indexes = new ConcurrentHashMap<>();
   private final Map<Id, LocalIndex> dropping = new ConcurrentHashMap<>();
@@ -68,6 +75,7 @@ public final class VectorFeature implements PartitionFeature {
 
   public VectorFeature(ReplicaEnvironment environment) {
     this.root = environment.folder().root().resolve("vectors");
+    this.codec = environment.resources().codec();
     this.onFault = environment.onFault();
   }
 
@@ -87,6 +95,37 @@ public final class VectorFeature implements PartitionFeature {
 
   @Nullable LocalIndex index(int tableId, long indexId) {
     return indexes.get(new Id(tableId, indexId));
+  }
+
+  /**
+   * Returns the data keys that the files of the indexes may need, including those of closed and
+   * dropped indexes. The scope of a use is its table. Callable from any thread.
+   *
+   * @param isOutdated whether files should no longer have a key
+   * @throws StoreException if the files cannot be read
+   */
+  public Set<KeyUse> keyUses(Predicate<KeyUse> isOutdated) {
+    var uses = new HashSet<KeyUse>();
+    var current = new HashSet<Path>();
+    for (var index : indexes.values()) {
+      var oldest = index.oldestKeyUse();
+      if (oldest != null) {
+        uses.add(oldest);
+        if (!isOutdated.test(oldest)) {
+          current.add(index.path());
+        }
+      }
+    }
+    if (Files.isDirectory(root)) {
+      try (var folders = Files.newDirectoryStream(root, folder -> !current.contains(folder))) {
+        for (var folder : folders) {
+          uses.addAll(IndexFolder.readKeyUses(folder, codec));
+        }
+      } catch (IOException | DirectoryIteratorException e) {
+        throw new StoreException("the vector indexes in " + root + " cannot be read: " + e);
+      }
+    }
+    return uses;
   }
 
   @Override
@@ -120,7 +159,7 @@ public final class VectorFeature implements PartitionFeature {
     return state;
   }
 
-  /** Deletes the files of indexes that a snapshot has removed, or that a crash has left. */
+  /** Deletes the files of indexes that were removed while they were not running. */
   private void deleteUnusedFiles(State opened) {
     if (!Files.isDirectory(root)) {
       return;
@@ -128,7 +167,7 @@ public final class VectorFeature implements PartitionFeature {
     var used = new HashSet<Path>();
     for (var table : opened.tables) {
       for (var index : table.vectorIndexes()) {
-        used.add(root.resolve(IndexFolder.name(table, index, opened.core.store().codec())));
+        used.add(root.resolve(IndexFolder.name(table, index, codec)));
       }
     }
     try (var folders = Files.newDirectoryStream(root, folder -> !used.contains(folder))) {
@@ -146,6 +185,9 @@ public final class VectorFeature implements PartitionFeature {
       var changed = readState(core, entry.range());
       if (reshaped) {
         indexes.values().forEach(index -> index.rangeChanged(changed.range));
+      }
+      if (resources == null) { // The replica is replaying its log.
+        deleteUnusedFiles(changed);
       }
       dropIndexes(changed);
       startIndexes(null);

@@ -1,5 +1,14 @@
 package dev.stator.storage.encryption;
 
+import dev.stator.storage.vector.index.IndexEntry;
+import dev.stator.storage.vector.index.IndexFiles;
+import dev.stator.storage.vector.index.BlockCache;
+import dev.stator.storage.vector.index.FileKeys;
+import dev.stator.model.version.ClusterVersion;
+import dev.stator.model.table.Derived;
+import dev.stator.model.table.IndexProjection;
+import dev.stator.model.table.DistanceFunction;
+import dev.stator.model.table.VectorIndex;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -162,6 +171,39 @@ class ReencryptionTest {
       old.forEach(keys::withhold);
       replica.crash();
       assertEquals(before, contents(replica));
+    }
+  }
+
+  /** The replica has no node, so its index is never opened and does not follow the rotation. */
+  @Test
+  void aRotatedKeyIsNeededUntilTheFilesOfAVectorIndexHaveTheNewOne() throws Exception {
+    var index =
+        new VectorIndex(
+            7, "Near", "v", 1, DistanceFunction.COSINE, IndexProjection.ALL, null, List.of(), false);
+    try (var replica = TestReplica.make(root.resolve("a"), encrypted)) {
+      replica.apply(Commands.command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+      var table = Commands.TABLE.changed(Derived.NOTHING.withVectorIndexes(List.of(index)));
+      replica.apply(Commands.set(table));
+      var folder = root.resolve("a/vectors/%x-7.encrypted".formatted(TABLE));
+      var fileKeys = new FileKeys(codec, TABLE, 7, new BlockCache(0));
+      try (var files = IndexFiles.open(folder, index, fileKeys)) {
+        files.put(new IndexEntry(Bytes.ofHex("01"), 1, 1, new float[] {1}, Map.of()));
+        files.commit();
+      }
+      assertEquals(KeyUsage.NONE, usage(replica));
+
+      int secondKey = keys.rotate(TABLE);
+      assertEquals(Set.of(FIRST_TABLE_KEY), usage(replica).neededKeyIds());
+      assertEquals(Set.of(TABLE), usage(replica).reencrypting().keySet());
+      fileKeys.rotate(folder);
+      assertEquals(KeyUsage.NONE, usage(replica));
+
+      keys.dropTable(TABLE);
+      keys.withhold(secondKey);
+      assertEquals(Set.of(secondKey), usage(replica).neededKeyIds());
+      replica.apply(Commands.command(new LogCommand.DropTable(TABLE)));
+      assertEquals(KeyUsage.NONE, usage(replica));
+      assertFalse(Files.exists(folder));
     }
   }
 

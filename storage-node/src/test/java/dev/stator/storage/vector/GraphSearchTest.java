@@ -1,5 +1,9 @@
 package dev.stator.storage.vector;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
+import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,7 +41,10 @@ class GraphSearchTest {
     check(6_000, 8, DistanceFunction.COSINE, true, false);
   }
 
-  /** {@code -Dstator.test.vectors=1000000x128} chooses another size. */
+  /**
+   * With DOT_PRODUCT, the vectors have different lengths. {@code -Dstator.test.vectors=1000000x128}
+   * chooses another size.
+   */
   @Soak
   @ParameterizedTest
   @EnumSource
@@ -46,38 +53,90 @@ class GraphSearchTest {
     check(Integer.parseInt(size[0]), Integer.parseInt(size[1]), distance, false, true);
   }
 
-  void check(
-      int items, int dimensions, DistanceFunction distance, boolean encrypted, boolean replaces)
+  /** The entries are three times as large as the account, and 24 times the block cache. */
+  @Soak
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIndexCanExceedItsMemoryAccount(boolean encrypted) throws IOException {
+    int items = 24_576;
+    var vectors = new Clusters(128, Seeds.get());
+    var peakBytes = new AtomicLong();
+    try (var node =
+            new VectorNode(root, 128, DistanceFunction.EUCLIDEAN, codec(encrypted), 4 << 20);
+        var sampler =
+            new BackgroundLoop(
+                "memory-sampler",
+                () -> {
+                  peakBytes.accumulateAndGet(node.resources.memory.usedBytes(), Math::max);
+                  return Duration.ofMillis(1);
+                })) {
+      sampler.start();
+      var replica = node.replica();
+      write(node, replica, 0, items, 1, vectors::next);
+      node.awaitGraph(replica, 4_096);
+      assertRecall(node, replica, vectors::next, 20);
+      assertEquals(items, node.status(replica).items());
+      assertEquals(0, node.resources.failures.sum());
+      assertTrue(peakBytes.get() <= node.resources.memory.limitBytes(), peakBytes + " bytes");
+    }
+  }
+
+  private static ValueCodec codec(boolean encrypted) {
+    return encrypted ? new EncryptingCodec(new TestKeys(VectorNode.TABLE_ID)) : ValueCodec.PLAIN;
+  }
+
+  /**
+   * @param changes whether to add entries to the first graph, and then to replace half of all
+   */
+  private void check(
+      int items, int dimensions, DistanceFunction distance, boolean encrypted, boolean changes)
       throws IOException {
     var vectors = new Clusters(dimensions, Seeds.get());
-    var codec =
-        encrypted ? new EncryptingCodec(new TestKeys(VectorNode.TABLE_ID)) : ValueCodec.PLAIN;
     Supplier<float[]> next =
         distance == DistanceFunction.DOT_PRODUCT ? vectors::nextScaled : vectors::next;
-    try (var node = new VectorNode(root, dimensions, distance, codec, 1L << 30)) {
+    try (var node = new VectorNode(root, dimensions, distance, codec(encrypted), 1L << 30)) {
       var replica = node.replica();
-      for (int step = 1; step <= (replaces ? 2 : 1); step++) {
-        write(node, replica, items, step, next);
-        assertRecall(node, replica, next, items);
+      node.awaitIndexed(replica);
+      int first = changes ? items / 4 * 3 : items;
+      write(node, replica, 0, first, 1, next);
+      node.awaitGraph(replica, 2_000);
+      if (changes) {
+        write(node, replica, first, items, 1, next);
+        node.awaitGraph(replica, 2_000);
+        assertRecall(node, replica, next, 50);
+        write(node, replica, 0, items, 2, next);
+        node.awaitGraph(replica, 2_000);
       }
+      assertRecall(node, replica, next, changes ? 50 : 20);
+      long examined =
+          node.search(replica, node.request(replica, next.get(), 1, null)).examinedBytes();
+      long all = (long) items * dimensions * Float.BYTES;
+      assertTrue(examined < all * 0.7, examined + " of " + all + " bytes were examined");
       assertEquals(0, node.resources.failures.sum());
     }
   }
 
-  /** Writes every {@code step}th item, and then waits for the graph. */
+  /**
+   * Writes every {@code step}th item of a range. Indexing starts after the last write, and graphs
+   * are built after that, so the segments and graphs depend only on the seed.
+   */
   private static void write(
-      VectorNode node, TestReplica replica, int items, int step, Supplier<float[]> next) {
-    for (int first = 0; first < items; first += BATCH * step) {
-      for (int i = first; i < first + BATCH * step; i += step) {
+      VectorNode node, TestReplica replica, int from, int to, int step, Supplier<float[]> next) {
+    node.paused = true;
+    node.spareDiskBytes = 0;
+    for (int first = from; first < to; first += BATCH * step) {
+      for (int i = first; i < Math.min(to, first + BATCH * step); i += step) {
         node.put("k" + i, next.get(), Map.of("n", VectorNode.number(i / 2 % 100)));
       }
       node.apply(replica);
     }
-    node.awaitGraph(replica, 2_000);
+    node.paused = false;
+    node.awaitIndexed(replica);
+    node.spareDiskBytes = Long.MAX_VALUE;
   }
 
   private static void assertRecall(
-      VectorNode node, TestReplica replica, Supplier<float[]> next, int items) {
+      VectorNode node, TestReplica replica, Supplier<float[]> next, int count) {
     for (int percent : List.of(100, 50, 1)) {
       var filter =
           new Condition.Compare(
@@ -85,13 +144,10 @@ class GraphSearchTest {
               Condition.Comparator.LESS,
               new Operand.Literal(VectorNode.number(percent)));
       var searches =
-          Stream.generate(() -> node.request(replica, next.get(), 10, filter)).limit(20).toList();
+          Stream.generate(() -> node.request(replica, next.get(), 10, filter)).limit(count).toList();
       double recall = node.recall(replica, searches);
+      System.out.println("recall " + recall + " with a filter of " + percent + "%");
       assertTrue(recall >= 0.95, "a recall of " + recall + " with a filter of " + percent + "%");
     }
-    long examined =
-        node.search(replica, node.request(replica, next.get(), 1, null)).examinedBytes();
-    long all = (long) items * node.definition.dimensions() * Float.BYTES;
-    assertTrue(examined < all * 0.7, examined + " of " + all + " bytes were examined");
   }
 }

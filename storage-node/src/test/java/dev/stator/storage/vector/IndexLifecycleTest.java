@@ -1,5 +1,11 @@
 package dev.stator.storage.vector;
 
+import dev.stator.storage.store.KeyUse;
+import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import dev.stator.replication.Peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -92,6 +98,7 @@ class IndexLifecycleTest {
     var status = node.status(replica);
     assertTrue(status.complete());
     assertEquals(node.items(replica), status.items());
+    assertEquals(node.entryBytes(replica), status.bytes());
     assertSearchable(node, replica);
   }
 
@@ -155,9 +162,92 @@ class IndexLifecycleTest {
       var folder = VectorNode.index(replica).path();
       replica.reopen();
       replica.apply(Commands.command(new LogCommand.DropTable(VectorNode.TABLE_ID)));
-      assertTrue(Files.exists(folder));
-      replica.reopen();
       assertFalse(Files.exists(folder));
+    }
+  }
+
+  private static void installSnapshot(TestReplica follower) throws IOException {
+    follower.current().fetch(new Peer("n1", "127.0.0.1:1", "127.0.0.1:1"));
+    follower.current().swap();
+  }
+
+  @Test
+  void anIndexFollowsSnapshots() throws IOException {
+    try (var node = node()) {
+      var leader = filled(node);
+      var follower = node.follower(leader);
+      installSnapshot(follower);
+      assertComplete(node, follower);
+
+      write(node, leader, ITEMS - 20, ITEMS + 20);
+      node.delete("k0");
+      node.apply(leader);
+      assertComplete(node, leader);
+      long written = node.resources.written.sum();
+      node.paused = true;
+      installSnapshot(follower);
+      assertFalse(node.status(follower).complete());
+      assertSearchable(node, follower);
+      node.paused = false;
+      assertComplete(node, follower);
+      assertEquals(written + 40, node.resources.written.sum());
+
+      var folder = VectorNode.index(follower).path();
+      leader.apply(Commands.command(new LogCommand.DropTable(VectorNode.TABLE_ID)));
+      installSnapshot(follower);
+      assertFalse(Files.exists(folder));
+    }
+  }
+
+  @Test
+  void theStatusFollowsChangesAndDoesNotOpenAnUnchangedIndex() throws IOException {
+    try (var node = node()) {
+      var replica = filled(node);
+      for (int i = 0; i < 3; i++) {
+        node.delete("k" + i);
+        node.put("k" + (10 + i), vectors.next(), Map.of());
+        node.apply(replica);
+        assertComplete(node, replica);
+      }
+      var index = VectorNode.index(replica);
+      Await.until(
+          "the index stays closed",
+          () -> {
+            index.evict();
+            return node.status(replica).items() == ITEMS - 3 && index.files() == null;
+          });
+    }
+  }
+
+  @Test
+  void closingCancelsTheVerificationOfChecksums() throws Exception {
+    try (var node = node()) {
+      var replica = filled(node);
+      var folder = VectorNode.index(replica).path();
+      replica.reopen();
+      var segment = files(folder).stream().filter(f -> f.toString().endsWith(".cfs")).findFirst();
+      byte[] content = Files.readAllBytes(segment.orElseThrow());
+      content[content.length - 1] ^= 1; // Only a verification reads this byte.
+      Files.write(segment.orElseThrow(), content);
+
+      var updating = new CountDownLatch(1);
+      node.beforeUpdate =
+          () -> {
+            if (Thread.currentThread().getName().startsWith("vector-update")) {
+              var index = node.resources.indexes().iterator().next();
+              updating.countDown();
+              Await.until("the index is being closed", index::isClosed);
+            }
+          };
+      node.attach(replica);
+      assertTrue(updating.await(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+      replica.reopen();
+      assertEquals(0, node.resources.rebuilds.sum() + node.resources.failures.sum());
+
+      node.beforeUpdate = () -> {};
+      node.attach(replica);
+      assertComplete(node, replica);
+      assertEquals(1, node.resources.rebuilds.sum());
     }
   }
 
@@ -169,6 +259,7 @@ class IndexLifecycleTest {
       write(node, parent, ITEMS, ITEMS + 20);
       var child = node.split(parent, MIDDLE);
       assertTrue(node.status(child).complete());
+      assertEquals(ITEMS, node.status(parent).items() + node.status(child).items());
       node.paused = false;
       assertComplete(node, child);
       assertComplete(node, parent);
@@ -317,6 +408,43 @@ class IndexLifecycleTest {
       assertComplete(node, replica);
       assertEquals(2 * ITEMS, node.resources.written.sum());
       assertEquals(0, node.resources.rebuilds.sum());
+    }
+  }
+
+  private static Set<Integer> neededKeys(TestReplica replica, int currentKey) {
+    return VectorNode.feature(replica).keyUses(use -> use.keyId() != currentKey).stream()
+        .map(KeyUse::keyId)
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void aClosedIndexFollowsRotationsAndARevokedOneIsDeletedWithItsTable() throws IOException {
+    var keys = new TestKeys(VectorNode.TABLE_ID);
+    try (var node = node(new EncryptingCodec(keys), 64 << 20)) {
+      var replica = filled(node);
+      var index = VectorNode.index(replica);
+      Await.until(
+          "the files are closed",
+          () -> {
+            index.evict();
+            return index.files() == null;
+          });
+      int secondKey = keys.rotate(VectorNode.TABLE_ID);
+      Await.until(
+          "only the new key is needed",
+          () -> {
+            index.maintain();
+            return neededKeys(replica, secondKey).equals(Set.of(secondKey));
+          });
+      assertTrue(files(index.path()).stream().allMatch(file -> keyId(file) == secondKey));
+
+      int thirdKey = secondKey + 1;
+      keys.withhold(thirdKey);
+      keys.rotate(VectorNode.TABLE_ID);
+      assertEquals(Set.of(secondKey), neededKeys(replica, thirdKey));
+      replica.apply(Commands.command(new LogCommand.DropTable(VectorNode.TABLE_ID)));
+      Await.until("the files are deleted", () -> !Files.exists(index.path()));
+      assertEquals(Set.of(), neededKeys(replica, thirdKey));
     }
   }
 

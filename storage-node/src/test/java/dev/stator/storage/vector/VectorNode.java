@@ -1,5 +1,6 @@
 package dev.stator.storage.vector;
 
+import dev.stator.model.vector.VectorEntries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -72,6 +73,12 @@ final class VectorNode implements AutoCloseable {
   /** Stops all updates of the indexes, as a full disk does. */
   volatile boolean paused;
 
+  /** No graph is built while this is 0. */
+  volatile long spareDiskBytes = Long.MAX_VALUE;
+
+  /** Runs whenever an index is about to update its files, on any thread. */
+  volatile Runnable beforeUpdate = () -> {};
+
   private final Path root;
   private final Map<Bytes, Item> model = new HashMap<>();
   private final List<TestReplica> replicas = new ArrayList<>();
@@ -90,7 +97,20 @@ final class VectorNode implements AutoCloseable {
     this.table = Commands.TABLE.changed(Derived.NOTHING.withVectorIndexes(List.of(definition)));
     this.stores = StoreResources.open(new StoreSizes(64 << 20, 32 << 20), codec);
     this.resources =
-        new VectorResources(new MemoryAccount(memoryBytes), () -> Long.MAX_VALUE, () -> paused);
+        new VectorResources(new MemoryAccount(memoryBytes), () -> spareDiskBytes, this::isPaused);
+  }
+
+  private boolean isPaused() {
+    beforeUpdate.run();
+    return paused;
+  }
+
+  /** Returns an empty replica that fetches its snapshots from another one. */
+  TestReplica follower(TestReplica leader) throws IOException {
+    var folder = root.resolve("follower" + replicas.size());
+    replicas.add(TestReplica.make(folder, stores, (_, _, to) -> leader.current().checkpoint(to)));
+    attach(replicas.getLast());
+    return replicas.getLast();
   }
 
   TestReplica replica() throws IOException {
@@ -237,6 +257,15 @@ final class VectorNode implements AutoCloseable {
 
   long items(TestReplica replica) {
     return model.keySet().stream().filter(range(replica)::contains).count();
+  }
+
+  /** Returns the size of the entries that the replica's index should have. */
+  long entryBytes(TestReplica replica) {
+    var entries = new VectorEntries(table, definition);
+    return model.entrySet().stream()
+        .filter(item -> range(replica).contains(item.getKey()))
+        .mapToLong(item -> entries.entryBytes(item.getValue().encoded))
+        .sum();
   }
 
   /** Returns the best scores, by comparing every item of the model. */

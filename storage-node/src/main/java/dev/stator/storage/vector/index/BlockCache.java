@@ -13,8 +13,13 @@ public final class BlockCache {
 
   private static final int SLOT_BYTES = BLOCK_BYTES + 64;
 
+  /** The open directory that a block belongs to. */
+  static final class Owner {
+    private volatile boolean removed;
+  }
+
   @SuppressWarnings("ArrayRecordComponent") // Blocks are never compared.
-  private record Block(long directoryId, long fileId, long number, byte[] content) {}
+  private record Block(Owner owner, long fileId, long number, byte[] content) {}
 
   private final AtomicReferenceArray<@Nullable Block> slots;
   private final AtomicLong lastId = new AtomicLong();
@@ -23,7 +28,7 @@ public final class BlockCache {
     this.slots = new AtomicReferenceArray<>(Math.clamp(bytesMax / SLOT_BYTES, 1, 1 << 24));
   }
 
-  /** Returns an ID for an open directory or file. */
+  /** Returns an ID for an open file. */
   long newId() {
     return lastId.incrementAndGet();
   }
@@ -33,14 +38,21 @@ public final class BlockCache {
     return block != null && block.fileId == fileId && block.number == number ? block.content : null;
   }
 
-  void put(long directoryId, long fileId, long number, byte[] content) {
-    slots.set(slot(fileId, number), new Block(directoryId, fileId, number, content));
+  void put(Owner owner, long fileId, long number, byte[] content) {
+    var block = new Block(owner, fileId, number, content);
+    int slot = slot(fileId, number);
+    slots.set(slot, block);
+    if (owner.removed) {
+      slots.compareAndSet(slot, block, null);
+    }
   }
 
-  void remove(long directoryId) {
+  /** Drops a directory's blocks, including those that a running search decrypts later. */
+  void remove(Owner owner) {
+    owner.removed = true;
     for (int i = 0; i < slots.length(); i++) {
       var block = slots.get(i);
-      if (block != null && block.directoryId == directoryId) {
+      if (block != null && block.owner.equals(owner)) {
         slots.compareAndSet(i, block, null);
       }
     }

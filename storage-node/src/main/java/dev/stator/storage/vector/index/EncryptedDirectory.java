@@ -25,14 +25,13 @@ final class EncryptedDirectory extends FilterDirectory {
 
   private final Path path;
   private final FileKeys keys;
-  private final long id;
+  private final BlockCache.Owner owner = new BlockCache.Owner();
   private final AtomicLong temporaryFiles = new AtomicLong();
 
   EncryptedDirectory(Directory plain, Path path, FileKeys keys) {
     super(plain);
     this.path = path;
     this.keys = keys;
-    this.id = keys.cache().newId();
   }
 
   @Override
@@ -93,7 +92,7 @@ final class EncryptedDirectory extends FilterDirectory {
       synchronized (keys.headerLock()) {
         stored.readBytes(header, 0, header.length);
       }
-      return EncryptedInput.open(stored, new BlockCipher(keys.key(header)), keys.cache(), id);
+      return EncryptedInput.open(stored, new BlockCipher(keys.key(header)), keys.cache(), owner);
     } catch (IOException | RuntimeException e) {
       IOUtils.closeWhileHandlingException(stored);
       throw e;
@@ -102,7 +101,7 @@ final class EncryptedDirectory extends FilterDirectory {
 
   @Override
   public void close() throws IOException {
-    keys.cache().remove(id);
+    keys.cache().remove(owner);
     super.close();
   }
 

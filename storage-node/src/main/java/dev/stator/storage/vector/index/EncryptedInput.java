@@ -14,7 +14,7 @@ final class EncryptedInput extends IndexInput {
 
   /** An open file, which its clones and slices share. */
   private record Source(
-      IndexInput stored, BlockCipher cipher, BlockCache cache, long directoryId, long fileId) {
+      IndexInput stored, BlockCipher cipher, BlockCache cache, BlockCache.Owner owner, long fileId) {
     byte[] block(long number) throws IOException {
       byte[] content = cache.get(fileId, number);
       if (content == null) {
@@ -24,7 +24,7 @@ final class EncryptedInput extends IndexInput {
         var sealed = new byte[(int) Math.min(rest, EncryptedDirectory.STORED_BLOCK_BYTES)];
         input.readBytes(sealed, 0, sealed.length);
         content = cipher.apply(Cipher.DECRYPT_MODE, number, sealed, sealed.length);
-        cache.put(directoryId, fileId, number, content);
+        cache.put(owner, fileId, number, content);
       }
       return content;
     }
@@ -49,8 +49,8 @@ final class EncryptedInput extends IndexInput {
   }
 
   static EncryptedInput open(
-      IndexInput stored, BlockCipher cipher, BlockCache cache, long directoryId) {
-    var source = new Source(stored, cipher, cache, directoryId, cache.newId());
+      IndexInput stored, BlockCipher cipher, BlockCache cache, BlockCache.Owner owner) {
+    var source = new Source(stored, cipher, cache, owner, cache.newId());
     long length = EncryptedDirectory.plainLength(stored.length());
     var input = new EncryptedInput(stored.toString(), source, 0, length);
     input.ownsSource = true;

@@ -1,5 +1,6 @@
 package dev.stator.storage.vector.index;
 
+import org.apache.lucene.store.Directory;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,6 +56,11 @@ final class ExplicitMerges extends MergePolicy {
         if (merge != null) {
           source.merge(merge);
         }
+      }
+
+      @Override
+      public Directory wrapForMerge(OneMerge merge, Directory directory) {
+        return new AbortableDirectory(directory, merge);
       }
 
       @Override

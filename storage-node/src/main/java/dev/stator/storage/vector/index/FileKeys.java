@@ -1,5 +1,7 @@
 package dev.stator.storage.vector.index;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.row.StoreException;
@@ -66,8 +68,9 @@ public final class FileKeys {
   }
 
   byte[] header(SecretKey key) throws IOException {
+    boolean hadKey = codec.hasKeyOf(tableId);
     byte[] envelope = codec.encode(CoreFamilies.TABLE, tableId, context, key.getEncoded());
-    if (!codec.hasKeyOf(tableId)) { // The codec has used the cluster key instead.
+    if (!hadKey || !codec.hasKeyOf(tableId)) { // The codec may have used the cluster key instead.
       throw new IOException("the key of the table is not available");
     }
     return ByteBuffer.allocate(HEADER_BYTES).put((byte) envelope.length).put(envelope).array();
@@ -95,6 +98,27 @@ public final class FileKeys {
   /** Returns the ID of the data key that new files use. */
   public int currentKeyId() throws IOException {
     return keyId(header(new SecretKeySpec(new byte[KEY_BYTES], "AES")));
+  }
+
+  /** Reads the IDs of the data keys of the files in a directory, which may be changing. */
+  public static Set<Integer> keyIds(Path directory, ValueCodec codec) throws IOException {
+    var ids = new HashSet<Integer>();
+    try (var files = Files.newDirectoryStream(directory)) {
+      for (var file : files) {
+        try (var input = Files.newInputStream(file)) {
+          byte[] header = input.readNBytes(HEADER_BYTES);
+          if (header.length == HEADER_BYTES) {
+            ids.add(codec.keyId(ByteBuffer.wrap(envelope(header))));
+          }
+        } catch (NoSuchFileException merged) {
+          // Its successor has the current key.
+        }
+      }
+    } catch (NoSuchFileException dropped) {
+      // The index has just been deleted.
+    }
+    ids.remove(ValueCodec.NO_KEY); // No key opens a damaged header.
+    return ids;
   }
 
   /** Durably moves the files in a directory to the current data key. The index may be open. */

@@ -42,6 +42,8 @@ public final class IndexFiles implements AutoCloseable {
   private final ExplicitMerges merges = new ExplicitMerges();
   private final IndexWriter writer;
   private final ReaderManager readers;
+  private final SegmentSizes sizes = new SegmentSizes();
+  private volatile boolean closed;
 
   private IndexFiles(Path path, VectorIndex definition, Directory directory) throws IOException {
     this.path = path;
@@ -111,7 +113,7 @@ public final class IndexFiles implements AutoCloseable {
   /** Returns the state at the last refresh, or null if the index is closed. */
   public @Nullable IndexSnapshot snapshot() throws IOException {
     try {
-      return new IndexSnapshot(readers.acquire(), definition);
+      return new IndexSnapshot(readers.acquire(), definition, sizes, () -> closed);
     } catch (AlreadyClosedException e) {
       return null;
     }
@@ -147,6 +149,7 @@ public final class IndexFiles implements AutoCloseable {
   /** Discards the changes since the last commit. Open snapshots remain usable. */
   @Override
   public synchronized void close() {
+    closed = true;
     IOUtils.closeWhileHandlingException(readers, writer, directory);
   }
 }

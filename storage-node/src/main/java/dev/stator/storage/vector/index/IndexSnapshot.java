@@ -1,5 +1,8 @@
 package dev.stator.storage.vector.index;
 
+import org.apache.lucene.codecs.CodecUtil;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import dev.stator.model.Bytes;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.key.KeyRange;
@@ -25,8 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An index at one moment. Used by one thread, which must close it. */
 public final class IndexSnapshot implements AutoCloseable {
+  private static final int VERIFY_STEP_BYTES = 1 << 20;
+
   private final DirectoryReader reader;
   private final VectorIndex definition;
+  private final SegmentSizes sizes;
+  private final BooleanSupplier indexClosed;
   private final List<SegmentReader> segments = new ArrayList<>();
   private final List<TermsEnum> keys = new ArrayList<>();
 
@@ -37,8 +44,10 @@ public final class IndexSnapshot implements AutoCloseable {
   public record Size(long items, long bytes) {}
 
   /** Takes over one reference to the reader. */
-  IndexSnapshot(DirectoryReader reader, VectorIndex definition) {
+  IndexSnapshot(DirectoryReader reader, VectorIndex definition, SegmentSizes sizes, BooleanSupplier indexClosed) {
     this.reader = reader;
+    this.sizes = sizes;
+    this.indexClosed = indexClosed;
     this.definition = definition;
     reader.leaves().forEach(leaf -> segments.add((SegmentReader) leaf.reader()));
   }
@@ -121,7 +130,7 @@ public final class IndexSnapshot implements AutoCloseable {
   }
 
   /**
-   * Reads the size of every entry.
+   * Counts the entries and their sizes.
    *
    * @param ranges if not null, the keys to count
    */
@@ -129,15 +138,9 @@ public final class IndexSnapshot implements AutoCloseable {
     long items = 0;
     long bytes = 0;
     for (var segment : segments) {
-      Bits selected = new SegmentFilter(segment, definition).select(null, ranges);
-      var counted = selected == null ? segment.getLiveDocs() : selected;
-      var sizes = DocValues.getNumeric(segment, Fields.BYTES);
-      while (sizes.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-        if (counted == null || counted.get(sizes.docID())) {
-          items++;
-          bytes += sizes.longValue();
-        }
-      }
+      var size = sizes.of(segment, definition, ranges);
+      items += size.items;
+      bytes += size.bytes;
     }
     return new Size(items, bytes);
   }
@@ -153,10 +156,31 @@ public final class IndexSnapshot implements AutoCloseable {
         .sum();
   }
 
-  /** Reads all files, and throws if a checksum is wrong. */
+  /** Reads the segments' files, and throws if a checksum is wrong or the index is closed. */
   public void verifyChecksums() throws IOException {
+    verifyChecksums(indexClosed);
+  }
+
+  /**
+   * Reads the segments' files, and throws if a checksum is wrong. Lucene has verified the other
+   * files when it opened the index.
+   *
+   * @param cancelled ends the verification with a {@link CancellationException}
+   */
+  public void verifyChecksums(BooleanSupplier cancelled) throws IOException {
     for (var segment : segments) {
-      segment.checkIntegrity();
+      for (String name : segment.getSegmentInfo().info.files()) {
+        try (var input = reader.directory().openChecksumInput(name)) {
+          long end = input.length() - CodecUtil.footerLength();
+          while (input.getFilePointer() < end) {
+            if (cancelled.getAsBoolean()) {
+              throw new CancellationException("the verification of a vector index was cancelled");
+            }
+            input.seek(Math.min(end, input.getFilePointer() + VERIFY_STEP_BYTES));
+          }
+          CodecUtil.checkFooter(input);
+        }
+      }
     }
   }
 
