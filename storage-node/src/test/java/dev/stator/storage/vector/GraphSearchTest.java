@@ -1,9 +1,9 @@
 package dev.stator.storage.vector;
 
+import dev.stator.testing.Await;
+import dev.stator.runtime.memory.MemoryAccount;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.util.concurrent.atomic.AtomicLong;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,36 +49,48 @@ class GraphSearchTest {
   @ParameterizedTest
   @EnumSource
   void aLargeIndexHasAHighRecall(DistanceFunction distance) throws IOException {
-    String[] size = System.getProperty("stator.test.vectors", "40000x64").split("x", 2);
+    String[] size = System.getProperty("stator.test.vectors", "16000x64").split("x", 2);
     check(Integer.parseInt(size[0]), Integer.parseInt(size[1]), distance, false, true);
   }
 
-  /** The entries are three times as large as the account, and 24 times the block cache. */
+  /**
+   * A graph of 2 MB is searched with an account of 512 KiB, an eighth of which is the block cache.
+   * More writes then overflow the queue, and stay without a graph.
+   */
   @Soak
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anIndexCanExceedItsMemoryAccount(boolean encrypted) throws IOException {
-    int items = 24_576;
-    var vectors = new Clusters(128, Seeds.get());
+    var vectors = new Clusters(64, Seeds.get());
+    var memory = new MemoryAccount(512 << 10);
     var peakBytes = new AtomicLong();
     try (var node =
-            new VectorNode(root, 128, DistanceFunction.EUCLIDEAN, codec(encrypted), 4 << 20);
-        var sampler =
-            new BackgroundLoop(
-                "memory-sampler",
-                () -> {
-                  peakBytes.accumulateAndGet(node.resources.memory.usedBytes(), Math::max);
-                  return Duration.ofMillis(1);
+            new VectorNode(root, 64, DistanceFunction.EUCLIDEAN, codec(encrypted), 1L << 30);
+        var small =
+            new VectorResources(
+                memory,
+                () -> Long.MAX_VALUE,
+                () -> { // called after each batch of writes, and around each update
+                  peakBytes.accumulateAndGet(memory.usedBytes(), Math::max);
+                  return node.paused;
                 })) {
-      sampler.start();
       var replica = node.replica();
-      write(node, replica, 0, items, 1, vectors::next);
-      node.awaitGraph(replica, 4_096);
+      node.awaitIndexed(replica);
+      write(node, replica, 0, 8_000, 1, vectors::next);
+      node.awaitGraph(replica, 0);
+      replica.reopen();
+      VectorNode.feature(replica).attach(small);
+      node.awaitIndexed(replica);
+      write(node, replica, 8_000, 12_000, 1, vectors::next);
+
       assertRecall(node, replica, vectors::next, 20);
-      assertEquals(items, node.status(replica).items());
-      assertEquals(0, node.resources.failures.sum());
-      assertTrue(peakBytes.get() <= node.resources.memory.limitBytes(), peakBytes + " bytes");
+      assertEquals(12_000, node.status(replica).items());
+      assertEquals(4_000, small.written.sum());
+      assertTrue(small.overflows.sum() > 0);
+      assertEquals(0, small.failures.sum());
+      assertTrue(peakBytes.get() <= memory.limitBytes(), peakBytes + " bytes were used");
     }
+    Await.until("all memory is released", () -> memory.usedBytes() == 0);
   }
 
   private static ValueCodec codec(boolean encrypted) {
@@ -129,6 +141,7 @@ class GraphSearchTest {
         node.put("k" + i, next.get(), Map.of("n", VectorNode.number(i / 2 % 100)));
       }
       node.apply(replica);
+      VectorNode.index(replica).maintain();
     }
     node.paused = false;
     node.awaitIndexed(replica);

@@ -1,5 +1,6 @@
 package dev.stator.api.cli;
 
+import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,7 +38,11 @@ class SecureLocalTest {
           List.of(HostPort.parse(open.endpoint().toString())), ClientSecurity.of(null), "a");
     }
 
-    try (var secure = LocalStator.start(shell.command(LOCAL + " --secure --insecure"))) {
+    var classLog = home.resolve("classes");
+    var securing = shell.command(LOCAL + " --secure --insecure");
+    String logging = " -Xlog:class+load:file=" + classLog + "::filecount=0";
+    securing.environment().merge("STATOR_JAVA_OPTS", logging, String::concat);
+    try (var secure = LocalStator.start(securing)) {
       String aws = "\naws --endpoint-url " + secure.endpoint() + " dynamodb ";
       shell.expect(setup(secure) + aws + GET, "note a");
       var wrongSecret = secure.asAdministrator(shell.command(aws + GET));
@@ -46,6 +51,7 @@ class SecureLocalTest {
       assertTrue(rejected.output().contains("InvalidSignatureException"), rejected.output());
       shell.expect("stator cluster status", "Notes"); // Finds the server and its keys by itself.
       assertFalse(secure.process().output().contains(secure.secretAccessKey()));
+      assertNoCostOfVectorIndexes(secure, Files.readString(classLog));
     }
 
     try (var restarted = LocalStator.start(shell.command(LOCAL))) {
@@ -58,6 +64,18 @@ class SecureLocalTest {
       Await.until("the old key is rejected", () -> !Notes.get(routers, before, "a").ok());
       Notes.assertStored(routers, ClientSecurity.administrator(restarted.securityDirectory()), "a");
     }
+  }
+
+  /** A server whose tables have no vector index loads no library and starts no thread for them. */
+  private static void assertNoCostOfVectorIndexes(LocalStator server, String classLog)
+      throws IOException {
+    assertTrue(classLog.contains(".VectorFeature "));
+    var library = Pattern.compile(" (org\\.apache\\.lucene|jdk\\.incubator\\.vector)\\.");
+    assertEquals(List.of(), classLog.lines().filter(library.asPredicate()).limit(5).toList());
+
+    var names = "cat /proc/" + server.process().pid() + "/task/*/comm";
+    String threads = TestProcess.run(TestProcess.command(List.of("sh", "-c", names))).output();
+    assertTrue(threads.contains("key-monitor") && !threads.contains("vector-"), threads);
   }
 
   @Test
