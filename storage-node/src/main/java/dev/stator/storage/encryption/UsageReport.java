@@ -1,20 +1,20 @@
 package dev.stator.storage.encryption;
 
-import dev.stator.storage.vector.VectorFeature;
-import dev.stator.storage.store.KeyUse;
-import java.util.function.Predicate;
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.encryption.KeyUsage;
 import dev.stator.model.encryption.WrappedKey;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.row.ValueCodec;
+import dev.stator.storage.store.KeyUse;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.table.TableRows;
+import dev.stator.storage.vector.VectorFeature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Collects one {@link KeyUsage} from the replicas of a node. Used by one thread. */
 final class UsageReport {

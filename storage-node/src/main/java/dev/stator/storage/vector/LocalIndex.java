@@ -1,17 +1,17 @@
 package dev.stator.storage.vector;
 
-import dev.stator.proto.vector.VectorIndexStatus;
-import dev.stator.model.key.Keyspace;
-import dev.stator.storage.store.KeyUse;
-import java.util.concurrent.CancellationException;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.Keyspace;
+import dev.stator.proto.vector.VectorIndexStatus;
 import dev.stator.storage.row.StoreException;
+import dev.stator.storage.store.KeyUse;
 import dev.stator.storage.vector.index.IndexFiles;
 import dev.stator.storage.vector.index.IndexSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

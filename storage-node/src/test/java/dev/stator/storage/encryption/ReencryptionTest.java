@@ -1,14 +1,5 @@
 package dev.stator.storage.encryption;
 
-import dev.stator.storage.vector.index.IndexEntry;
-import dev.stator.storage.vector.index.IndexFiles;
-import dev.stator.storage.vector.index.BlockCache;
-import dev.stator.storage.vector.index.FileKeys;
-import dev.stator.model.version.ClusterVersion;
-import dev.stator.model.table.Derived;
-import dev.stator.model.table.IndexProjection;
-import dev.stator.model.table.DistanceFunction;
-import dev.stator.model.table.VectorIndex;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.encryption.KeyUsage;
+import dev.stator.model.table.Derived;
+import dev.stator.model.table.DistanceFunction;
+import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.StreamView;
+import dev.stator.model.table.VectorIndex;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Peer;
 import dev.stator.storage.fixture.Commands;
@@ -32,6 +28,10 @@ import dev.stator.storage.store.StoreView;
 import dev.stator.storage.store.ValueRewriter;
 import dev.stator.storage.store.resources.StoreSizes;
 import dev.stator.storage.stream.StreamRows;
+import dev.stator.storage.vector.index.BlockCache;
+import dev.stator.storage.vector.index.FileKeys;
+import dev.stator.storage.vector.index.IndexEntry;
+import dev.stator.storage.vector.index.IndexFiles;
 import dev.stator.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -179,7 +179,15 @@ class ReencryptionTest {
   void aRotatedKeyIsNeededUntilTheFilesOfAVectorIndexHaveTheNewOne() throws Exception {
     var index =
         new VectorIndex(
-            7, "Near", "v", 1, DistanceFunction.COSINE, IndexProjection.ALL, null, List.of(), false);
+            7,
+            "Near",
+            "v",
+            1,
+            DistanceFunction.COSINE,
+            IndexProjection.ALL,
+            null,
+            List.of(),
+            false);
     try (var replica = TestReplica.make(root.resolve("a"), encrypted)) {
       replica.apply(Commands.command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
       var table = Commands.TABLE.changed(Derived.NOTHING.withVectorIndexes(List.of(index)));

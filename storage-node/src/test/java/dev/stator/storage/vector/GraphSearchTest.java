@@ -1,9 +1,5 @@
 package dev.stator.storage.vector;
 
-import dev.stator.testing.Await;
-import dev.stator.runtime.memory.MemoryAccount;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.concurrent.atomic.AtomicLong;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,16 +7,19 @@ import dev.stator.model.expression.AttributePath;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.Operand;
 import dev.stator.model.table.DistanceFunction;
+import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.encryption.EncryptingCodec;
 import dev.stator.storage.fixture.TestKeys;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.row.ValueCodec;
+import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An index with a graph finds nearly all of the exact results, and compares far fewer vectors. */
 @NullMarked
@@ -157,7 +157,9 @@ class GraphSearchTest {
               Condition.Comparator.LESS,
               new Operand.Literal(VectorNode.number(percent)));
       var searches =
-          Stream.generate(() -> node.request(replica, next.get(), 10, filter)).limit(count).toList();
+          Stream.generate(() -> node.request(replica, next.get(), 10, filter))
+              .limit(count)
+              .toList();
       double recall = node.recall(replica, searches);
       System.out.println("recall " + recall + " with a filter of " + percent + "%");
       assertTrue(recall >= 0.95, "a recall of " + recall + " with a filter of " + percent + "%");

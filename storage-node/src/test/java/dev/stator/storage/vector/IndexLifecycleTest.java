@@ -1,11 +1,5 @@
 package dev.stator.storage.vector;
 
-import dev.stator.storage.store.KeyUse;
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CountDownLatch;
-import dev.stator.replication.Peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -23,6 +17,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.replication.Peer;
 import dev.stator.storage.encryption.EncryptingCodec;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.TestKeys;
@@ -32,8 +27,10 @@ import dev.stator.storage.merge.MergeSource;
 import dev.stator.storage.merge.PartDigest;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.row.ValueCodec;
+import dev.stator.storage.store.KeyUse;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
+import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,11 +39,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -219,16 +221,39 @@ class IndexLifecycleTest {
     }
   }
 
+  /** Changes the last byte of a segment in place. Only a verification reads that byte. */
+  private static void damageChecksum(Path folder) throws IOException {
+    var segment = files(folder).stream().filter(f -> f.toString().endsWith(".cfs")).findFirst();
+    byte[] content = Files.readAllBytes(segment.orElseThrow());
+    content[content.length - 1] ^= 1;
+    Files.write(segment.orElseThrow(), content, StandardOpenOption.WRITE);
+  }
+
+  @Soak // The repair starts after 5 seconds.
+  @Test
+  void damageToAnOpenIndexIsFoundAndRepaired() throws IOException {
+    try (var node = node()) {
+      node.paused = true; // so that there is one segment, which no merge replaces
+      var replica = node.replica();
+      write(node, replica, 0, ITEMS);
+      node.paused = false;
+      assertComplete(node, replica);
+      var index = VectorNode.index(replica);
+      Objects.requireNonNull(index.files()).commit();
+      damageChecksum(index.path());
+      index.builder().suspectDamage();
+      Await.until("the index is rebuilt", () -> node.resources.rebuilds.sum() == 1);
+      assertComplete(node, replica);
+    }
+  }
+
   @Test
   void closingCancelsTheVerificationOfChecksums() throws Exception {
     try (var node = node()) {
       var replica = filled(node);
       var folder = VectorNode.index(replica).path();
       replica.reopen();
-      var segment = files(folder).stream().filter(f -> f.toString().endsWith(".cfs")).findFirst();
-      byte[] content = Files.readAllBytes(segment.orElseThrow());
-      content[content.length - 1] ^= 1; // Only a verification reads this byte.
-      Files.write(segment.orElseThrow(), content);
+      damageChecksum(folder);
 
       var updating = new CountDownLatch(1);
       node.beforeUpdate =

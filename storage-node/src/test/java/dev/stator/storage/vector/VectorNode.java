@@ -1,6 +1,5 @@
 package dev.stator.storage.vector;
 
-import dev.stator.model.vector.VectorEntries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +17,7 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.VectorIndex;
+import dev.stator.model.vector.VectorEntries;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;

@@ -14,7 +14,11 @@ final class EncryptedInput extends IndexInput {
 
   /** An open file, which its clones and slices share. */
   private record Source(
-      IndexInput stored, BlockCipher cipher, BlockCache cache, BlockCache.Owner owner, long fileId) {
+      IndexInput stored,
+      BlockCipher cipher,
+      BlockCache cache,
+      BlockCache.Owner owner,
+      long fileId) {
     byte[] block(long number) throws IOException {
       byte[] content = cache.get(fileId, number);
       if (content == null) {

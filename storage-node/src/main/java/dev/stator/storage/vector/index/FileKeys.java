@@ -1,7 +1,5 @@
 package dev.stator.storage.vector.index;
 
-import java.util.HashSet;
-import java.util.Set;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.row.StoreException;
@@ -16,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 

@@ -1,8 +1,5 @@
 package dev.stator.storage.vector.index;
 
-import org.apache.lucene.codecs.CodecUtil;
-import java.util.concurrent.CancellationException;
-import java.util.function.BooleanSupplier;
 import dev.stator.model.Bytes;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.key.KeyRange;
@@ -10,6 +7,9 @@ import dev.stator.model.table.VectorIndex;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.DocValues;
@@ -44,7 +44,11 @@ public final class IndexSnapshot implements AutoCloseable {
   public record Size(long items, long bytes) {}
 
   /** Takes over one reference to the reader. */
-  IndexSnapshot(DirectoryReader reader, VectorIndex definition, SegmentSizes sizes, BooleanSupplier indexClosed) {
+  IndexSnapshot(
+      DirectoryReader reader,
+      VectorIndex definition,
+      SegmentSizes sizes,
+      BooleanSupplier indexClosed) {
     this.reader = reader;
     this.sizes = sizes;
     this.indexClosed = indexClosed;

@@ -32,7 +32,15 @@ class IndexFilesTest {
   private static final int DIMENSIONS = 1024;
   private static final VectorIndex DEFINITION =
       new VectorIndex(
-          1, "Near", "v", DIMENSIONS, DistanceFunction.EUCLIDEAN, IndexProjection.ALL, null, List.of(), false);
+          1,
+          "Near",
+          "v",
+          DIMENSIONS,
+          DistanceFunction.EUCLIDEAN,
+          IndexProjection.ALL,
+          null,
+          List.of(),
+          false);
 
   @TempDir Path root;
 
