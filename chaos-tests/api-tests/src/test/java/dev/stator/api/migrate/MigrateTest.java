@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.api.harness.Conformance;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
+import dev.stator.api.vector.VectorTable;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import java.io.IOException;
@@ -87,6 +88,18 @@ class MigrateTest {
     source.put(501, "written after the cut-over");
     migrate("--cut-over").expectExit(0);
     assertFalse(target.has(501));
+  }
+
+  @Test
+  void copiesVectorIndexes() {
+    var from = new VectorTable(source.name(), VectorTable.api(raw)).create("COSINE", "EUCLIDEAN");
+    from.put(0, 20);
+    var to = from.copy(target.name());
+
+    migrate("--scan-only").expectExit(0);
+
+    to.awaitSearches("COSINE");
+    to.awaitSearches("EUCLIDEAN");
   }
 
   private static void withIndexesTagsAndStream(CreateTableRequest.Builder table) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A table with vector indexes, and a copy of its vectors for exact search. Item N has the key N,
  * and N % 100 in the inline filter "bucket". Each index has the name of its distance function.
  */
-final class VectorTable {
+public final class VectorTable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int DIMENSIONS = 16;
   private static final int CLUSTERS = 20;
@@ -42,7 +42,7 @@ final class VectorTable {
   /**
    * @param api takes an operation and its request, and returns the successful response
    */
-  VectorTable(String name, BinaryOperator<String> api) {
+  public VectorTable(String name, BinaryOperator<String> api) {
     this(name, api, new HashMap<>());
   }
 
@@ -52,7 +52,7 @@ final class VectorTable {
     this.vectors = vectors;
   }
 
-  static BinaryOperator<String> api(RawClient raw) {
+  public static BinaryOperator<String> api(RawClient raw) {
     return (operation, request) -> {
       var answer = raw.call(operation, request);
       assertEquals(200, answer.status(), answer::toString);
@@ -61,12 +61,12 @@ final class VectorTable {
   }
 
   /** Returns another table that must have the current items of this one. */
-  VectorTable copy(String otherName) {
+  public VectorTable copy(String otherName) {
     return new VectorTable(otherName, api, new HashMap<>(vectors));
   }
 
-  /** Returns this table's replica in another region. */
-  VectorTable replica(BinaryOperator<String> otherApi) {
+  /** Returns this table through another endpoint, such as its replica in another region. */
+  public VectorTable replica(BinaryOperator<String> otherApi) {
     return new VectorTable(name, otherApi, vectors);
   }
 
@@ -92,7 +92,7 @@ final class VectorTable {
         .formatted(distance, DIMENSIONS);
   }
 
-  VectorTable create(String... distances) {
+  public VectorTable create(String... distances) {
     call(
         "CreateTable",
         """
@@ -141,7 +141,7 @@ final class VectorTable {
     return "'Key':{'id':{'N':'" + id + "'}}";
   }
 
-  void put(int from, int to) {
+  public void put(int from, int to) {
     IntStream.range(from, to)
         .mapToObj(id -> "{'PutRequest':{" + newItem(id) + "}}")
         .gather(Gatherers.windowFixed(25))
@@ -194,12 +194,12 @@ final class VectorTable {
   }
 
   /** Requires that searches reflect all writes now. */
-  void assertSearches(String distance) {
+  public void assertSearches(String distance) {
     assertNull(compare(distance));
   }
 
   /** Waits until searches reflect all writes. */
-  void awaitSearches(String distance) {
+  public void awaitSearches(String distance) {
     var difference = new AtomicReference<@Nullable String>();
     try {
       Await.until(

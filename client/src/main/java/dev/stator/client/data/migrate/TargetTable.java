@@ -3,7 +3,9 @@ package dev.stator.client.data.migrate;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.data.migrate.table.ItemKeys;
 import dev.stator.client.data.migrate.table.RemoteTable;
+import dev.stator.client.data.migrate.table.VectorIndexes;
 import dev.stator.client.support.progress.Progress;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +32,11 @@ final class TargetTable {
   static TableDescription prepare(
       RemoteTable source, TableDescription definition, RemoteTable target, Progress progress)
       throws InterruptedException {
-    if (target.find() == null) {
-      var request = createRequest(definition, target.name(), source.tags(definition.tableArn()));
+    var vectors = source.vectorIndexes();
+    boolean creates = target.find() == null;
+    if (creates) {
+      var tags = source.tags(definition.tableArn());
+      var request = vectors.addTo(createRequest(definition, vectors, target.name(), tags));
       progress.say("Creating the " + target + ".");
       create(target, request);
     } else {
@@ -39,6 +44,7 @@ final class TargetTable {
     }
     var existing = target.awaitCreated();
     checkSameKeys(definition, existing);
+    checkVectorIndexes(vectors, target, creates, progress);
     if (target.endpoints().call(client -> hasItems(client, target.name()))) {
       throw new CommandFailure(
           "The " + target + " is not empty.",
@@ -64,6 +70,26 @@ final class TargetTable {
             "Correct the cause, or create an empty table with the same keys, then repeat the command.");
       }
     }
+  }
+
+  /** A server without vector indexes may ignore them in CreateTable. */
+  private static void checkVectorIndexes(
+      VectorIndexes wanted, RemoteTable target, boolean created, Progress progress)
+      throws InterruptedException {
+    var missing = new ArrayList<>(wanted.names());
+    missing.removeAll(target.vectorIndexes().names());
+    if (missing.isEmpty()) {
+      return;
+    }
+    String problem =
+        "The %s lacks these vector indexes of the source: %s."
+            .formatted(target, String.join(", ", missing));
+    if (created) {
+      throw new CommandFailure(
+          problem,
+          "Upgrade the target and delete the table, or repeat the command to copy the items without these indexes.");
+    }
+    progress.say(problem);
   }
 
   private static boolean hasItems(DynamoDbClient client, String table) {
@@ -103,7 +129,8 @@ final class TargetTable {
         && table.provisionedThroughput().readCapacityUnits() > 0;
   }
 
-  static CreateTableRequest createRequest(TableDescription source, String name, List<Tag> tags) {
+  private static CreateTableRequest createRequest(
+      TableDescription source, VectorIndexes vectors, String name, List<Tag> tags) {
     boolean provisioned = isProvisioned(source);
     var globals =
         source.globalSecondaryIndexes().stream()
@@ -127,12 +154,13 @@ final class TargetTable {
                     .projection(index.projection())
                     .build())
             .toList();
-    // CreateTable rejects the definition of an attribute that no key uses.
+    // CreateTable rejects the definition of an attribute that no key or search schema uses.
     var keyAttributes = new HashSet<>(ItemKeys.of(source).names());
     globals.forEach(
         index -> index.keySchema().forEach(key -> keyAttributes.add(key.attributeName())));
     locals.forEach(
         index -> index.keySchema().forEach(key -> keyAttributes.add(key.attributeName())));
+    vectors.searchAttributes().forEach(keyAttributes::add);
     return CreateTableRequest.builder()
         .tableName(name)
         .keySchema(source.keySchema())

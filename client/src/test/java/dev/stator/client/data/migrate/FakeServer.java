@@ -31,6 +31,7 @@ import software.amazon.awssdk.core.util.SdkAutoConstructList;
 import software.amazon.awssdk.core.util.SdkAutoConstructMap;
 import software.amazon.awssdk.http.apache.ApacheHttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.GetRecordsRequest;
 import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
@@ -62,6 +63,7 @@ final class FakeServer implements AutoCloseable {
 
   volatile Function<String, Fault> faultOfOperation = _ -> Fault.NONE;
   volatile String serverName = "Server";
+  volatile List<Map<String, String>> vectorIndexes = List.of();
 
   private final FakeTable table;
   private final ServerSocket listener;
@@ -144,6 +146,11 @@ final class FakeServer implements AutoCloseable {
       Object service = stream ? table.stream : table;
       String method = Character.toLowerCase(operation.charAt(0)) + operation.substring(1);
       Object result = service.getClass().getMethod(method, type).invoke(service, request);
+      if (result instanceof DescribeTableResponse described) {
+        var members = new HashMap<Object, Object>((Map<?, ?>) plain(described.table()));
+        members.put("VectorIndexes", vectorIndexes);
+        result = Map.of("Table", members);
+      }
       return response(200, fault == Fault.WRONG_CHECKSUM ? "x-amz-crc32: 1\r\n" : "", result);
     } catch (InvocationTargetException e) {
       return e.getCause() instanceof DynamoDbException refusal

@@ -8,6 +8,8 @@ import dev.stator.client.data.migrate.FakeServer.Fault;
 import dev.stator.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -118,6 +120,16 @@ class SdkMigrationTest extends FakeMigration {
                 : Fault.NONE;
     assertEquals(0, migrate(table, stream).exitCode());
     assertEquals(source.items, target.items);
+  }
+
+  @Test
+  void aVectorIndexThatTheTargetLacksIsReported() throws Exception {
+    server.vectorIndexes =
+        List.of(
+            Map.of("IndexName", "similar", "IndexStatus", "ACTIVE"),
+            Map.of("IndexName", "old", "IndexStatus", "DELETING"));
+    assertEquals(0, migrate(table, stream).exitCode());
+    assertTrue(log.toString().contains("vector indexes of the source: similar."), log::toString);
   }
 
   private void crashInScan() {

@@ -69,6 +69,10 @@ public record RemoteTable(Endpoints<DynamoDbClient> endpoints, String name) {
     return description;
   }
 
+  public VectorIndexes vectorIndexes() throws InterruptedException {
+    return endpoints.call(client -> VectorIndexes.describe(client, name));
+  }
+
   /** Returns the TTL attribute, or null if TTL is off or the endpoint has no TTL. */
   public @Nullable String ttlAttribute() throws InterruptedException {
     var response = callIfSupported(client -> client.describeTimeToLive(r -> r.tableName(name)));
