@@ -19,7 +19,15 @@ const WRITES = ['PutItem', 'UpdateItem', 'DeleteItem'];
 const PAGES = ['Query', 'Scan', 'ExecuteStatement'];
 const BATCHES = ['BatchGetItem', 'BatchWriteItem'];
 const TRANSACTIONS = ['TransactGetItems', 'TransactWriteItems', 'ExecuteTransaction'];
-const ALL = ['GetItem', ...WRITES, ...PAGES, ...BATCHES, 'BatchExecuteStatement', ...TRANSACTIONS];
+const ALL = [
+  'GetItem',
+  ...WRITES,
+  ...PAGES,
+  ...BATCHES,
+  'BatchExecuteStatement',
+  ...TRANSACTIONS,
+  'SearchVectors',
+];
 
 /** The effect of each kind of fault, and the operations that it applies to. */
 export const FAULT_KINDS = {

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromN;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
+import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
+import dev.stator.api.vector.VectorTable;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.fault.ApiFaultClient;
@@ -22,6 +24,7 @@ import dev.stator.testing.cluster.TestClient;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +127,27 @@ class ApiFaultsTest {
   static void stop() {
     dynamo.close();
     local.close();
+  }
+
+  @Test
+  void aVectorSearchIsThrottledOrFails() {
+    var raw = new RawClient(local.endpoint());
+    var vectors = new VectorTable("Vectors", VectorTable.api(raw)).create("COSINE");
+    String search =
+        "{'TableName':'Vectors','IndexName':'COSINE','TopK':1,'SearchVector':%s}"
+            .formatted(Collections.nCopies(16, "{'N':'1'}"))
+            .replace('\'', '"');
+    for (String kind : List.of("error-before", "error-after")) {
+      set(kind, "table=Vectors");
+      assertEquals(500, raw.call("SearchVectors", search).status(), kind);
+      faults.clearAll();
+    }
+    set("throttle", "operations=SearchVectors");
+    set("short-page", "table=Vectors");
+    vectors.assertSearches("COSINE");
+    set("throttle", "table=Vectors", "operations=SearchVectors");
+    String throttled = raw.call("SearchVectors", search).text();
+    assertTrue(throttled.contains("ThrottlingException"), throttled);
   }
 
   @Test

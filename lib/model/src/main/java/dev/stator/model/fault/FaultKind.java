@@ -40,7 +40,12 @@ public enum FaultKind {
 
   /** The operations that faults can affect. */
   public static final List<String> OPERATIONS =
-      sorted(WRITES, PAGES, BATCHES, TRANSACTIONS, List.of("GetItem", "BatchExecuteStatement"));
+      sorted(
+          WRITES,
+          PAGES,
+          BATCHES,
+          TRANSACTIONS,
+          List.of("GetItem", "BatchExecuteStatement", "SearchVectors"));
 
   /** Returns the name in commands, files and the API, such as {@code error-after}. */
   public String id() {

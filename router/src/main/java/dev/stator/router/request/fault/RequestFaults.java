@@ -11,6 +11,7 @@ import dev.stator.router.request.plan.Plan;
 import dev.stator.router.request.plan.RangePlan;
 import dev.stator.router.request.plan.SearchPlan;
 import dev.stator.router.request.plan.StreamPlan;
+import dev.stator.router.request.plan.TableAccess;
 import dev.stator.router.request.plan.TableStatsPlan;
 import dev.stator.router.request.plan.TransactPlan;
 import dev.stator.router.request.plan.WritePlan;
@@ -37,7 +38,7 @@ public final class RequestFaults {
 
   private final List<SeededFault> candidates;
   private final Predicate<ActiveFault> isActive;
-  private final IdentityHashMap<DataPlan<?>, PartFault> byPart = new IdentityHashMap<>();
+  private final IdentityHashMap<TableAccess, PartFault> byPart = new IdentityHashMap<>();
   private boolean begun;
   private boolean replacesResponse;
   private boolean dropsConnection;
@@ -54,7 +55,7 @@ public final class RequestFaults {
    *
    * @param parts the reads or writes that it has chosen; never empty
    */
-  private record Hit(SeededFault source, List<DataPlan<?>> parts, double random) {
+  private record Hit(SeededFault source, List<TableAccess> parts, double random) {
     FaultKind kind() {
       return source.fault().kind();
     }
@@ -100,23 +101,24 @@ public final class RequestFaults {
     hits.forEach(hit -> apply(hit, parts.size()));
   }
 
-  private static List<? extends DataPlan<?>> partsOf(Plan<?> plan) {
+  private static List<? extends TableAccess> partsOf(Plan<?> plan) {
     return switch (plan) {
       case DataPlan<?> single -> List.of(single);
+      case SearchPlan search -> List.of(search);
       case BatchPlan.Get(var parts) -> parts;
       case BatchPlan.Write(var parts) -> parts;
       case IndependentBatchPlan(var parts) -> List.copyOf(new TreeMap<>(parts).values());
       case TransactPlan.Get(var parts) -> parts;
       case TransactPlan.Write write -> write.parts();
-      case TransactPlan.Invalid<?> _, StreamPlan<?> _, TableStatsPlan _, SearchPlan _ -> List.of();
+      case TransactPlan.Invalid<?> _, StreamPlan<?> _, TableStatsPlan _ -> List.of();
     };
   }
 
   /** Returns null if the fault does not affect this request. */
   private static @Nullable Hit draw(
-      SeededFault source, Plan<?> plan, List<? extends DataPlan<?>> parts) {
+      SeededFault source, Plan<?> plan, List<? extends TableAccess> parts) {
     var fault = source.fault();
-    var matching = new ArrayList<DataPlan<?>>();
+    var matching = new ArrayList<TableAccess>();
     for (var part : parts) {
       if (fault.appliesToTable(part.table().name()) && canAffect(fault.kind(), plan, part)) {
         matching.add(part);
@@ -126,7 +128,7 @@ public final class RequestFaults {
       return null;
     }
     RandomGenerator random = source.nextRequest();
-    var chosen = new ArrayList<DataPlan<?>>();
+    var chosen = new ArrayList<TableAccess>();
     if (isDrawnPerItem(fault.kind(), plan)) {
       for (var part : matching) {
         if (random.nextDouble() < fault.probability()) {
@@ -140,7 +142,7 @@ public final class RequestFaults {
   }
 
   /** PartiQL has one operation for all kinds of plans. A plain read never has a conflict. */
-  private static boolean canAffect(FaultKind kind, Plan<?> plan, DataPlan<?> part) {
+  private static boolean canAffect(FaultKind kind, Plan<?> plan, TableAccess part) {
     if (kind == FaultKind.CONFLICT) {
       return part instanceof WritePlan || plan instanceof TransactPlan;
     }
@@ -201,8 +203,8 @@ public final class RequestFaults {
     }
   }
 
-  /** Returns the fault of one read or write of the plan, or null. */
-  public @Nullable PartFault of(DataPlan<?> part) {
+  /** Returns the fault of one read, write or search of the plan, or null. */
+  public @Nullable PartFault of(TableAccess part) {
     return byPart.get(part);
   }
 

@@ -11,6 +11,7 @@ import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.plan.DataPlan;
 import dev.stator.router.request.plan.DataResult;
 import dev.stator.router.request.plan.RangePlan;
+import dev.stator.router.request.plan.TableAccess;
 import dev.stator.router.request.plan.TransactResult;
 import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.plan.WriteResult;
@@ -79,7 +80,7 @@ final class InjectedFaults {
   }
 
   /** Returns the error of a hot partition, which any table can have, whatever its capacity. */
-  private RequestException throttled(DataPlan<?> plan) {
+  RequestException throttled(TableAccess plan) {
     int indexId =
         plan instanceof RangePlan range && range.order().global() ? range.order().number() : 0;
     return capacity.partitionThrottled(plan.table(), indexId, plan instanceof WritePlan);

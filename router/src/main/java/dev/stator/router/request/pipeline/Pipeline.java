@@ -217,6 +217,10 @@ public final class Pipeline {
 
   private SearchPlan.Result search(SearchPlan plan, RequestContext request) {
     request.kind(RequestKind.READ);
+    if (request.fault(plan) != null) { // Other faults of a search affect the whole request.
+      request.markThrottleCounted();
+      throw faults.throttled(plan);
+    }
     var result = vectors.search(plan, request.memory());
     var usage = request.usage(plan.table());
     usage.returned(result.items().size());

@@ -4,7 +4,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.router.request.fault.RequestFaults;
 import dev.stator.router.request.history.RequestKind;
-import dev.stator.router.request.plan.DataPlan;
+import dev.stator.router.request.plan.TableAccess;
 import dev.stator.router.security.access.RequestAccess;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.support.memory.RequestMemory;
@@ -75,8 +75,8 @@ public final class RequestContext {
     return faults;
   }
 
-  /** Returns the lab's fault for one read or write, or null. */
-  RequestFaults.@Nullable PartFault fault(DataPlan<?> part) {
+  /** Returns the lab's fault for one read, write or search, or null. */
+  RequestFaults.@Nullable PartFault fault(TableAccess part) {
     return faults == null ? null : faults.of(part);
   }
 

@@ -14,7 +14,7 @@ import java.util.List;
  *     table
  */
 public record SearchPlan(TableRecord table, VectorIndex index, VectorSearch search, ReadScope scope)
-    implements Plan<SearchPlan.Result> {
+    implements Plan<SearchPlan.Result>, TableAccess {
   /** A projected item, and its score. */
   public record ScoredItem(Bytes item, float score) {}
 
