@@ -77,7 +77,7 @@ record ReconcilerList(
         new DeletionGate(tables, System::nanoTime),
         barriers,
         new IndexReconciler(leaders, builds),
-        new VectorIndexReconciler(),
+        new VectorIndexReconciler(builds),
         new IndexPropertyReconciler(),
         new ScalingReconciler(
             leadership::serving,

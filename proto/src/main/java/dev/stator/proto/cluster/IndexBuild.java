@@ -7,7 +7,7 @@ import dev.stator.proto.wire.IndexBuildMessage;
  * The progress of an index build.
  *
  * @param itemsDone the number of the table's items that were indexed or need no index row
- * @param itemsAbout the approximate number of items in the table
+ * @param itemsAbout the approximate number of items in the table, or 0 for a vector index
  * @param millisLeft the remaining time at the rate so far, or {@link #UNKNOWN}
  * @param waitsFor why a partition makes no progress, or empty
  */

@@ -20,7 +20,9 @@ final class IndexBuildText {
               build.index(),
               build.table(),
               Long.toString(build.itemsDone()),
-              Long.toString(build.itemsAbout()),
+              build.itemsAbout() == 0 && build.itemsDone() > 0
+                  ? "-"
+                  : Long.toString(build.itemsAbout()),
               share(build),
               left(build.millisLeft()),
               build.waitsFor().isEmpty() ? "-" : build.waitsFor()));

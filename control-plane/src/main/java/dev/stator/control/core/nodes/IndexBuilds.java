@@ -3,6 +3,7 @@ package dev.stator.control.core.nodes;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.table.IndexSchema;
+import dev.stator.model.table.VectorIndex;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -20,6 +22,7 @@ import java.util.function.LongSupplier;
 public final class IndexBuilds {
   private final LongSupplier nanoTime;
   private final Map<Integer, Known> byIndex = new HashMap<>();
+  private final Map<Long, IndexBuild> byVectorIndex = new HashMap<>();
 
   /**
    * @param answers each partition's latest reply
@@ -93,6 +96,30 @@ public final class IndexBuilds {
     byIndex.remove(index.id());
   }
 
+  /** Replicas report only the items that they have indexed, so there is no estimate. */
+  public synchronized void update(
+      TableRecord table, VectorIndex index, long items, String waitsFor) {
+    byVectorIndex.put(index.id(), vectorBuild(table, index, items, waitsFor));
+  }
+
+  private static IndexBuild vectorBuild(
+      TableRecord table, VectorIndex index, long items, String waitsFor) {
+    return new IndexBuild(
+        table.account(),
+        table.region(),
+        table.name(),
+        index.name(),
+        items,
+        0,
+        IndexBuild.UNKNOWN,
+        waitsFor);
+  }
+
+  /** Forgets the progress of all other vector indexes. */
+  public synchronized void retainVectorIndexes(Set<Long> ids) {
+    byVectorIndex.keySet().retainAll(ids);
+  }
+
   /** Returns the index builds that are still running, according to the map's tables. */
   public synchronized List<IndexBuild> of(Iterable<TableRecord> tables) {
     var builds = new ArrayList<IndexBuild>();
@@ -101,6 +128,11 @@ public final class IndexBuilds {
         var known = byIndex.get(index.id());
         if (index.backfilling() && known != null) {
           builds.add(known.latest());
+        }
+      }
+      for (var index : table.schema().vectorIndexes()) {
+        if (index.backfilling() && table.status() != TableRecord.Status.DELETING) {
+          builds.add(byVectorIndex.getOrDefault(index.id(), vectorBuild(table, index, 0, "")));
         }
       }
     }

@@ -124,7 +124,7 @@ public final class FakeControlPlane implements ReconcileContext {
             new JobReconciler(reports, leaders, () -> jobNanos),
             new TableReconciler(leaders, reports),
             new IndexReconciler(leaders, builds),
-            new VectorIndexReconciler(Duration.ZERO),
+            new VectorIndexReconciler(builds, Duration.ZERO),
             new ReplicaRepairReconciler(leaders),
             new ReplicaRebuildReconciler(reports, leaders, this::longAfter),
             new ExtraVoterReconciler(reports, leaders),
@@ -283,5 +283,9 @@ public final class FakeControlPlane implements ReconcileContext {
         return nodes.status(node);
       }
     };
+  }
+
+  public IndexBuilds builds() {
+    return builds;
   }
 }

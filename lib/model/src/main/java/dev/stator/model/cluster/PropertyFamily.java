@@ -144,6 +144,7 @@ public enum PropertyFamily {
       "Delete unused tables that were restored or imported.",
       tableKey("load-job", ROUTER, "TableLoad").custom(),
       tableKey("load-ready", ROUTER, "TableLoad").custom(),
+      tableKey("load-vector-indexes", ROUTER, "VectorIndexRules"),
       tableKey("restore-summary", ROUTER, "RestoreSummary").custom()),
 
   KEYS(

@@ -24,6 +24,9 @@ public final class TableLoad {
   /** The table property that exists while tasks may send rows. */
   public static final String READY = "load-ready";
 
+  /** The table property that lists the IDs of the vector indexes that the load has filled. */
+  public static final String VECTOR_INDEXES = "load-vector-indexes";
+
   /**
    * The job attribute that is set before the table is activated, after which users can delete it.
    */

@@ -4,7 +4,6 @@ import dev.stator.model.bulkput.BulkPutSpec;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.datajob.SnapshotSource;
-import dev.stator.model.table.IndexSchema;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.router.console.endpoint.ConsoleAction;
 import dev.stator.router.console.endpoint.ConsoleCall;
@@ -80,8 +79,7 @@ final class TableJobs implements ConsoleEndpoint.Handler {
             .tables()
             .after(user.account(), user.region(), "")
             .filter(each -> table == null || each.name().equals(table))
-            .filter(
-                each -> each.schema().globalIndexes().stream().anyMatch(IndexSchema::backfilling))
+            .filter(each -> each.schema().hasBackfillingIndex())
             .filter(each -> call.allows("dynamodb:DescribeTable", each))
             .toList();
     return backfilling.isEmpty()

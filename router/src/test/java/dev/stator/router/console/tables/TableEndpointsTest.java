@@ -14,11 +14,13 @@ import dev.stator.model.datajob.DataJob;
 import dev.stator.model.datajob.JobProgress;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.table.Derived;
+import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.IndexSchema;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.table.VectorIndex;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.router.console.endpoint.ConsoleCall;
 import dev.stator.router.console.endpoint.ConsoleEndpoint;
@@ -96,6 +98,36 @@ class TableEndpointsTest {
     assertEquals(List.of("BULK_PUT", "BULK_PUT"), kinds(call(jobs, loader, "{}")));
     assertEquals(List.of("RESTORE", "BACKFILL"), kindsFor("DescribeTable", "Music"));
     assertEquals(List.of(), kindsFor("Scan", "*"));
+  }
+
+  @Test
+  void theBackfillOfAVectorIndexIsAJob() {
+    var index =
+        new VectorIndex(
+            7,
+            "similar",
+            "v",
+            2,
+            DistanceFunction.COSINE,
+            IndexProjection.ALL,
+            null,
+            List.of(),
+            true);
+    var derived = Derived.NOTHING.withVectorIndexes(List.of(index));
+    tables.replaceAll((_, table) ->
+        new TableRecord(
+            ACCOUNT,
+            REGION,
+            table.schema().changed(derived),
+            table.status(),
+            0,
+            "id",
+            table.definition(),
+            1,
+            "",
+            1));
+
+    assertEquals(List.of("BACKFILL"), kinds(call(jobs, iam.admin, "{}")));
   }
 
   @Test

@@ -42,6 +42,7 @@ final class LoadRules {
       draft.setProperty(ClusterProperties.tableKey(table, TableLoad.READY), null);
       // Replicas index the loaded vectors in the background.
       var derived = table.schema().derived().mapVectorIndexes(each -> each.withBackfilling(true));
+      VectorIndexRules.recordLoaded(draft, table);
       draft.put(
           command.complete()
               ? changed(table, table.schema().changed(derived), table.partitions())

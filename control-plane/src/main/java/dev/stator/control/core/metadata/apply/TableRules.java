@@ -11,6 +11,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.cluster.TableRecord.Status;
+import dev.stator.model.table.IndexSchema;
 import dev.stator.proto.cluster.TableChange;
 
 /**
@@ -98,7 +99,8 @@ final class TableRules {
         if (table.revision() != command.revision()) {
           yield new MetadataResult.Table(new TableChange.Changed(table));
         }
-        yield table.schema().hasBackfillingIndex()
+        yield table.schema().globalIndexes().stream().anyMatch(IndexSchema::backfilling)
+                || VectorIndexRules.backfillsAddedIndex(draft, table)
             ? inUse(table)
             : accept(draft, table.withStatus(Status.DELETING));
       }

@@ -2,6 +2,7 @@ package dev.stator.control.core.reconcile.table;
 
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.CompleteVectorIndex;
+import dev.stator.control.core.nodes.IndexBuilds;
 import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
@@ -17,6 +18,7 @@ import dev.stator.runtime.retry.Backoff;
 import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 
@@ -32,25 +34,35 @@ public final class VectorIndexReconciler implements Reconciler {
   private static final Duration PAUSE_MIN = Duration.ofMillis(10);
   private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
+  private final IndexBuilds builds;
   private final Duration stepMax;
 
-  public VectorIndexReconciler() {
-    this(Duration.ofSeconds(2));
+  /**
+   * @param items the most that a replica has indexed
+   * @param waitsFor why the partition cannot finish, or empty
+   */
+  private record Progress(boolean done, long items, String waitsFor) {}
+
+  public VectorIndexReconciler(IndexBuilds builds) {
+    this(builds, Duration.ofSeconds(2));
   }
 
   /**
    * @param stepMax after this time, a step ends and the next one starts from the current map
    */
-  public VectorIndexReconciler(Duration stepMax) {
+  public VectorIndexReconciler(IndexBuilds builds, Duration stepMax) {
+    this.builds = builds;
     this.stepMax = stepMax;
   }
 
   @Override
   public List<Work> due(Metadata metadata) {
     var work = new ArrayList<Work>();
+    var ids = new HashSet<Long>();
     for (var table : metadata.image().tables().changing()) {
       for (var index : table.schema().vectorIndexes()) {
         if (index.backfilling() && table.status() == TableRecord.Status.ACTIVE) {
+          ids.add(index.id());
           work.add(
               new Work(
                   Keys.index(ClusterCodec.tableKey(table), index.name()),
@@ -58,6 +70,7 @@ public final class VectorIndexReconciler implements Reconciler {
         }
       }
     }
+    builds.retainVectorIndexes(ids);
     return work;
   }
 
@@ -68,8 +81,17 @@ public final class VectorIndexReconciler implements Reconciler {
     var backoff = new Backoff(PAUSE_MIN, PAUSE_MAX);
     var poll = Poll.of(stepMax, _ -> backoff.next());
     do {
-      var done = Parallel.map(partitions, each -> isDone(context, image, table, index, each));
-      if (!done.isEmpty() && !done.contains(false)) {
+      var all = Parallel.map(partitions, each -> progress(context, image, table, index, each));
+      builds.update(
+          table,
+          index,
+          all.stream().mapToLong(Progress::items).sum(),
+          all.stream()
+              .map(Progress::waitsFor)
+              .filter(why -> !why.isEmpty())
+              .findFirst()
+              .orElse(""));
+      if (!all.isEmpty() && all.stream().allMatch(Progress::done)) {
         context.propose(new CompleteVectorIndex(ClusterCodec.tableKey(table), index.id()));
         return true;
       }
@@ -77,7 +99,7 @@ public final class VectorIndexReconciler implements Reconciler {
     return false;
   }
 
-  private static boolean isDone(
+  private static Progress progress(
       ReconcileContext context,
       ClusterImage image,
       TableRecord table,
@@ -91,24 +113,33 @@ public final class VectorIndexReconciler implements Reconciler {
             .findFirst()
             .orElseThrow();
     int majority = partition.replicas().size() / 2 + 1;
-    return partition.replicas().stream()
-            .map(image.nodes()::get)
-            .filter(Objects::nonNull)
-            .map(node ->
-                context
-                    .orders()
-                    .vectorStatus(
-                        node,
-                        partition.partitionId(),
-                        table.schema().tableId(),
-                        index.id(),
-                        firstKey))
-            .filter(status ->
-                status != null
-                    && status.complete()
-                    && range.equals(status.range().intersection(range)))
-            .limit(majority)
-            .count()
-        == majority;
+    int answers = 0;
+    int complete = 0;
+    long items = 0;
+    for (String replica : partition.replicas()) {
+      var node = image.nodes().get(replica);
+      var status =
+          node == null
+              ? null
+              : context
+                  .orders()
+                  .vectorStatus(
+                      node,
+                      partition.partitionId(),
+                      table.schema().tableId(),
+                      index.id(),
+                      firstKey);
+      if (status != null && range.equals(status.range().intersection(range))) {
+        answers++;
+        items = Math.max(items, status.items());
+        if (status.complete() && ++complete == majority) {
+          return new Progress(true, items, "");
+        }
+      }
+    }
+    String stalled =
+        "partition %s: %s of %s replicas answer"
+            .formatted(partition.partitionId(), answers, partition.replicas().size());
+    return new Progress(false, items, answers < majority ? stalled : "");
   }
 }

@@ -103,6 +103,41 @@ class VectorIndexReconcilerTest extends ControlPlaneFixture {
 
   @Test
   void theIndexOfALoadedTableBackfills() throws InterruptedException {
+    load();
+    complete((_, _) -> true);
+    assertFalse(table("Loaded").schema().hasBackfillingIndex());
+  }
+
+  @Test
+  void aLoadedTableCanBeDeletedDuringItsBackfill() throws InterruptedException {
+    load();
+    control.commit(new MetadataCommand.DeleteTable(key("Loaded"), table("Loaded").revision(), 0));
+    assertEquals(Status.DELETING, table("Loaded").status());
+  }
+
+  @Test
+  void theBackfillIsListedWithItsProgress() throws InterruptedException {
+    nodes.vectorStatuses = (_, _) -> new VectorIndexStatus(false, 40, 0, KeyRange.ALL);
+    control.rounds(5);
+    var build = control.builds().of(image().tables().changing()).getFirst();
+    assertEquals(
+        List.of("similar", 40L, ""), List.of(build.index(), build.itemsDone(), build.waitsFor()));
+
+    nodes.vectorStatuses = (_, _) -> null;
+    control.rounds(10);
+    assertTrue(
+        control
+            .builds()
+            .of(image().tables().changing())
+            .getFirst()
+            .waitsFor()
+            .contains("0 of 3 replicas answer"));
+
+    complete((_, _) -> true);
+    assertEquals(List.of(), control.builds().of(image().tables().changing()));
+  }
+
+  private void load() throws InterruptedException {
     int id = 0x02000000;
     var job = DataJob.start(DataJob.Kind.RESTORE, "000000000000", "r", "Loaded", 1, Map.of());
     var schema =
@@ -117,8 +152,6 @@ class VectorIndexReconcilerTest extends ControlPlaneFixture {
     control.rounds(5);
     assertEquals(Status.ACTIVE, table("Loaded").status());
     assertTrue(table("Loaded").schema().hasBackfillingIndex());
-    complete((_, _) -> true);
-    assertFalse(table("Loaded").schema().hasBackfillingIndex());
   }
 
   private void complete(BiPredicate<String, Long> replicas) throws InterruptedException {
