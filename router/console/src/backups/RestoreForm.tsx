@@ -145,16 +145,18 @@ function Source({ source, draft, set }: SectionProps): JSX.Element {
 function Indexes({ source, draft: { excluded }, set }: SectionProps): JSX.Element {
   return (
     <>
-      {[...source.globalIndexes, ...source.localIndexes].map(({ IndexName: name }) => (
-        <Checkbox
-          key={name}
-          label={`Restore the index ${name}`}
-          checked={!excluded.includes(name)}
-          onChange={(kept) =>
-            set({ excluded: kept ? excluded.filter((other) => other !== name) : [...excluded, name] })
-          }
-        />
-      ))}
+      {[...source.globalIndexes, ...source.localIndexes, ...source.vectorIndexes].map(
+        ({ IndexName: name }) => (
+          <Checkbox
+            key={name}
+            label={`Restore the index ${name}`}
+            checked={!excluded.includes(name)}
+            onChange={(kept) =>
+              set({ excluded: kept ? excluded.filter((other) => other !== name) : [...excluded, name] })
+            }
+          />
+        ),
+      )}
     </>
   );
 }

@@ -1,12 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { IndexDefinition } from '../tables/types';
+import type { IndexDefinition, VectorIndexDefinition } from '../tables/types';
 import { localTimeValue, restoreDraftOf, restoreStep, timeError } from './restoreDraft';
 import type { RestoreDraft, RestoreSource } from './restoreDraft';
 
 const index = (IndexName: string): IndexDefinition => ({
   IndexName,
   KeySchema: [{ AttributeName: 'a', KeyType: 'HASH' }],
+  Projection: { ProjectionType: 'ALL' },
+});
+const vector = (IndexName: string): VectorIndexDefinition => ({
+  IndexName,
+  VectorAttribute: { AttributeName: 'v' },
+  Dimensions: 2,
+  DistanceFunction: 'COSINE',
   Projection: { ProjectionType: 'ALL' },
 });
 const SOURCE: RestoreSource = {
@@ -17,6 +24,7 @@ const SOURCE: RestoreSource = {
   throughput: { OnDemandThroughput: { MaxReadRequestUnits: 9 } },
   localIndexes: [index('local')],
   globalIndexes: [index('first'), index('second')],
+  vectorIndexes: [vector('near'), vector('far')],
 };
 const LATEST = { TargetTableName: 'Copy', SourceTableArn: 'arn', UseLatestRestorableTime: true };
 
@@ -32,6 +40,10 @@ test('an unchanged form overrides nothing', () => {
 
 test('leaving out every index of a kind sends an empty list', () => {
   assert.deepEqual(request({ excluded: ['local'] }), { ...LATEST, LocalSecondaryIndexOverride: [] });
+});
+
+test('leaving out a vector index lists the others', () => {
+  assert.deepEqual(request({ excluded: ['far'] }), { ...LATEST, VectorIndexOverride: [vector('near')] });
 });
 
 test('a change to provisioned mode gives units to the remaining global indexes', () => {

@@ -5,7 +5,13 @@ import { billingMode } from '../tables/describe';
 import { sseSpecification } from '../tables/settings/encryptionDraft';
 import type { EncryptionDraft } from '../tables/settings/encryptionDraft';
 import type { Step } from '../tables/change/step';
-import type { BillingMode, IndexDefinition, TableDescription, Throughput } from '../tables/types';
+import type {
+  BillingMode,
+  IndexDefinition,
+  TableDescription,
+  Throughput,
+  VectorIndexDefinition,
+} from '../tables/types';
 import { formatDateTime } from '../ui/format';
 import type { BackupDescription, BackupDetails, PitrDescription } from './types';
 
@@ -20,6 +26,7 @@ export interface RestoreSource {
   throughput: Throughput;
   localIndexes: IndexDefinition[];
   globalIndexes: IndexDefinition[];
+  vectorIndexes: VectorIndexDefinition[];
 }
 
 export interface RestoreDraft {
@@ -46,6 +53,7 @@ export function backupSource(backup: BackupDescription): RestoreSource {
     throughput: table,
     localIndexes: features.LocalSecondaryIndexes ?? [],
     globalIndexes: features.GlobalSecondaryIndexes ?? [],
+    vectorIndexes: features.VectorIndexes ?? [],
   };
 }
 
@@ -60,6 +68,7 @@ export function pitrSource(table: TableDescription, pitr: PitrDescription): Rest
     throughput: table,
     localIndexes: table.LocalSecondaryIndexes ?? [],
     globalIndexes: table.GlobalSecondaryIndexes ?? [],
+    vectorIndexes: table.VectorIndexes ?? [],
   };
 }
 
@@ -104,6 +113,23 @@ export function localTimeValue(seconds: number): string {
   return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 }
 
+function keptVectorIndexes(
+  indexes: VectorIndexDefinition[],
+  excluded: string[],
+): VectorIndexDefinition[] | undefined {
+  const kept = indexes.filter((index) => !excluded.includes(index.IndexName));
+  return kept.length === indexes.length
+    ? undefined
+    : kept.map(({ IndexName, VectorAttribute, Dimensions, DistanceFunction, SearchSchema, Projection }) => ({
+        IndexName,
+        VectorAttribute,
+        Dimensions,
+        DistanceFunction,
+        SearchSchema,
+        Projection,
+      }));
+}
+
 function overrides(source: RestoreSource, draft: RestoreDraft): object {
   const changesMode = draft.mode !== source.mode;
   const throughput = changedThroughput(draft.capacity, draft.mode, changesMode ? {} : source.throughput);
@@ -123,6 +149,7 @@ function overrides(source: RestoreSource, draft: RestoreDraft): object {
     OnDemandThroughputOverride: throughput.OnDemandThroughput,
     LocalSecondaryIndexOverride: kept(source.localIndexes),
     GlobalSecondaryIndexOverride: kept(source.globalIndexes, indexUnits),
+    VectorIndexOverride: keptVectorIndexes(source.vectorIndexes, draft.excluded),
     SSESpecificationOverride: draft.encryption && sseSpecification(draft.encryption),
   };
 }

@@ -1,5 +1,5 @@
 // The DynamoDB API's shapes for backups. Times are seconds since 1970.
-import type { BillingMode, IndexDefinition, Throughput } from '../tables/types';
+import type { BillingMode, IndexDefinition, Throughput, VectorIndexDefinition } from '../tables/types';
 
 export interface BackupDetails {
   BackupArn: string;
@@ -29,6 +29,7 @@ export interface BackupDescription {
   SourceTableFeatureDetails: {
     LocalSecondaryIndexes?: IndexDefinition[];
     GlobalSecondaryIndexes?: IndexDefinition[];
+    VectorIndexes?: VectorIndexDefinition[];
   };
 }
 

@@ -62,13 +62,16 @@ export interface GlobalIndexDescription extends LocalIndexDescription {
   BackfillProgress?: { ItemsDone: number; ItemsAbout: number; MillisLeft?: number };
 }
 
-export interface VectorIndex {
+export interface VectorIndexDefinition {
   IndexName: string;
   VectorAttribute: { AttributeName: string };
   Dimensions: number;
   DistanceFunction: DistanceFunction;
   SearchSchema?: { AttributeName: string; SearchSchemaElementType: 'HASH' | 'INLINE_FILTER' }[];
   Projection: Projection;
+}
+
+export interface VectorIndex extends VectorIndexDefinition {
   IndexStatus: IndexStatus;
   Backfilling?: boolean;
   IndexSizeBytes: number;

@@ -20,7 +20,11 @@ interface DialogProps {
 export function CreateIndexDialog(props: DialogProps & { targets: readonly ScalingTarget[] }): JSX.Element {
   const { table, targets, onClose } = props;
   const [draft, setDraft] = useState(() => newIndexDraft('global'));
-  const indexes = [...(table.GlobalSecondaryIndexes ?? []), ...(table.LocalSecondaryIndexes ?? [])];
+  const indexes = [
+    ...(table.GlobalSecondaryIndexes ?? []),
+    ...(table.LocalSecondaryIndexes ?? []),
+    ...(table.VectorIndexes ?? []),
+  ];
   const context = {
     keys: table.AttributeDefinitions.map((each) => ({ name: each.AttributeName, type: each.AttributeType })),
     indexNames: indexes.map((index) => index.IndexName),

@@ -152,7 +152,11 @@ function Status({ described }: { described: Described | undefined }): JSX.Elemen
 }
 
 function indexCount(table: TableDescription): number {
-  return (table.GlobalSecondaryIndexes?.length ?? 0) + (table.LocalSecondaryIndexes?.length ?? 0);
+  return (
+    (table.GlobalSecondaryIndexes?.length ?? 0) +
+    (table.LocalSecondaryIndexes?.length ?? 0) +
+    (table.VectorIndexes?.length ?? 0)
+  );
 }
 
 function isDescription(described: Described | undefined): described is TableDescription {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -118,7 +119,10 @@ final class ImportOptions {
         schema.name(),
         sourceTable,
         schema.keys(),
-        schema.indexes().stream().flatMap(index -> index.keys().stream()).toList(),
+        Stream.concat(
+                schema.indexes().stream().flatMap(index -> index.keys().stream()),
+                schema.vectorIndexes().stream().flatMap(index -> index.searchAttributes().stream()))
+            .toList(),
         types(schema),
         charset(),
         delimiter(),

@@ -6,6 +6,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.table.IndexSchema;
+import dev.stator.model.table.VectorIndex;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Describes how a restored cluster map differs from the backup's. It shows no property values,
@@ -86,7 +88,11 @@ final class MapDifferences {
   }
 
   private static String describe(TableRecord table) {
-    var indexes = table.schema().indexes().stream().map(IndexSchema::name).toList();
+    var indexes =
+        Stream.concat(
+                table.schema().indexes().stream().map(IndexSchema::name),
+                table.schema().vectorIndexes().stream().map(VectorIndex::name))
+            .toList();
     return ": %s, ID %08x%s%s"
         .formatted(
             table.status(),

@@ -133,6 +133,7 @@ final class ClusterReports {
         json.writeBooleanField("timeToLive", schema.expiryAttribute() != null);
         json.writeBooleanField("globalTable", schema.replica() != null);
         json.writeNumberField("localIndexes", schema.localIndexes().size());
+        json.writeNumberField("vectorIndexes", schema.vectorIndexes().size());
         json.writeObjectFieldStart("globalIndexIds");
         for (var index : schema.globalIndexes()) {
           json.writeStringField(index.name(), HexFormat.of().toHexDigits(index.id()));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param table the name of the table that receives the items
  * @param sourceTable the table to take from a file that has several; null for {@code table}
  * @param keys the table's partition key, then its sort key if it has one
- * @param indexKeys the key attributes of its indexes
+ * @param indexKeys the key and search attributes of its indexes
  * @param types the types that the user gave for CSV columns and plain JSON attributes
  * @param header the column names of CSV without a header row; otherwise empty
  * @param skipLines the number of lines to ignore at the start of CSV
