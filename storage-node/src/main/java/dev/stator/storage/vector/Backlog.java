@@ -55,6 +55,10 @@ final class Backlog {
   private List<KeyRange> foreign;
 
   private long progress;
+
+  /** The time at which a restore or import of the table ended, or else this backlog began. */
+  private long loadEndNanos = System.nanoTime() - 1;
+
   private boolean closed;
 
   /** Starts with the whole range unverified. */
@@ -207,6 +211,15 @@ final class Backlog {
   synchronized boolean hasKeyFrom(long nanos) {
     var times = (taken.isEmpty() ? queued : taken).values().iterator();
     return times.hasNext() && times.next() - nanos <= 0;
+  }
+
+  synchronized void endLoad() {
+    loadEndNanos = System.nanoTime();
+  }
+
+  /** Whether keys of a restore or import are still waiting, so that the index is incomplete. */
+  synchronized boolean hasLoadedKeys() {
+    return hasKeyFrom(loadEndNanos);
   }
 
   synchronized void close() {

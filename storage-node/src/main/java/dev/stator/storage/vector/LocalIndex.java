@@ -398,8 +398,9 @@ final class LocalIndex {
    */
   @Nullable VectorIndexStatus status(KeyRange range) throws IOException {
     long version = backlog.version();
+    boolean loaded = !backlog.hasLoadedKeys();
     var cached = cachedStatus;
-    if (cached != null && cached.backlogVersion == version && cached.status.range().equals(range)) {
+    if (loaded && cached != null && cached.backlogVersion == version && cached.status.range().equals(range)) {
       return cached.status;
     }
     var ranges = backlog.nextForeign() == null ? null : List.of(range);
@@ -409,7 +410,7 @@ final class LocalIndex {
         return null;
       }
       var size = snapshot.size(ranges);
-      boolean complete = view.unverified().isEmpty() && builder.hasInitialGraph(snapshot);
+      boolean complete = loaded && view.unverified().isEmpty() && builder.hasInitialGraph(snapshot);
       var status = new VectorIndexStatus(complete, size.items(), size.bytes(), range);
       cachedStatus = complete ? new CachedStatus(status, version) : null;
       return status;

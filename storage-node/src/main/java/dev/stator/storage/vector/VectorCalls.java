@@ -87,6 +87,10 @@ public final class VectorCalls implements CallHandler {
     return range.contains(key) ? range : null;
   }
 
+  private static boolean lags(Backlog backlog) {
+    return backlog.lagNanos() > LAG_NANOS_MAX || backlog.hasLoadedKeys();
+  }
+
   private StorageReply search(VectorSearch search) {
     var first = search.ranges().getFirst().start();
     var range = rangeWith(first, search.consistent());
@@ -97,8 +101,7 @@ public final class VectorCalls implements CallHandler {
       return new StorageReply.Unavailable("the key of the table is not available");
     }
     var index = feature.index(search.tableId(), search.indexId());
-    if (index == null
-        || (search.consistent() ? !index.catchUp() : index.backlog().lagNanos() > LAG_NANOS_MAX)) {
+    if (index == null || (search.consistent() ? !index.catchUp() : lags(index.backlog()))) {
       return INCOMPLETE;
     }
     if (search.vector().length() != index.source().definition().dimensions() * Float.BYTES) {

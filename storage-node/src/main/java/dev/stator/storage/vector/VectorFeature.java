@@ -3,6 +3,7 @@ package dev.stator.storage.vector;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.load.TableLoad;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.VectorIndex;
 import dev.stator.runtime.file.DurableFile;
@@ -182,7 +183,11 @@ public final class VectorFeature implements PartitionFeature {
   private synchronized void publish(PartitionCore core, ApplyContext entry) {
     boolean reshaped = entry.range().rangeEpoch() != rangeEpoch;
     if (reshaped || schemaChanged) {
+      var previous = state;
       var changed = readState(core, entry.range());
+      if (previous != null) {
+        endLoads(previous, changed);
+      }
       if (reshaped) {
         indexes.values().forEach(index -> index.rangeChanged(changed.range));
       }
@@ -195,6 +200,17 @@ public final class VectorFeature implements PartitionFeature {
     for (var change : entry.changedRows()) {
       for (var index : bySlice.getOrDefault(Keyspace.sliceId(change.key()), List.of())) {
         index.changed(change.key());
+      }
+    }
+  }
+
+  /** A table's second schema version ends its load, if it had one. */
+  private void endLoads(State previous, State changed) {
+    for (var table : previous.tables) {
+      if (TableLoad.isOpen(table) && !changed.tables.contains(table)) {
+        for (var index : bySlice.getOrDefault(table.rows().idOf(0), List.of())) {
+          index.backlog().endLoad();
+        }
       }
     }
   }
