@@ -1,16 +1,12 @@
 package dev.stator.chaos;
 
-import dev.stator.admin.AdminException;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.check.cache.CacheChecker;
 import dev.stator.chaos.workload.DynamoStore;
 import dev.stator.chaos.workload.cache.CacheWorkload;
 import dev.stator.chaos.workload.cache.CachedTable;
-import dev.stator.model.cluster.JobSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import software.amazon.awssdk.core.exception.SdkException;
 
@@ -22,23 +18,21 @@ final class CacheCheck implements AutoCloseable {
   static final String CHECKER = "cache";
 
   private static final int CLIENTS_PER_ROUTER = 3;
-  private static final int PARTITIONS_MAX = 20;
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(90);
-  private static final Duration SPLIT_INTERVAL = Duration.ofSeconds(8);
 
-  private final ClusterUnderTest cluster;
   private final boolean splitsTable;
   private final RunLog runLog;
   private final List<DynamoStore> stores;
   private final CacheWorkload workload;
-  private final AtomicInteger splits = new AtomicInteger();
-  private volatile long nextSplitNanos = System.nanoTime() + SPLIT_INTERVAL.toNanos();
+  private final TableSplitter splitter;
 
   CacheCheck(ClusterUnderTest cluster, CacheWorkload workload, boolean splitsTable, RunLog runLog) {
     this.workload = workload;
-    this.cluster = cluster;
     this.splitsTable = splitsTable;
     this.runLog = runLog;
+    this.splitter =
+        new TableSplitter(
+            cluster, runLog, CachedTable.NAME, CacheWorkload::randomItem, TableSplitter.INTERVAL);
     // Read-your-writes holds per router, so a retry must not go to another one.
     this.stores =
         IntStream.range(0, cluster.topology().routers()).mapToObj(cluster::storeOnlyBy).toList();
@@ -53,7 +47,7 @@ final class CacheCheck implements AutoCloseable {
         (client, random) ->
             workload.call(tables.get(client % tables.size()), client % tables.size(), random));
     if (splitsTable) {
-      clients.add(1, (_, random) -> splitIfDue(random));
+      clients.add(1, (_, random) -> splitter.splitIfDue(random));
     }
   }
 
@@ -65,32 +59,12 @@ final class CacheCheck implements AutoCloseable {
     }
   }
 
-  /** Splits between items, which the random jobs rarely do. */
-  private void splitIfDue(Random random) {
-    if (System.nanoTime() - nextSplitNanos < 0) {
-      return;
-    }
-    nextSplitNanos = System.nanoTime() + SPLIT_INTERVAL.toNanos();
-    try {
-      var image = cluster.admin().image();
-      var at = cluster.rowOf(CachedTable.NAME, CacheWorkload.randomItem(random));
-      var holder = image.partitionOf(at);
-      if (holder != null && image.partitions().size() < PARTITIONS_MAX) {
-        var job = cluster.carryOut(new JobSpec.Split(holder.partitionId(), at, 0));
-        runLog.say(CachedTable.NAME + ": " + job.text());
-        splits.incrementAndGet();
-      }
-    } catch (AdminException | ClusterUnderTest.UnhealthyException e) {
-      // A job may be rejected, fail or be slow during a fault.
-    }
-  }
-
   boolean hasCoverage() {
-    return workload.hasCoverage() && (splits.get() > 0 || !splitsTable);
+    return workload.hasCoverage() && (splitter.splits() > 0 || !splitsTable);
   }
 
   String summary() {
-    return CHECKER + ": " + splits.get() + " splits, " + workload.summary();
+    return CHECKER + ": " + splitter.splits() + " splits, " + workload.summary();
   }
 
   Verdict judge() {

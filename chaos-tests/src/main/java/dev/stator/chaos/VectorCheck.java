@@ -1,15 +1,11 @@
 package dev.stator.chaos;
 
-import dev.stator.admin.AdminException;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.workload.vector.SearchedTable;
 import dev.stator.chaos.workload.vector.VectorWorkload;
 import dev.stator.client.CommandFailure;
-import dev.stator.model.cluster.JobSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Gatherers;
 
@@ -21,22 +17,26 @@ final class VectorCheck {
   static final String CHECKER = "vectors";
 
   private static final int CLIENTS = 4;
-  private static final int PARTITIONS_MAX = 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
-  private static final Duration SPLIT_INTERVAL = Duration.ofSeconds(8);
 
   private final ClusterUnderTest cluster;
   private final boolean splitsTable;
   private final RunLog runLog;
   private final List<SearchedTable> tables;
   private final VectorWorkload workload = new VectorWorkload();
-  private final AtomicInteger splits = new AtomicInteger();
-  private volatile long nextSplitNanos = System.nanoTime();
+  private final TableSplitter splitter;
 
   VectorCheck(ClusterUnderTest cluster, boolean splitsTable, RunLog runLog) {
     this.cluster = cluster;
     this.splitsTable = splitsTable;
     this.runLog = runLog;
+    this.splitter =
+        new TableSplitter(
+            cluster,
+            runLog,
+            SearchedTable.NAME,
+            random -> SearchedTable.id(random.nextInt(VectorWorkload.STABLE_ITEMS)),
+            Duration.ZERO);
     this.tables =
         List.of(new SearchedTable(cluster.jsonClient(0)), new SearchedTable(cluster.jsonClient(1)));
   }
@@ -56,7 +56,7 @@ final class VectorCheck {
     runLog.say(SearchedTable.NAME + " is loaded: " + loaded);
     clients.add(CLIENTS, (client, random) -> workload.call(tables.get(client % 2), random));
     if (splitsTable) {
-      clients.add(1, (_, random) -> splitIfDue(random));
+      clients.add(1, (_, random) -> splitter.splitIfDue(random));
     }
   }
 
@@ -73,28 +73,6 @@ final class VectorCheck {
         });
   }
 
-  /** Splits between items, which the random jobs rarely do. */
-  private void splitIfDue(Random random) {
-    if (System.nanoTime() - nextSplitNanos < 0) {
-      return;
-    }
-    nextSplitNanos = System.nanoTime() + SPLIT_INTERVAL.toNanos();
-    try {
-      var image = cluster.admin().image();
-      var at =
-          cluster.rowOf(
-              SearchedTable.NAME, SearchedTable.id(random.nextInt(VectorWorkload.STABLE_ITEMS)));
-      var holder = image.partitionOf(at);
-      if (holder != null && image.partitions().size() < PARTITIONS_MAX) {
-        var job = cluster.carryOut(new JobSpec.Split(holder.partitionId(), at, 0));
-        runLog.say(SearchedTable.NAME + ": " + job.text());
-        splits.incrementAndGet();
-      }
-    } catch (AdminException | ClusterUnderTest.UnhealthyException e) {
-      // A job may be rejected, fail or be slow during a fault.
-    }
-  }
-
   /** Searches are eventually consistent, so a difference counts only if it lasts. */
   private Verdict awaitAgreement() {
     long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
@@ -106,11 +84,11 @@ final class VectorCheck {
   }
 
   boolean hasCoverage() {
-    return workload.hasCoverage() && (splits.get() > 0 || !splitsTable);
+    return workload.hasCoverage() && (splitter.splits() > 0 || !splitsTable);
   }
 
   String summary() {
-    return CHECKER + ": " + splits.get() + " splits, " + workload.summary();
+    return CHECKER + ": " + splitter.splits() + " splits, " + workload.summary();
   }
 
   Verdict judge() {

@@ -4,7 +4,7 @@ import dev.stator.model.bulkput.BulkPutSpec;
 import dev.stator.runtime.concurrent.Throttle;
 import org.jspecify.annotations.Nullable;
 
-/** How fast one task writes. Thread-safe. */
+/** Controls the write rate of one task. Thread-safe. */
 final class Pacing {
   /** Longer work has waited for an election or the network, which puts no load on the cluster. */
   private static final long WORK_NANOS_MAX = 100_000_000;

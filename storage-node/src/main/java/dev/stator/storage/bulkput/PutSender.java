@@ -48,7 +48,7 @@ final class PutSender {
   private final ControlPlaneContact.Lease lease;
   private final RateLimit rateLimit;
 
-  /** How far the partitions' clocks were ahead of this node's when a deadline was last rejected. */
+  /** The partitions' clock minus this node's, measured when a deadline was last rejected. */
   private volatile long clockOffsetMillis;
 
   private record SingleWrites(List<PendingPut> puts, List<StorageCall> calls) {}

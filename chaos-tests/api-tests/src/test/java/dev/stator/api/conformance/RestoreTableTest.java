@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.BackupStatus;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
@@ -97,7 +96,7 @@ class RestoreTableTest {
               fromS("x".repeat(i == 0 ? 400_000 : i)));
       dynamo.putItem(r -> r.tableName(source).item(item));
     }
-    backup = backUp(source);
+    backup = tables.backUp(source);
   }
 
   private static GlobalSecondaryIndex.Builder global(String key) {
@@ -105,21 +104,6 @@ class RestoreTableTest {
         .indexName("global")
         .keySchema(Tables.keySchema(key))
         .projection(p -> p.projectionType(ProjectionType.ALL));
-  }
-
-  private String backUp(String table) {
-    String arn =
-        dynamo.createBackup(r -> r.tableName(table).backupName("test")).backupDetails().backupArn();
-    Await.until(
-        "the backup is available",
-        () ->
-            dynamo
-                    .describeBackup(r -> r.backupArn(arn))
-                    .backupDescription()
-                    .backupDetails()
-                    .backupStatus()
-                == BackupStatus.AVAILABLE);
-    return arn;
   }
 
   private TableDescription start(Consumer<RestoreTableFromBackupRequest.Builder> how) {
@@ -288,7 +272,7 @@ class RestoreTableTest {
                 .getFirst()
                 .indexStatusAsString()
                 .equals("ACTIVE"));
-    String arn = backUp(table);
+    String arn = tables.backUp(table);
 
     var restored = whenActive(start(r -> r.backupArn(arn)));
 
@@ -338,7 +322,7 @@ class RestoreTableTest {
   @Test
   void aCorruptObjectFailsTheRestoreByNameAndMarksTheBackup(StoreDirectory store)
       throws IOException {
-    String arn = backUp(source);
+    String arn = tables.backUp(source);
     String id = arn.substring(arn.lastIndexOf('/') + 1);
     Path object;
     try (var paths = Files.walk(store.archive().resolve("backups"))) {

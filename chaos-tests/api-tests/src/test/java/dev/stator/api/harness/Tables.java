@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
+import software.amazon.awssdk.services.dynamodb.model.BackupStatus;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
@@ -95,6 +96,22 @@ public final class Tables implements AutoCloseable {
 
   public void awaitActive(String name) {
     Await.until(name + " is active", () -> status(name) == TableStatus.ACTIVE);
+  }
+
+  /** Creates a backup, waits until it is available, and returns its ARN. */
+  public String backUp(String name) {
+    String arn =
+        dynamo.createBackup(r -> r.tableName(name).backupName("test")).backupDetails().backupArn();
+    Await.until(
+        "the backup is available",
+        () ->
+            dynamo
+                    .describeBackup(r -> r.backupArn(arn))
+                    .backupDescription()
+                    .backupDetails()
+                    .backupStatus()
+                == BackupStatus.AVAILABLE);
+    return arn;
   }
 
   public void awaitGone(String name) {

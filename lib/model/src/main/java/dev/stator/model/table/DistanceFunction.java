@@ -1,6 +1,6 @@
 package dev.stator.model.table;
 
-/** How a vector index scores a stored vector against the search vector. */
+/** The function with which a vector index scores a stored vector against the search vector. */
 public enum DistanceFunction {
   /** One minus the cosine of the angle, from 0 to 2. It is 1 if either vector is zero. */
   COSINE,

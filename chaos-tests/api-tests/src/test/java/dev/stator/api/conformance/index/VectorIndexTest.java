@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
-import software.amazon.awssdk.services.dynamodb.model.BackupStatus;
 
 /**
  * The life cycle of vector indexes, and the writes to them. The Java SDK of the tests does not have
@@ -120,20 +119,7 @@ class VectorIndexTest {
   void aRestoreRebuildsTheIndexOrLeavesItOut() {
     String source = createIndexed();
     put(source, "a", VECTOR);
-    String arn =
-        dynamo
-            .createBackup(r -> r.tableName(source).backupName("vectors"))
-            .backupDetails()
-            .backupArn();
-    Await.until(
-        "the backup is available",
-        () ->
-            dynamo
-                    .describeBackup(r -> r.backupArn(arn))
-                    .backupDescription()
-                    .backupDetails()
-                    .backupStatus()
-                == BackupStatus.AVAILABLE);
+    String arn = tables.backUp(source);
     String backup = "'BackupArn':'" + arn + "'";
     assertContains("'VectorIndexes':[" + INDEX + "]", call("DescribeBackup", backup));
 
