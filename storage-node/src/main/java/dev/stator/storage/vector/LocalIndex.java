@@ -400,7 +400,10 @@ final class LocalIndex {
     long version = backlog.version();
     boolean loaded = !backlog.hasLoadedKeys();
     var cached = cachedStatus;
-    if (loaded && cached != null && cached.backlogVersion == version && cached.status.range().equals(range)) {
+    if (loaded
+        && cached != null
+        && cached.backlogVersion == version
+        && cached.status.range().equals(range)) {
       return cached.status;
     }
     var ranges = backlog.nextForeign() == null ? null : List.of(range);

@@ -4,8 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,10 +26,12 @@ class SearchAccessTest {
 
   private final String table;
   private final User user;
+  private final Path auditLog;
 
   SearchAccessTest(SecureServer server) {
     table = server.newTableName();
     user = server.newUser();
+    auditLog = server.stator().securityDirectory().resolveSibling("audit/audit.log");
     String index =
         """
         {'IndexName':'%s','VectorAttribute':{'AttributeName':'v'},'Dimensions':1,'DistanceFunction':'EUCLIDEAN',
@@ -38,7 +46,12 @@ class SearchAccessTest {
     var admin = server.admin();
     admin
         .dynamo(
-            "CreateTable", SecureServer.tableRequest(table, ",'VectorIndexes':[" + indexes + "]"))
+            "CreateTable",
+            SecureServer.tableRequest(
+                table,
+                ",'Tags':[{'Key':'stator:audit-data','Value':'true'}],'VectorIndexes':["
+                    + indexes
+                    + "]"))
         .ok();
     server.awaitActive(table);
     for (var owner : List.of("mine", "theirs")) {
@@ -53,7 +66,7 @@ class SearchAccessTest {
   private Response search(String index, String attribute, String value, String projection) {
     var request =
         new StringBuilder(
-            "{'TableName':'%s','IndexName':'%s','TopK':9,'SearchVector':[{'N':'0'}]"
+            "{'TableName':'%s','IndexName':'%s','TopK':9,'SearchVector':[{'N':'0.123456789'}]"
                 .formatted(table, index));
     if (!attribute.isEmpty()) {
       request.append(
@@ -80,6 +93,25 @@ class SearchAccessTest {
     assertEquals(2, search("filtered", "", "", "").ok().json().get("SearchResults").size());
     search("hashIsKey", "p", "mine", "").denied(ACTION);
     search("absent", "", "", "").denied(ACTION);
+  }
+
+  @Test
+  void allowedAndDeniedSearchesAreAuditedWithoutValues() throws IOException {
+    user.setPolicy(User.allow(ACTION, SecureServer.arn(table) + "/index/filtered"));
+    search("filtered", "title", "a-filter-value", "").ok();
+    search("hashIsTitle", "title", "a-filter-value", "").denied(ACTION);
+
+    Map.of("filtered", "\"data\"", "hashIsTitle", "AccessDenied")
+        .forEach((index, outcome) ->
+            Await.until(
+                "the search of " + index + " is audited",
+                () ->
+                    Files.readAllLines(auditLog).stream()
+                        .anyMatch(line ->
+                            Stream.of(user.arn(), "SearchVectors", table, index, outcome)
+                                .allMatch(line::contains))));
+    String log = Files.readString(auditLog);
+    assertFalse(log.contains("0.12345") || log.contains("a-filter-value"));
   }
 
   @Test

@@ -52,6 +52,11 @@ final class Application implements AutoCloseable {
   static final String HEADER = "Bearer a-secret-of-the-trigger";
   static final String MARKER = "a-value-of-an-item";
 
+  /** The number of the table that has a vector index. Only the soak tier has one. */
+  private static final int VECTOR_TABLE = Tier.choose(-1, 2);
+
+  private static final String VECTOR_INDEX =
+      ",`VectorIndexes`:[{`IndexName`:`near`,`VectorAttribute`:{`AttributeName`:`e`},`Dimensions`:1,`DistanceFunction`:`EUCLIDEAN`,`Projection`:{`ProjectionType`:`ALL`}}]";
   private static final String KINESIS_ARN = "arn:aws:kinesis:us-east-1:000000000000:stream/changes";
   private static final String ARN = "arn:aws:dynamodb:us-east-1:000000000000:table/";
   private static final String SCALED =
@@ -211,13 +216,13 @@ final class Application implements AutoCloseable {
                 name,
                 number,
                 number % 10 == 0 ? ",{`AttributeName`:`g`,`AttributeType`:`N`}" : "",
-                options));
+                options + (number == VECTOR_TABLE ? VECTOR_INDEX : "")));
     client.awaitActive(name);
     for (int first = 0; first < items; first += 25) {
       String puts =
           IntStream.range(first, Math.min(items, first + 25))
               .mapToObj(i ->
-                  "{`PutRequest`:{`Item`:{`k`:{`S`:`%s-%d`},`g`:{`N`:`%d`},`v`:{`S`:`%s`}}}}"
+                  "{`PutRequest`:{`Item`:{`k`:{`S`:`%s-%d`},`g`:{`N`:`%d`},`v`:{`S`:`%s`},`e`:{`L`:[{`N`:`%2$d`}]}}}}"
                       .formatted(name, i, i % 3, MARKER))
               .collect(Collectors.joining(","));
       assertFalse(
@@ -283,6 +288,9 @@ final class Application implements AutoCloseable {
   Map<String, Object> state(Site site) {
     var client = site.client();
     var state = new TreeMap<String, Object>();
+    if (VECTOR_TABLE >= 0) {
+      state.put("vector search", search(client));
+    }
     for (var table : site.image().tables().values()) {
       String name = table.name();
       for (String operation :
@@ -339,6 +347,21 @@ final class Application implements AutoCloseable {
           }
         });
     return state;
+  }
+
+  /** Waits for the backfill that follows a restore. */
+  private JsonNode search(TestClient client) {
+    String table = "`TableName`:`" + tables.get(VECTOR_TABLE) + "`";
+    client.await(
+        "the vector index is active",
+        () -> !client.call("DescribeTable", "{" + table + "}").contains("CREATING"));
+    var results =
+        read(
+            client,
+            "SearchVectors",
+            "{" + table + ",`IndexName`:`near`,`TopK`:3,`SearchVector`:[{`N`:`0`}]}");
+    assertEquals(Math.min(3, items), results.path("SearchResults").size(), results::toString);
+    return results;
   }
 
   private static String streamArn(TestClient client) {

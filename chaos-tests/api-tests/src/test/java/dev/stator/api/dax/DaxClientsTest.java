@@ -8,6 +8,7 @@ import com.amazonaws.services.dynamodbv2.AmazonDynamoDBClientBuilder;
 import dev.stator.api.differential.DaxComparison;
 import dev.stator.api.harness.Json;
 import dev.stator.api.harness.RawClient;
+import dev.stator.api.vector.VectorTable;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.client.support.http.SdkConnection;
@@ -108,6 +109,31 @@ class DaxClientsTest {
         assertEquals("ResourceNotFoundException", next.error(), next::toString);
       });
     }
+  }
+
+  @Test
+  void writesToAVectorIndexAreValidatedAndSearchable() throws IOException {
+    var table = new VectorTable("vectors", VectorTable.api(http)).create("COSINE");
+    try (var client = JavaDaxClient.connect(url)) {
+      table
+          .replica((operation, request) -> {
+            var answer = client.call(operation, request);
+            assertEquals("", answer.message());
+            return Json.write(answer.body());
+          })
+          .put(0, 20);
+      var key = "{'TableName':'vectors','%s':{'id':{'N':'1'}";
+      Map.of(
+              "PutItem", json(key + ",'v':{'L':[{'N':'1'}]}}}", "Item"),
+              "UpdateItem", json(key + "},'UpdateExpression':'REMOVE v[0]'}", "Key"))
+          .forEach((operation, request) -> {
+            var refused = client.call(operation, request);
+            assertEquals("ValidationException", refused.error());
+            assertTrue(
+                refused.message().contains("Invalid size for parameter v"), refused::toString);
+          });
+    }
+    table.assertSearches("COSINE");
   }
 
   @Test

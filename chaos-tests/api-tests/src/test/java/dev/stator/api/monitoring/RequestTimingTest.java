@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.api.harness.RawClient;
+import dev.stator.api.vector.VectorTable;
 import dev.stator.proto.json.JsonTree;
 import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.runtime.security.ProcessRole;
@@ -25,8 +27,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +45,9 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 @Slow
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RequestTimingTest {
+  /** An element of a search vector. A float prints as the same text. */
+  private static final String ELEMENT = "0.31415";
+
   private final HttpClient http = HttpClient.newHttpClient();
   private OtlpReceiver receiver;
   private LocalStator stator;
@@ -77,7 +84,7 @@ class RequestTimingTest {
             .headers("X-Stator-Console", "1", "Content-Type", "application/json")
             .POST(BodyPublishers.ofString(body));
     String reply = http.send(request.build(), BodyHandlers.ofString()).body();
-    assertFalse(reply.contains(MARKER), reply);
+    assertFalse(reply.contains(MARKER) || reply.contains(ELEMENT), reply);
     return JsonTree.read(reply);
   }
 
@@ -112,6 +119,27 @@ class RequestTimingTest {
       assertTrue(TimedRequests.stages(entry).number("respond") > 0);
     }
     assertEquals(3, entry(ids.get("BatchWriteItem")).number("callCount"));
+  }
+
+  @Test
+  void aVectorSearchIsLoggedWithoutItsVector() throws Exception {
+    var raw = new RawClient(stator.endpoint());
+    new VectorTable("Vectors", VectorTable.api(raw)).create("COSINE");
+    var answer =
+        raw.call(
+            "SearchVectors",
+            "{'TableName':'Vectors','IndexName':'COSINE','TopK':1,'SearchVector':%s}"
+                .formatted(Collections.nCopies(16, "{'N':'" + ELEMENT + "'}"))
+                .replace('\'', '"'));
+    answer.ok();
+    String id = Objects.requireNonNull(answer.header("x-amzn-RequestId"));
+
+    stator.process().awaitOutput("Slow request " + id + " operation=SearchVectors");
+    var entry = list("{\"requestId\":\"" + id + "\"}").objects("requests").getFirst();
+    assertEquals("Vectors", entry.text("table"));
+    assertEquals("answered", entry.objects("calls").getLast().text("outcome"));
+    receiver.awaitRequest(id);
+    assertFalse((stator.process().output() + receiver.spans).contains(ELEMENT));
   }
 
   @Test

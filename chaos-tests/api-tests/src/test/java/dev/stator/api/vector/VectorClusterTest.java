@@ -7,6 +7,7 @@ import dev.stator.runtime.pki.SecurityChoice;
 import dev.stator.testing.Soak;
 import dev.stator.testing.cluster.TestClient;
 import dev.stator.testing.cluster.TestCluster;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -21,7 +22,7 @@ class VectorClusterTest {
   private static final String INDEX = "COSINE";
 
   private final TestCluster cluster =
-      new TestCluster(new ClusterSpec(1, 4, 1, null).withSecurity(SecurityChoice.GENERATED));
+      new TestCluster(new ClusterSpec(3, 4, 1, null).withSecurity(SecurityChoice.GENERATED));
   private final TestClient client = cluster.client;
 
   @AfterAll
@@ -77,6 +78,31 @@ class VectorClusterTest {
     client.awaitAllReplicas();
     table.awaitSearches(INDEX);
     client.assertReplicasEqual();
+  }
+
+  @Test
+  void aNewControlPlaneLeaderCompletesABackfill() {
+    var table = new VectorTable("Failover", client::call).create(INDEX);
+    table.put(0, ITEMS / 2);
+    table.call(
+        "UpdateTable",
+        "'AttributeDefinitions':[{'AttributeName':'bucket','AttributeType':'N'}],'VectorIndexUpdates':[{'Create':%s}]"
+            .formatted(VectorTable.index("EUCLIDEAN")));
+    client.await("the update is accepted", () -> !cluster.admin().indexBuilds().isEmpty());
+
+    // Paused nodes keep the backfill from ending before the new leader has taken over.
+    var leader = Objects.requireNonNull(cluster.processes.controlPlaneLeader());
+    cluster.nodes().forEach(ServerProcess::pause);
+    try {
+      leader.kill();
+      client.await(
+          "the new leader lists the backfill", () -> !cluster.admin().indexBuilds().isEmpty());
+    } finally {
+      cluster.nodes().forEach(ServerProcess::resume);
+    }
+
+    table.awaitActive().awaitSearches("EUCLIDEAN");
+    leader.start();
   }
 
   @Test
