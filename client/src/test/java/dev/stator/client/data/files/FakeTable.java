@@ -17,6 +17,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * scan fails on its second page.
  */
 final class FakeTable implements AutoCloseable {
+  private static final String DESCRIPTION =
+      """
+      {'Table':{'KeySchema':[{'AttributeName':'id'}],
+       'AttributeDefinitions':[{'AttributeName':'id','AttributeType':'S'},{'AttributeName':'shelf','AttributeType':'N'}],
+       'VectorIndexes':[{'IndexName':'near','VectorAttribute':{'AttributeName':'embedding'},'Dimensions':2,
+        'SearchSchema':[{'AttributeName':'shelf','SearchSchemaElementType':'INLINE_FILTER'}]}]}}
+      """;
+
   final Map<String, String> values = new ConcurrentHashMap<>();
   private final HttpServer server;
   private int writes;
@@ -39,7 +47,7 @@ final class FakeTable implements AutoCloseable {
           switch (target.substring(target.indexOf('.') + 1)) {
             case "DescribeTable" ->
                 request.path("TableName").asText().equals("T")
-                    ? "{'Table':{'KeySchema':[{'AttributeName':'id'}],'AttributeDefinitions':[{'AttributeName':'id','AttributeType':'S'}]}}"
+                    ? DESCRIPTION
                     : error("ResourceNotFoundException");
             case "BatchWriteItem" -> write(request.path("RequestItems"));
             case "Scan" ->

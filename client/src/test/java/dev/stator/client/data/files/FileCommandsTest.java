@@ -66,6 +66,13 @@ class FileCommandsTest {
   }
 
   @Test
+  void aSearchAttributeOfAVectorIndexGetsItsDeclaredType() {
+    assertEquals(0, run(new ImportCommand(streams("id,shelf\na,7\n")), "T", "-", "--dry-run"));
+
+    assertEquals("{\"id\":{\"S\":\"a\"},\"shelf\":{\"N\":\"7\"}}\n", out.toString(UTF_8));
+  }
+
+  @Test
   void anExportDirectoryIsCheckedAgainstItsManifest() throws IOException {
     var export = Files.createDirectories(directory.resolve("AWSDynamoDB/01-ab/data")).getParent();
     Files.writeString(export.resolve("_started"), "");
