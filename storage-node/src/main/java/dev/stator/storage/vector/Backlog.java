@@ -27,7 +27,7 @@ final class Backlog {
   private static final int GUARANTEED_BYTES = 4096;
 
   /** The part of a backlog that a child inherits. */
-  record Inherited(List<Bytes> keys, List<KeyRange> unverified) {}
+  record Inherited(List<Bytes> keys, boolean hasLoadedKeys, List<KeyRange> unverified) {}
 
   /**
    * A range to compare with the store.
@@ -56,8 +56,8 @@ final class Backlog {
 
   private long progress;
 
-  /** The time at which a restore or import of the table ended, or else this backlog began. */
-  private long loadEndNanos = System.nanoTime() - 1;
+  /** The time at which a loaded key was last queued, or else this backlog began. */
+  private long loadedNanos = System.nanoTime() - 1;
 
   private boolean closed;
 
@@ -135,13 +135,16 @@ final class Backlog {
   synchronized Inherited within(KeyRange child) {
     var keys =
         Stream.concat(taken.keySet().stream(), queued.keySet().stream()).filter(child::contains);
-    return new Inherited(keys.toList(), Ranges.within(unverified, child));
+    return new Inherited(keys.toList(), hasLoadedKeys(), Ranges.within(unverified, child));
   }
 
   /** Replaces the initial state, for an index that starts as a copy of its parent's. */
   synchronized void inherit(Inherited parent) {
     unverified = parent.unverified;
     parent.keys.forEach(this::add);
+    if (parent.hasLoadedKeys) {
+      markLoaded();
+    }
   }
 
   /** Returns the oldest queued key, or null. It counts as queued until {@link #indexed}. */
@@ -213,13 +216,14 @@ final class Backlog {
     return times.hasNext() && times.next() - nanos <= 0;
   }
 
-  synchronized void endLoad() {
-    loadEndNanos = System.nanoTime();
+  /** Records that the queue has keys of a restore, an import or a refill. */
+  synchronized void markLoaded() {
+    loadedNanos = System.nanoTime();
   }
 
-  /** Whether keys of a restore or import are still waiting, so that the index is incomplete. */
+  /** Whether such keys are still waiting, so that the index is incomplete. */
   synchronized boolean hasLoadedKeys() {
-    return hasKeyFrom(loadEndNanos);
+    return hasKeyFrom(loadedNanos);
   }
 
   synchronized void close() {

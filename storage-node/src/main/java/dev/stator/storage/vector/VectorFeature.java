@@ -3,7 +3,6 @@ package dev.stator.storage.vector;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
-import dev.stator.model.load.TableLoad;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.VectorIndex;
 import dev.stator.runtime.file.DurableFile;
@@ -70,6 +69,7 @@ public final class VectorFeature implements PartitionFeature {
   private @Nullable State state;
 
   // Used by the apply thread only.
+  private final Set<Integer> loadedSlices = new HashSet<>();
   private long rangeEpoch;
   private boolean schemaChanged;
   private boolean hasIndexedTables;
@@ -183,11 +183,7 @@ public final class VectorFeature implements PartitionFeature {
   private synchronized void publish(PartitionCore core, ApplyContext entry) {
     boolean reshaped = entry.range().rangeEpoch() != rangeEpoch;
     if (reshaped || schemaChanged) {
-      var previous = state;
       var changed = readState(core, entry.range());
-      if (previous != null) {
-        endLoads(previous, changed);
-      }
       if (reshaped) {
         indexes.values().forEach(index -> index.rangeChanged(changed.range));
       }
@@ -202,17 +198,10 @@ public final class VectorFeature implements PartitionFeature {
         index.changed(change.key());
       }
     }
-  }
-
-  /** A table's second schema version ends its load, if it had one. */
-  private void endLoads(State previous, State changed) {
-    for (var table : previous.tables) {
-      if (TableLoad.isOpen(table) && !changed.tables.contains(table)) {
-        for (var index : bySlice.getOrDefault(table.rows().idOf(0), List.of())) {
-          index.backlog().endLoad();
-        }
-      }
+    for (int slice : loadedSlices) {
+      bySlice.getOrDefault(slice, List.of()).forEach(index -> index.backlog().markLoaded());
     }
+    loadedSlices.clear();
   }
 
   private void startIndexes(@Nullable VectorFeature parent) {
@@ -308,9 +297,14 @@ public final class VectorFeature implements PartitionFeature {
   @Override
   public void onTableDrop(int tableId, ApplyContext entry) {}
 
-  /** Changes arrive through {@link ApplyContext#changedRows}. */
+  /** Notes loads and refills. Their keys arrive through {@link ApplyContext#changedRows}. */
   @Override
-  public void onMutation(Mutation mutation, MutationPlan plan, ApplyContext entry) {}
+  public void onMutation(Mutation mutation, MutationPlan plan, ApplyContext entry) {
+    if ((mutation.cause() == Mutation.Cause.LOAD || mutation.cause() == Mutation.Cause.REFILL)
+        && !mutation.table().vectorIndexes().isEmpty()) {
+      loadedSlices.add(Keyspace.sliceId(mutation.key()));
+    }
+  }
 
   @Override
   public List<RowFamily> rowFamilies() {

@@ -40,7 +40,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +54,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An index follows its store through everything that can happen to a replica. */
 @NullMarked
@@ -273,6 +277,40 @@ class IndexLifecycleTest {
       node.attach(replica);
       assertComplete(node, replica);
       assertEquals(1, node.resources.rebuilds.sum());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIndexIsIncompleteUntilItHasTheLoadedItemsAlsoAfterASplit(boolean refill) throws Exception {
+    try (var node = node()) {
+      var table = refill ? node.table : Commands.TABLE.with(node.table.derived());
+      var parent = node.replica(TestReplica.EVERYTHING, table);
+      node.awaitIndexed(parent);
+      node.paused = true;
+      var rows = new ArrayList<LoadRows.Row>();
+      for (int i = 0; i < 20; i++) {
+        var item = node.item("k" + i, vectors.next(), Map.of());
+        rows.add(new LoadRows.Row(VectorNode.key("k" + i), item));
+      }
+      rows.sort(Comparator.comparing(LoadRows.Row::key));
+      var load = LoadRows.of(VectorNode.TABLE_ID, rows);
+      if (refill) {
+        load = new LoadRows(VectorNode.TABLE_ID, load.rows(), parent.term + 1);
+      }
+      assertEquals(new Outcome.Done(), parent.applyOne(Commands.command(load)));
+      var replicas = List.of(parent, node.split(parent, MIDDLE));
+      for (var replica : replicas) {
+        assertFalse(node.status(replica).complete());
+        var search = node.request(replica, vectors.next(), 1, null);
+        assertEquals(
+            new StorageReply.IndexIncomplete(),
+            node.call(replica, new StorageCall.SearchVectors(TestReplica.ID, search)));
+      }
+      node.paused = false;
+      for (var replica : replicas) {
+        assertComplete(node, replica);
+      }
     }
   }
 

@@ -84,16 +84,16 @@ class VectorClusterTest {
   void aNewControlPlaneLeaderCompletesABackfill() {
     var table = new VectorTable("Failover", client::call).create(INDEX);
     table.put(0, ITEMS / 2);
-    table.call(
-        "UpdateTable",
-        "'AttributeDefinitions':[{'AttributeName':'bucket','AttributeType':'N'}],'VectorIndexUpdates':[{'Create':%s}]"
-            .formatted(VectorTable.index("EUCLIDEAN")));
-    client.await("the update is accepted", () -> !cluster.admin().indexBuilds().isEmpty());
 
     // Paused nodes keep the backfill from ending before the new leader has taken over.
     var leader = Objects.requireNonNull(cluster.processes.controlPlaneLeader());
     cluster.nodes().forEach(ServerProcess::pause);
     try {
+      table.call(
+          "UpdateTable",
+          "'AttributeDefinitions':[{'AttributeName':'bucket','AttributeType':'N'}],'VectorIndexUpdates':[{'Create':%s}]"
+              .formatted(VectorTable.index("EUCLIDEAN")));
+      client.await("the update is accepted", () -> !cluster.admin().indexBuilds().isEmpty());
       leader.kill();
       client.await(
           "the new leader lists the backfill", () -> !cluster.admin().indexBuilds().isEmpty());
