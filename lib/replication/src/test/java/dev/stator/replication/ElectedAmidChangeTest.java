@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.Slow;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.AutoClose;
@@ -172,6 +175,114 @@ class ElectedAmidChangeTest {
       hooks.removeAppendHook();
       cluster.put("after");
     }
+  }
+
+  /** The two remaining voters are a majority, but only the new one has the log. */
+  @Test
+  void aVoterThatWasDownDuringAMoveElectsTheNewVoter() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startAll()) {
+      cluster.put("before");
+      var absent = peer(cluster, "n2");
+      awaitEntries(cluster, "n2", "before");
+      cluster.stop("n2");
+      cluster.put("missed");
+      var joining = cluster.newPeer("n4");
+      cluster.start(joining, List.of());
+      var voters = List.of(absent, peer(cluster, "n3"), joining);
+      cluster.await(
+          "n4 has replaced n1",
+          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(voters)));
+      cluster.stop("n1");
+      cluster.stop("n3");
+
+      cluster.start(absent, List.of());
+      cluster.put("after");
+      awaitEntries(cluster, "n2", "before", "missed", "after");
+    }
+  }
+
+  /** Two voters are added. The first misses both changes, and only the second has the log. */
+  @Test
+  void aLearnerElectsAVoterThatItDoesNotKnow() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startWithStableLeader()) {
+      cluster.put("before");
+      hooks.onAppend(
+          cluster,
+          (follower, request) -> {
+            assertTrue(!follower.equals("n4") || !changesVoters(request), "dropped");
+          });
+      var voters = new ArrayList<>(cluster.peers());
+      for (var id : List.of("n4", "n5")) {
+        voters.add(cluster.newPeer(id));
+        cluster.start(voters.getLast(), List.of());
+        cluster.await(id + " votes", () -> Futures.get(cluster.log("n1").changeVoters(voters)));
+      }
+      awaitEntries(cluster, "n3", "before");
+      cluster.stop("n3");
+      cluster.put("missed");
+      List.of("n2", "n5", "n1").forEach(cluster::stop);
+      hooks.removeAppendHook();
+
+      cluster.electionTimeout(ReplicationConfig.DEFAULT_ELECTION_TIMEOUT);
+      cluster.start(voters.get(2), List.of());
+      cluster.start(voters.get(4), List.of());
+      awaitEntries(cluster, "n4", "before", "missed");
+    }
+  }
+
+  /** All stop during the change, and the leader does not return. */
+  @Test
+  void aJoiningVoterWithTheLongestLogCampaignsAfterARestart() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startWithStableLeader()) {
+      cluster.put("before");
+      awaitEntries(cluster, "n3", "before");
+      cluster.stop("n3"); // the joint configuration cannot be committed without n4
+      var joining = cluster.newPeer("n4");
+      cluster.start(joining, List.of());
+      var voters = List.of(peer(cluster, "n1"), peer(cluster, "n2"), peer(cluster, "n3"), joining);
+      var jointIndex = new AtomicLong(Long.MAX_VALUE);
+      var endOfN2 = new AtomicLong(Long.MAX_VALUE);
+      hooks.onAppend(
+          cluster,
+          (follower, request) -> {
+            for (var entry : request.getEntriesList()) {
+              if (entry.getConfigurationEntry().getOldPeersCount() > 0) {
+                jointIndex.set(entry.getIndex());
+                long last = request.getEntriesList().getLast().getIndex();
+                assertTrue(follower.equals("n2") || last > endOfN2.get(), "dropped");
+              } else {
+                assertTrue(
+                    entry.getConfigurationEntry().getPeersCount() < voters.size(), "dropped");
+              }
+            }
+          });
+
+      var _ = cluster.log("n1").changeVoters(voters);
+      cluster.await(
+          "n2 has the joint configuration", () -> logEnd(cluster, "n2") >= jointIndex.get());
+      cluster.stop("n2");
+      endOfN2.set(logEnd(cluster, "n1"));
+      var _ = cluster.log("n1").propose("during".getBytes(StandardCharsets.UTF_8));
+      cluster.await("n4 has more than n2", () -> logEnd(cluster, "n4") > endOfN2.get());
+      cluster.stop("n4");
+      cluster.stop("n1");
+      hooks.removeAppendHook();
+
+      cluster.electionTimeout(ReplicationConfig.DEFAULT_ELECTION_TIMEOUT);
+      for (var peer : voters.subList(1, 4)) {
+        cluster.start(peer, List.of());
+      }
+      cluster.await("a leader is elected", () -> cluster.log("n3").status().leader() != null);
+    }
+  }
+
+  private static long logEnd(LoopbackCluster cluster, String id) throws IOException {
+    return cluster.server(id).recovery().logEnd(cluster.groupId()).last().index();
+  }
+
+  private static void awaitEntries(LoopbackCluster cluster, String id, String... entries) {
+    cluster.await(
+        id + " has all entries", () -> cluster.state(id).entries().equals(List.of(entries)));
   }
 
   /** As when the only replica of a partition was moved. */

@@ -27,6 +27,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.impl.VoteBridge;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ import org.slf4j.LoggerFactory;
  * member, and with another one down they cannot elect a leader without it.
  *
  * <p>For the same reason it keeps voting, but does not campaign, once it holds the entry that
- * removes it.
+ * removes it. It also votes for a candidate that it does not know yet ({@link VoteBridge}).
  *
  * <p>It grants no vote that its {@link VoteGuard} forbids.
  *
@@ -189,21 +190,33 @@ final class PeerAnswers implements PeerServer.Service {
     if (guard != null) {
       guard.requireAllowed(request);
     }
-    var vote = DivisionBridge.voteAsLearner(division, request);
+    var vote = voteDuringChange(division, request);
     if (vote == null) {
       vote =
           request.getPreVote() && division.getStateMachine() instanceof RatisStateMachine<?> own
               ? own.log().failoverElection().preVote(request)
               : server.requestVote(request);
-      DivisionBridge.letNoLeaverCampaign(division); // a vote restarts the election timer
-    } else {
-      LOG.info(
-          "{} was asked to vote before it learned that it is a voter: {}",
-          division.getMemberId(),
-          vote.getServerReply().getSuccess());
     }
+    VoteBridge.letNoLeaverCampaign(division); // a vote restarts the election timer
     // Ratis ignores a vote from an empty log, which the restriction has made safe.
     return VoteGuard.isRestricted(division) ? vote.toBuilder().clearLastEntry().build() : vote;
+  }
+
+  /** Returns the vote in the cases that Ratis does not handle, and null in the others. */
+  private static @Nullable RequestVoteReplyProto voteDuringChange(
+      RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
+    var vote = VoteBridge.voteForUnknownVoter(division, request);
+    if (vote == null) {
+      vote = VoteBridge.voteAsLearner(division, request);
+    }
+    if (vote != null) {
+      LOG.info(
+          "{} was asked to vote for {} before it learned of a membership change: {}",
+          division.getMemberId(),
+          request.getServerRequest().getRequestorId().toStringUtf8(),
+          vote.getServerReply().getSuccess() ? "granted" : "refused");
+    }
+    return vote;
   }
 
   /**
@@ -269,7 +282,7 @@ final class PeerAnswers implements PeerServer.Service {
     }
     var reply = appendInOrder(division, request);
     requireRunning(division); // another request may have brought a term that could not be written
-    DivisionBridge.letNoLeaverCampaign(division);
+    VoteBridge.letNoLeaverCampaign(division);
     if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
       if (request.getLeaderTerm() == division.getInfo().getCurrentTerm()) {
         own.lag().announced(request.getLeaderTerm(), commitIndex(request));

@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.impl.VoteBridge;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
@@ -119,7 +120,7 @@ final class RatisRecovery implements GroupRecovery {
       throw new IOException("the replica rejected the new configuration: " + result);
     }
     DivisionBridge.forgetLeader(division, LEADER);
-    DivisionBridge.letNoLeaverCampaign(division); // restarts the election timer of a former leaver
+    VoteBridge.letNoLeaverCampaign(division); // restarts the election timer of a former leaver
     var _ = DivisionBridge.campaign(division, true);
   }
 

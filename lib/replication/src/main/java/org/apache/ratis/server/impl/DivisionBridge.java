@@ -1,18 +1,12 @@
 package org.apache.ratis.server.impl;
 
-import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.LeaderElection.Phase;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.LifeCycle;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Exposes the internals of a Ratis division that Stator needs. It is in Ratis' package for that
@@ -58,76 +52,6 @@ public final class DivisionBridge {
         server.getState().setLeader(null, "connection refused");
       }
     }
-  }
-
-  /**
-   * Returns the vote of a learner that has part of the log, or null if this member is not one. It
-   * stays a learner: as a follower outside the configuration it would campaign and then close.
-   */
-  public static @Nullable RequestVoteReplyProto voteAsLearner(
-      RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
-    var server = (RaftServerImpl) division;
-    synchronized (server) {
-      var state = server.getState();
-      // Before it has a role it may not have read yet how it voted.
-      if (server.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
-          || server.getInfo().getCurrentRole() == null
-          || state.getLastEntry() == null) {
-        return null;
-      }
-      var header = request.getServerRequest();
-      var candidateId = RaftPeerId.valueOf(header.getRequestorId());
-      var phase = request.getPreVote() ? Phase.PRE_VOTE : Phase.ELECTION;
-      var vote = new VoteContext(server, phase, candidateId);
-      var candidate = vote.recognizeCandidate(request.getCandidateTerm());
-      boolean granted =
-          candidate != null
-              && vote.decideVote(candidate, TermIndex.valueOf(request.getCandidateLastEntry()));
-      if (candidate != null && phase == Phase.ELECTION) {
-        state.updateCurrentTerm(request.getCandidateTerm());
-        if (granted) {
-          state.grantVote(candidateId);
-        }
-        state.persistMetadata();
-      }
-      return ServerProtoUtils.toRequestVoteReplyProto(
-          candidateId,
-          server.getMemberId(),
-          granted,
-          state.getCurrentTerm(),
-          false,
-          state.getLastEntry(),
-          header.getCallId());
-    }
-  }
-
-  /**
-   * Keeps a departing voter from campaigning. In Ratis, a voter that has the entry that removes it
-   * campaigns, finds that it is not a member, and closes. But until that entry is committed, an
-   * election may need its vote.
-   */
-  public static void letNoLeaverCampaign(RaftServer.Division division) {
-    var server = (RaftServerImpl) division;
-    if (leaves(server) != server.getRole().getFollowerState().isPresent()) {
-      return;
-    }
-    synchronized (server) {
-      if (!server.isRunning() || !server.getInfo().isFollower()) {
-        return; // a learner starts its election timer when it is promoted
-      }
-      if (leaves(server)) {
-        server.getRole().shutdownFollowerState();
-      } else if (server.getRole().getFollowerState().isEmpty()) {
-        server.getRole().startFollowerState(server, "member again");
-      }
-    }
-  }
-
-  /** A replica with an empty log knows no members yet, and is not departing. */
-  private static boolean leaves(RaftServerImpl server) {
-    var configuration = server.getRaftConf();
-    return !configuration.containsInConf(server.getId())
-        && !configuration.getCurrentPeers().isEmpty();
   }
 
   /**
