@@ -5,23 +5,23 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decrypted blocks of all vector indexes of a node. Each block has one possible slot, and replaces
- * the block that is there. Thread-safe.
+ * Decrypted blocks of all vector indexes of a node, in pages ({@link BlockLayout}). Each page has
+ * one possible slot, and replaces the page that is there. Thread-safe.
  */
 public final class BlockCache {
-  static final int BLOCK_BYTES = 4096;
+  static final int PAGE_BYTES = 4096;
 
-  private static final int SLOT_BYTES = BLOCK_BYTES + 64;
+  private static final int SLOT_BYTES = PAGE_BYTES + 64;
 
-  /** The open directory that a block belongs to. */
+  /** The open directory that a page belongs to. */
   static final class Owner {
     private volatile boolean removed;
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // Blocks are never compared.
-  private record Block(Owner owner, long fileId, long number, byte[] content) {}
+  @SuppressWarnings("ArrayRecordComponent") // Pages are never compared.
+  private record Page(Owner owner, long fileId, long number, byte[] content) {}
 
-  private final AtomicReferenceArray<@Nullable Block> slots;
+  private final AtomicReferenceArray<@Nullable Page> slots;
   private final AtomicLong lastId = new AtomicLong();
 
   public BlockCache(long bytesMax) {
@@ -34,26 +34,31 @@ public final class BlockCache {
   }
 
   byte @Nullable [] get(long fileId, long number) {
-    var block = slots.get(slot(fileId, number));
-    return block != null && block.fileId == fileId && block.number == number ? block.content : null;
+    var page = slots.get(slot(fileId, number));
+    return page != null && page.fileId == fileId && page.number == number ? page.content : null;
+  }
+
+  /** Whether a page can be added without replacing another. */
+  boolean hasRoomFor(long fileId, long number) {
+    return slots.get(slot(fileId, number)) == null;
   }
 
   void put(Owner owner, long fileId, long number, byte[] content) {
-    var block = new Block(owner, fileId, number, content);
+    var page = new Page(owner, fileId, number, content);
     int slot = slot(fileId, number);
-    slots.set(slot, block);
+    slots.set(slot, page);
     if (owner.removed) {
-      slots.compareAndSet(slot, block, null);
+      slots.compareAndSet(slot, page, null);
     }
   }
 
-  /** Drops a directory's blocks, including those that a running search decrypts later. */
+  /** Drops a directory's pages, including those that a running search decrypts later. */
   void remove(Owner owner) {
     owner.removed = true;
     for (int i = 0; i < slots.length(); i++) {
-      var block = slots.get(i);
-      if (block != null && block.owner.equals(owner)) {
-        slots.compareAndSet(i, block, null);
+      var page = slots.get(i);
+      if (page != null && page.owner.equals(owner)) {
+        slots.compareAndSet(i, page, null);
       }
     }
   }

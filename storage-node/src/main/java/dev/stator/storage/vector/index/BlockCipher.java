@@ -22,10 +22,18 @@ final class BlockCipher {
     this.key = key;
   }
 
+  /** Returns an equal cipher that does not contend with this one. */
+  BlockCipher copy() {
+    return new BlockCipher(key);
+  }
+
   /**
+   * Returns the length of the output. After a failure, the output must not be used.
+   *
    * @param mode {@link Cipher#ENCRYPT_MODE} or {@link Cipher#DECRYPT_MODE}
    */
-  byte[] apply(int mode, long number, byte[] input, int length) throws IOException {
+  int apply(int mode, long number, byte[] input, int length, byte[] output, int outputOffset)
+      throws IOException {
     try {
       var cipher = idle.poll();
       if (cipher == null) {
@@ -33,9 +41,9 @@ final class BlockCipher {
       }
       byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(number).array();
       cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
-      byte[] output = cipher.doFinal(input, 0, length);
+      int written = cipher.doFinal(input, 0, length, output, outputOffset);
       idle.add(cipher);
-      return output;
+      return written;
     } catch (GeneralSecurityException e) {
       throw new IOException("block " + number + " of an encrypted file is damaged", e);
     }

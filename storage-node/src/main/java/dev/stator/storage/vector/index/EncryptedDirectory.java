@@ -1,5 +1,6 @@
 package dev.stator.storage.vector.index;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -17,31 +18,26 @@ import org.apache.lucene.store.OutputStreamIndexOutput;
 import org.apache.lucene.util.IOUtils;
 
 /**
- * Encrypts every file of an index: a header ({@link FileKeys}), then blocks of 4 KiB, each followed
- * by its authentication tag. Only the last block may be shorter.
+ * Encrypts every file of an index: a header ({@link FileKeys}), then blocks ({@link BlockLayout}),
+ * each followed by its authentication tag.
  */
 final class EncryptedDirectory extends FilterDirectory {
-  static final int STORED_BLOCK_BYTES = BlockCache.BLOCK_BYTES + BlockCipher.TAG_BYTES;
-
   private final Path path;
   private final FileKeys keys;
+  private final int dimensions;
   private final BlockCache.Owner owner = new BlockCache.Owner();
   private final AtomicLong temporaryFiles = new AtomicLong();
 
-  EncryptedDirectory(Directory plain, Path path, FileKeys keys) {
+  EncryptedDirectory(Directory plain, Path path, FileKeys keys, int dimensions) {
     super(plain);
     this.path = path;
     this.keys = keys;
+    this.dimensions = dimensions;
   }
 
   @Override
   public long fileLength(String name) throws IOException {
-    return plainLength(in.fileLength(name));
-  }
-
-  static long plainLength(long storedLength) {
-    long body = storedLength - FileKeys.HEADER_BYTES;
-    return Math.max(0, body - Math.ceilDiv(body, STORED_BLOCK_BYTES) * BlockCipher.TAG_BYTES);
+    return BlockLayout.of(name, dimensions).plainLength(in.fileLength(name));
   }
 
   @Override
@@ -56,8 +52,8 @@ final class EncryptedDirectory extends FilterDirectory {
         IOUtils.closeWhileHandlingException(file);
         throw e;
       }
-      var blocks = new BlockOutput(file, new BlockCipher(key));
-      return new OutputStreamIndexOutput(name, name, blocks, BlockCache.BLOCK_BYTES);
+      var blocks = new BlockOutput(file, new BlockCipher(key), BlockLayout.of(name, dimensions));
+      return new OutputStreamIndexOutput(name, name, blocks, BlockCache.PAGE_BYTES);
     }
   }
 
@@ -92,7 +88,7 @@ final class EncryptedDirectory extends FilterDirectory {
       synchronized (keys.headerLock()) {
         stored.readBytes(header, 0, header.length);
       }
-      return EncryptedInput.open(stored, new BlockCipher(keys.key(header)), keys.cache(), owner);
+      return EncryptedInput.open(stored, BlockLayout.of(name, dimensions), new BlockCipher(keys.key(header)), keys.cache(), owner);
     } catch (IOException | RuntimeException e) {
       IOUtils.closeWhileHandlingException(stored);
       throw e;
@@ -109,12 +105,15 @@ final class EncryptedDirectory extends FilterDirectory {
   private static final class BlockOutput extends OutputStream {
     private final OutputStream file;
     private final BlockCipher cipher;
-    private final ByteBuffer block = ByteBuffer.allocate(BlockCache.BLOCK_BYTES);
+    private final ByteBuffer block;
+    private final byte[] sealed;
     private long number;
 
-    BlockOutput(OutputStream file, BlockCipher cipher) {
-      this.file = file;
+    BlockOutput(OutputStream file, BlockCipher cipher, BlockLayout layout) {
+      this.file = layout.holdsVectors() ? new BufferedOutputStream(file) : file;
       this.cipher = cipher;
+      this.block = ByteBuffer.allocate(layout.blockBytes()).limit((int) layout.plainStart(1));
+      this.sealed = new byte[layout.blockBytes() + BlockCipher.TAG_BYTES];
     }
 
     @Override
@@ -137,7 +136,8 @@ final class EncryptedDirectory extends FilterDirectory {
     private void writeBlock() throws IOException {
       int length = block.position();
       block.clear();
-      file.write(cipher.apply(Cipher.ENCRYPT_MODE, number++, block.array(), length));
+      int stored = cipher.apply(Cipher.ENCRYPT_MODE, number++, block.array(), length, sealed, 0);
+      file.write(sealed, 0, stored);
     }
 
     @Override

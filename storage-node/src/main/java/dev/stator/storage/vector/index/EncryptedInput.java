@@ -5,32 +5,77 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 import javax.crypto.Cipher;
 import org.apache.lucene.store.IndexInput;
+import org.jspecify.annotations.Nullable;
 
-/** Reads part of a file of an {@link EncryptedDirectory}. Each clone is used by one thread. */
+/**
+ * Reads part of a file of an {@link EncryptedDirectory}. Each clone is used by one thread.
+ *
+ * <p>Vector files are usually far larger than the cache. After a miss in one, the input therefore
+ * decrypts only the block that it needs, into a buffer of its own, and rarely replaces a cached
+ * page. Vectors that are read often still reach the cache, and the others displace little.
+ */
 final class EncryptedInput extends IndexInput {
-  private static final byte[] NO_BLOCK = new byte[0];
+  private static final byte[] EMPTY = new byte[0];
+
+  /** For each block that is added to a full cache, this many blocks of vectors are not. */
+  private static final int MISSES_PER_CACHED_BLOCK = 16;
 
   /** An open file, which its clones and slices share. */
   private record Source(
       IndexInput stored,
+      long plainLength,
+      BlockLayout layout,
       BlockCipher cipher,
       BlockCache cache,
       BlockCache.Owner owner,
       long fileId) {
-    byte[] block(long number) throws IOException {
-      byte[] content = cache.get(fileId, number);
-      if (content == null) {
-        var input = stored.clone();
-        input.seek(FileKeys.HEADER_BYTES + number * EncryptedDirectory.STORED_BLOCK_BYTES);
-        long rest = input.length() - input.getFilePointer();
-        var sealed = new byte[(int) Math.min(rest, EncryptedDirectory.STORED_BLOCK_BYTES)];
-        input.readBytes(sealed, 0, sealed.length);
-        content = cipher.apply(Cipher.DECRYPT_MODE, number, sealed, sealed.length);
-        cache.put(owner, fileId, number, content);
+    /** Returns null if the page is not cached, and is not to be. */
+    byte @Nullable [] page(long page) throws IOException {
+      byte[] content = cache.get(fileId, page);
+      if (content == null && admits(page)) {
+        long block = page * layout.pageBlocks();
+        long end = Math.min(plainLength, layout.plainStart(block + layout.pageBlocks()));
+        content = new byte[(int) (end - layout.plainStart(block))];
+        var reader = new BlockReader(this, cipher);
+        for (int done = 0; done < content.length; block++) {
+          done += reader.decrypt(block, content, done);
+        }
+        cache.put(owner, fileId, page, content);
       }
       return content;
+    }
+
+    private boolean admits(long page) {
+      return !layout.holdsVectors()
+          || cache.hasRoomFor(fileId, page)
+          || ThreadLocalRandom.current().nextInt(MISSES_PER_CACHED_BLOCK * layout.pageBlocks()) == 0;
+    }
+  }
+
+  /** Decrypts blocks for one thread. */
+  private static final class BlockReader {
+    private final IndexInput stored;
+    private final BlockLayout layout;
+    private final BlockCipher cipher;
+    private final byte[] sealed;
+
+    BlockReader(Source source, BlockCipher cipher) {
+      this.stored = source.stored.clone();
+      this.layout = source.layout;
+      this.cipher = cipher;
+      this.sealed = new byte[layout.blockBytes() + BlockCipher.TAG_BYTES];
+    }
+
+    /** Returns the block's plain length. */
+    int decrypt(long block, byte[] target, int offset) throws IOException {
+      long start = layout.storedStart(block);
+      int length = (int) (Math.min(stored.length(), layout.storedStart(block + 1)) - start);
+      stored.seek(start);
+      stored.readBytes(sealed, 0, length);
+      return cipher.apply(Cipher.DECRYPT_MODE, block, sealed, length, target, offset);
     }
   }
 
@@ -41,8 +86,14 @@ final class EncryptedInput extends IndexInput {
 
   // These are offsets in the whole plain file.
   private long position;
-  private long blockStart;
-  private byte[] block = NO_BLOCK;
+  private long bufferStart;
+  private long bufferEnd;
+
+  /** A cached page, or {@link #uncached}. */
+  private byte[] buffer = EMPTY;
+
+  private byte[] uncached = EMPTY;
+  private @Nullable BlockReader uncachedReader;
 
   private EncryptedInput(String description, Source source, long start, long end) {
     super(description);
@@ -53,40 +104,63 @@ final class EncryptedInput extends IndexInput {
   }
 
   static EncryptedInput open(
-      IndexInput stored, BlockCipher cipher, BlockCache cache, BlockCache.Owner owner) {
-    var source = new Source(stored, cipher, cache, owner, cache.newId());
-    long length = EncryptedDirectory.plainLength(stored.length());
+      IndexInput stored, BlockLayout layout, BlockCipher cipher, BlockCache cache, BlockCache.Owner owner) {
+    long length = layout.plainLength(stored.length());
+    var source = new Source(stored, length, layout, cipher, cache, owner, cache.newId());
     var input = new EncryptedInput(stored.toString(), source, 0, length);
     input.ownsSource = true;
     return input;
   }
 
-  /** Loads the block of the current position, and returns the position's offset in it. */
-  private int offsetInBlock() throws IOException {
+  /** Makes the buffer contain the current position, and returns the position's offset in it. */
+  private int offsetInBuffer() throws IOException {
     if (position >= end) {
       throw new EOFException("read past the end of " + this);
     }
-    if (position < blockStart || position >= blockStart + block.length) {
-      long number = position / BlockCache.BLOCK_BYTES;
-      block = source.block(number);
-      blockStart = number * BlockCache.BLOCK_BYTES;
+    if (position < bufferStart || position >= bufferEnd) {
+      fillBuffer();
     }
-    return (int) (position - blockStart);
+    return (int) (position - bufferStart);
+  }
+
+  private void fillBuffer() throws IOException {
+    var layout = source.layout;
+    long block = layout.blockAt(position);
+    long page = block / layout.pageBlocks();
+    byte[] content = source.page(page);
+    if (content != null) {
+      buffer = content;
+      bufferStart = layout.plainStart(page * layout.pageBlocks());
+      bufferEnd = bufferStart + content.length;
+      return;
+    }
+    if (uncachedReader == null) {
+      uncachedReader = new BlockReader(source, source.cipher.copy());
+      uncached = new byte[layout.blockBytes()];
+    }
+    buffer = uncached;
+    bufferStart = layout.plainStart(block);
+    bufferEnd = bufferStart; // The buffer stays empty if the block is damaged.
+    bufferEnd += uncachedReader.decrypt(block, uncached, 0);
+  }
+
+  private long buffered() {
+    return Math.min(bufferEnd, end) - position;
   }
 
   @Override
   public byte readByte() throws IOException {
-    int offset = offsetInBlock();
+    int offset = offsetInBuffer();
     position++;
-    return block[offset];
+    return buffer[offset];
   }
 
   @Override
   public void readBytes(byte[] bytes, int offset, int length) throws IOException {
     for (int done = 0; done < length; ) {
-      int from = offsetInBlock();
-      int part = (int) Math.min(Math.min(length - done, block.length - from), end - position);
-      System.arraycopy(block, from, bytes, offset + done, part);
+      int from = offsetInBuffer();
+      int part = (int) Math.min(length - done, buffered());
+      System.arraycopy(buffer, from, bytes, offset + done, part);
       position += part;
       done += part;
     }
@@ -95,13 +169,12 @@ final class EncryptedInput extends IndexInput {
   @Override
   public void readFloats(float[] floats, int offset, int length) throws IOException {
     for (int done = 0; done < length; ) {
-      int from = offsetInBlock();
-      long available = Math.min(block.length - from, end - position) / Float.BYTES;
-      int part = (int) Math.min(length - done, available);
+      int from = offsetInBuffer();
+      int part = (int) Math.min(length - done, buffered() / Float.BYTES);
       if (part == 0) { // The value spans two blocks.
         floats[offset + done++] = Float.intBitsToFloat(readInt());
       } else {
-        ByteBuffer.wrap(block, from, part * Float.BYTES)
+        ByteBuffer.wrap(buffer, from, part * Float.BYTES)
             .order(ByteOrder.LITTLE_ENDIAN)
             .asFloatBuffer()
             .get(floats, offset + done, part);
@@ -139,6 +212,10 @@ final class EncryptedInput extends IndexInput {
   public EncryptedInput clone() {
     var clone = (EncryptedInput) super.clone();
     clone.ownsSource = false;
+    clone.bufferEnd = clone.bufferStart;
+    clone.buffer = EMPTY;
+    clone.uncached = EMPTY;
+    clone.uncachedReader = null;
     return clone;
   }
 

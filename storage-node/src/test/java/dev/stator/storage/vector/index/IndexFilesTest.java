@@ -22,12 +22,13 @@ import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.lucene.codecs.CodecUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Long work on an index's files stops when the index is closed. */
+/** The layout of an index's files, and the end of long work on them when the index is closed. */
 class IndexFilesTest {
   private static final int DIMENSIONS = 1024;
   private static final VectorIndex DEFINITION =
@@ -67,6 +68,16 @@ class IndexFilesTest {
       assertThrows(
           CancellationException.class,
           () -> snapshot.verifyChecksums(() -> steps.incrementAndGet() == 8));
+    }
+  }
+
+  @Test
+  void vectorsStartWhereTheBlockLayoutExpectsThem() throws IOException {
+    try (var files = filled(2)) {
+      files.merge(segments -> new Segment.Merge(segments, true));
+      assertEquals(
+          BlockLayout.FIRST_VECTOR_OFFSET + 2 * DIMENSIONS * Float.BYTES + CodecUtil.footerLength(),
+          Files.size(named("vec").getFirst()));
     }
   }
 
