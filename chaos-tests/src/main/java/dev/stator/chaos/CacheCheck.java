@@ -32,7 +32,7 @@ final class CacheCheck implements AutoCloseable {
     this.runLog = runLog;
     this.splitter =
         new TableSplitter(
-            cluster, runLog, CachedTable.NAME, CacheWorkload::randomItem, TableSplitter.INTERVAL);
+            cluster, runLog, CachedTable.NAME, CacheWorkload::randomItem);
     // Read-your-writes holds per router, so a retry must not go to another one.
     this.stores =
         IntStream.range(0, cluster.topology().routers()).mapToObj(cluster::storeOnlyBy).toList();

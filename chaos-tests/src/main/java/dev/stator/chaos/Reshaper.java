@@ -129,7 +129,7 @@ final class Reshaper implements AutoCloseable {
     return switch (pick(kinds)) {
       case SPLIT -> partitions.size() < PARTITIONS_MAX ? split(image, partition) : null;
       case TRANSFER -> new JobSpec.Transfer(partition.partitionId(), pick(partition.replicas()));
-      case MOVE -> move(image, partition);
+      case MOVE -> move(image, partition, random);
       case MERGE -> merge(partitions);
     };
   }
@@ -155,7 +155,8 @@ final class Reshaper implements AutoCloseable {
     return DynamoStore.anyRow(table.schema(), random);
   }
 
-  private JobSpec.@Nullable Move move(ClusterImage image, PartitionRecord partition) {
+  /** Returns a move of a random replica to a random other node, or null if there is none. */
+  static JobSpec.@Nullable Move move(ClusterImage image, PartitionRecord partition, Random random) {
     var others =
         image.nodes().keySet().stream()
             .filter(node -> !partition.replicas().contains(node))
@@ -163,7 +164,7 @@ final class Reshaper implements AutoCloseable {
             .toList();
     return others.isEmpty()
         ? null
-        : new JobSpec.Move(partition.partitionId(), pick(partition.replicas()), pick(others));
+        : new JobSpec.Move(partition.partitionId(), pick(partition.replicas(), random), pick(others, random));
   }
 
   private JobSpec.@Nullable Merge merge(List<PartitionRecord> partitions) {
@@ -176,6 +177,10 @@ final class Reshaper implements AutoCloseable {
   }
 
   private <E> E pick(List<E> choices) {
+    return pick(choices, random);
+  }
+
+  private static <E> E pick(List<E> choices, Random random) {
     return choices.get(random.nextInt(choices.size()));
   }
 

@@ -9,8 +9,7 @@ import java.util.function.Function;
 
 /** Splits a table between its items, which the random jobs rarely do. */
 final class TableSplitter {
-  static final Duration INTERVAL = Duration.ofSeconds(8);
-
+  private static final Duration INTERVAL = Duration.ofSeconds(8);
   private static final int PARTITIONS_MAX = 20;
 
   private final ClusterUnderTest cluster;
@@ -24,13 +23,12 @@ final class TableSplitter {
       ClusterUnderTest cluster,
       RunLog runLog,
       String table,
-      Function<Random, String> randomKey,
-      Duration firstDelay) {
+      Function<Random, String> randomKey) {
     this.cluster = cluster;
     this.runLog = runLog;
     this.table = table;
     this.randomKey = randomKey;
-    this.nextSplitNanos = System.nanoTime() + firstDelay.toNanos();
+    this.nextSplitNanos = System.nanoTime() + INTERVAL.toNanos();
   }
 
   void splitIfDue(Random random) {

@@ -4,60 +4,64 @@ import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.workload.vector.SearchedTable;
 import dev.stator.chaos.workload.vector.VectorWorkload;
 import dev.stator.client.CommandFailure;
+import dev.stator.runtime.concurrent.Parallel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /**
  * The part of a run that {@code --vectors} adds: clients that write and search a table with a
- * vector index, and splits between that table's items.
+ * vector index, and splits, moves and merges of that table's partitions.
  */
 final class VectorCheck {
   static final String CHECKER = "vectors";
 
-  private static final int CLIENTS = 4;
+  private static final int WRITERS = 4;
+  private static final int SEARCHERS = 6;
+  private static final int LOADERS = 6;
+  private static final int SAMPLE_ROWS = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final ClusterUnderTest cluster;
-  private final boolean splitsTable;
   private final RunLog runLog;
   private final List<SearchedTable> tables;
   private final VectorWorkload workload = new VectorWorkload();
-  private final TableSplitter splitter;
+  private final TableReshaper reshaper;
 
-  VectorCheck(ClusterUnderTest cluster, boolean splitsTable, RunLog runLog) {
+  VectorCheck(ClusterUnderTest cluster, Set<Reshaping> reshapings, RunLog runLog) {
     this.cluster = cluster;
-    this.splitsTable = splitsTable;
     this.runLog = runLog;
-    this.splitter =
-        new TableSplitter(
-            cluster,
-            runLog,
-            SearchedTable.NAME,
-            random -> SearchedTable.id(random.nextInt(VectorWorkload.STABLE_ITEMS)),
-            Duration.ZERO);
+    this.reshaper = new TableReshaper(cluster.admin(), reshapings, runLog);
     this.tables =
         List.of(new SearchedTable(cluster.jsonClient(0)), new SearchedTable(cluster.jsonClient(1)));
   }
 
   /** Creates and loads the table, and starts the clients. */
-  void start(ClientThreads clients) {
+  void start(ClientThreads clients) throws InterruptedException {
     var table = tables.getFirst();
     await(SearchedTable.NAME, table::create);
-    workload.stableItems().stream()
-        .gather(Gatherers.windowFixed(25))
-        .forEach(batch -> await("the load of " + SearchedTable.NAME, () -> table.putAll(batch)));
+    var batches = workload.stableItems().stream().gather(Gatherers.windowFixed(25)).toList();
+    Parallel.run(
+        batches.size(),
+        LOADERS,
+        i -> await("the load of " + SearchedTable.NAME, () -> table.putAll(batches.get(i))));
     cluster.awaitFollowed();
     var loaded = awaitAgreement();
     if (!loaded.passed()) {
       throw new IllegalStateException("the loaded vectors are not searchable: " + loaded);
     }
     runLog.say(SearchedTable.NAME + " is loaded: " + loaded);
-    clients.add(CLIENTS, (client, random) -> workload.call(tables.get(client % 2), random));
-    if (splitsTable) {
-      clients.add(1, (_, random) -> splitter.splitIfDue(random));
-    }
+    // Separate clients keep searching while writes wait for a leader.
+    clients.add(WRITERS, (client, random) -> workload.write(tables.get(client % 2), random));
+    clients.add(SEARCHERS, (client, random) -> workload.search(tables.get(client % 2), random));
+    var rows =
+        IntStream.range(0, SAMPLE_ROWS)
+            .mapToObj(key -> cluster.rowOf(SearchedTable.NAME, SearchedTable.id(key)))
+            .toList();
+    clients.add(1, (_, random) -> reshaper.step(rows, random));
   }
 
   private static void await(String what, BooleanSupplier request) {
@@ -84,11 +88,11 @@ final class VectorCheck {
   }
 
   boolean hasCoverage() {
-    return workload.hasCoverage() && (splitter.splits() > 0 || !splitsTable);
+    return workload.hasCoverage() && reshaper.hasCoverage();
   }
 
   String summary() {
-    return CHECKER + ": " + splitter.splits() + " splits, " + workload.summary();
+    return CHECKER + ": " + workload.summary() + ", jobs " + reshaper.summary();
   }
 
   Verdict judge() {
@@ -97,7 +101,7 @@ final class VectorCheck {
     runLog.say(CHECKER + " during and after the faults: " + verdicts);
     var verdict = Verdict.worst("phases", verdicts);
     return verdict.passed() && !hasCoverage()
-        ? new Verdict.Undecided("too few searches, writes or splits")
+        ? new Verdict.Undecided("too few searches, writes or jobs")
         : verdict;
   }
 }

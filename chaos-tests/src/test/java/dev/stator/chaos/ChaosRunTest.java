@@ -101,7 +101,7 @@ class ChaosRunTest {
   @Soak
   @Test
   void vectorSearchesAgreeWithExactSearch() {
-    run(300, "--vectors", "--secure", "--load", "low");
+    run(300, "--vectors", "--secure", "--load", "minimal");
   }
 
   @Soak

@@ -19,7 +19,8 @@ public final class VectorWorkload {
   public static final int STABLE_ITEMS = 12_000;
 
   private static final int CHANGING_ITEMS = 1_000;
-  private static final int CALLS_MIN = 100;
+  private static final int SEARCHES_MIN = 200;
+  private static final int WRITES_MIN = 100;
 
   private final List<VectorItem> stable =
       IntStream.range(0, STABLE_ITEMS).mapToObj(key -> new VectorItem(key, 0)).toList();
@@ -34,26 +35,29 @@ public final class VectorWorkload {
     return stable;
   }
 
-  public void call(SearchedTable table, Random random) {
+  public void write(SearchedTable table, Random random) {
+    attempt(() -> changeItem(table, random));
+  }
+
+  public void search(SearchedTable table, Random random) {
+    var search = request(random.nextBoolean(), random.nextInt(Integer.MAX_VALUE));
+    attempt(() -> checker.check(search, table.search(search)));
+  }
+
+  private void attempt(Runnable request) {
     try {
-      if (random.nextBoolean()) {
-        var search = search(random.nextBoolean(), random.nextInt(Integer.MAX_VALUE));
-        checker.check(search, table.search(search));
-      } else {
-        write(table, random);
-        writes.increment();
-      }
+      request.run();
     } catch (CommandFailure e) {
       failures.increment();
     }
   }
 
-  private static Search search(boolean filtered, int number) {
+  private static Search request(boolean filtered, int number) {
     var query = new VectorItem(number, -1);
     return filtered ? new Search(query, 100, query.bucket()) : new Search(query, 10, null);
   }
 
-  private void write(SearchedTable table, Random random) {
+  private void changeItem(SearchedTable table, Random random) {
     int offset = random.nextInt(CHANGING_ITEMS);
     var item = new VectorItem(STABLE_ITEMS + offset, versions.incrementAndGet());
     attempted.add(item);
@@ -62,6 +66,7 @@ public final class VectorWorkload {
       case 1 -> table.putAndDelete(item, STABLE_ITEMS + (offset + 1) % CHANGING_ITEMS);
       default -> table.put(item);
     }
+    writes.increment();
   }
 
   /** Judges the searches that ran during the faults. */
@@ -74,7 +79,7 @@ public final class VectorWorkload {
     try {
       var exact = new SearchChecker(table.scan(), _ -> false);
       for (int bucket = 0; bucket < VectorItem.BUCKETS; bucket++) {
-        for (var search : List.of(search(true, bucket), search(false, bucket))) {
+        for (var search : List.of(request(true, bucket), request(false, bucket))) {
           exact.check(search, table.search(search));
         }
       }
@@ -85,7 +90,7 @@ public final class VectorWorkload {
   }
 
   public boolean hasCoverage() {
-    return checker.searches() >= CALLS_MIN && writes.sum() >= CALLS_MIN;
+    return checker.searches() >= SEARCHES_MIN && writes.sum() >= WRITES_MIN;
   }
 
   public String summary() {
