@@ -30,9 +30,7 @@ final class CacheCheck implements AutoCloseable {
     this.workload = workload;
     this.splitsTable = splitsTable;
     this.runLog = runLog;
-    this.splitter =
-        new TableSplitter(
-            cluster, runLog, CachedTable.NAME, CacheWorkload::randomItem);
+    this.splitter = new TableSplitter(cluster, runLog, CachedTable.NAME, CacheWorkload::randomItem);
     // Read-your-writes holds per router, so a retry must not go to another one.
     this.stores =
         IntStream.range(0, cluster.topology().routers()).mapToObj(cluster::storeOnlyBy).toList();

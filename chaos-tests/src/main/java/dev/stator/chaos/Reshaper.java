@@ -164,7 +164,8 @@ final class Reshaper implements AutoCloseable {
             .toList();
     return others.isEmpty()
         ? null
-        : new JobSpec.Move(partition.partitionId(), pick(partition.replicas(), random), pick(others, random));
+        : new JobSpec.Move(
+            partition.partitionId(), pick(partition.replicas(), random), pick(others, random));
   }
 
   private JobSpec.@Nullable Merge merge(List<PartitionRecord> partitions) {

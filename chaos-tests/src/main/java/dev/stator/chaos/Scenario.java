@@ -84,7 +84,8 @@ final class Scenario implements AutoCloseable {
     boolean splits = options.reshapings().contains(Reshaping.SPLIT);
     this.cache =
         options.cache() ? new CacheCheck(cluster, new CacheWorkload(), splits, runLog) : null;
-    this.vectors = options.vectors() ? new VectorCheck(cluster, options.reshapings(), runLog) : null;
+    this.vectors =
+        options.vectors() ? new VectorCheck(cluster, options.reshapings(), runLog) : null;
     this.reshaper = new Reshaper(cluster.admin(), options.reshapings(), options.seed(), runLog);
   }
 

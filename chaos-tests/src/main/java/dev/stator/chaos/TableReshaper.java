@@ -41,7 +41,8 @@ final class TableReshaper {
   }
 
   /**
-   * Submits the next job once the previous one has ended. A failure is followed by a job of the same kind.
+   * Submits the next job once the previous one has ended. A failure is followed by a job of the
+   * same kind.
    *
    * @param rows a sample of the table's rows
    */

@@ -20,10 +20,7 @@ final class TableSplitter {
   private volatile long nextSplitNanos;
 
   TableSplitter(
-      ClusterUnderTest cluster,
-      RunLog runLog,
-      String table,
-      Function<Random, String> randomKey) {
+      ClusterUnderTest cluster, RunLog runLog, String table, Function<Random, String> randomKey) {
     this.cluster = cluster;
     this.runLog = runLog;
     this.table = table;

@@ -88,7 +88,12 @@ final class EncryptedDirectory extends FilterDirectory {
       synchronized (keys.headerLock()) {
         stored.readBytes(header, 0, header.length);
       }
-      return EncryptedInput.open(stored, BlockLayout.of(name, dimensions), new BlockCipher(keys.key(header)), keys.cache(), owner);
+      return EncryptedInput.open(
+          stored,
+          BlockLayout.of(name, dimensions),
+          new BlockCipher(keys.key(header)),
+          keys.cache(),
+          owner);
     } catch (IOException | RuntimeException e) {
       IOUtils.closeWhileHandlingException(stored);
       throw e;

@@ -51,7 +51,8 @@ final class EncryptedInput extends IndexInput {
     private boolean admits(long page) {
       return !layout.holdsVectors()
           || cache.hasRoomFor(fileId, page)
-          || ThreadLocalRandom.current().nextInt(MISSES_PER_CACHED_BLOCK * layout.pageBlocks()) == 0;
+          || ThreadLocalRandom.current().nextInt(MISSES_PER_CACHED_BLOCK * layout.pageBlocks())
+              == 0;
     }
   }
 
@@ -104,7 +105,11 @@ final class EncryptedInput extends IndexInput {
   }
 
   static EncryptedInput open(
-      IndexInput stored, BlockLayout layout, BlockCipher cipher, BlockCache cache, BlockCache.Owner owner) {
+      IndexInput stored,
+      BlockLayout layout,
+      BlockCipher cipher,
+      BlockCache cache,
+      BlockCache.Owner owner) {
     long length = layout.plainLength(stored.length());
     var source = new Source(stored, length, layout, cipher, cache, owner, cache.newId());
     var input = new EncryptedInput(stored.toString(), source, 0, length);

@@ -82,7 +82,8 @@ public final class IndexFiles implements AutoCloseable {
             }
           }
         };
-    var directory = keys == null ? plain : new EncryptedDirectory(plain, path, keys, definition.dimensions());
+    var directory =
+        keys == null ? plain : new EncryptedDirectory(plain, path, keys, definition.dimensions());
     try {
       return new IndexFiles(path, definition, directory);
     } catch (IOException | RuntimeException e) {
