@@ -1,6 +1,7 @@
 package dev.stator.deploy.init.definition;
 
 import dev.stator.deploy.init.document.Node;
+import dev.stator.model.table.VectorIndex;
 import java.util.List;
 
 /** Converts the output of DescribeTable to the members of CreateTable. */
@@ -47,13 +48,7 @@ final class DescribedTables {
   }
 
   private static Node vectorIndex(Node described) {
-    return described.only(
-        "IndexName",
-        "VectorAttribute",
-        "Dimensions",
-        "DistanceFunction",
-        "Projection",
-        "SearchSchema");
+    return described.only(VectorIndex.DEFINITION_MEMBERS.toArray(String[]::new));
   }
 
   /** WarmThroughput is left out: it describes the table's past load, and would add partitions. */

@@ -35,6 +35,16 @@ public record VectorIndex(
   public static final int DIMENSIONS_MAX = 4096;
   public static final int FILTERS_MAX = 18;
 
+  /** The members of an index's description in the API that CreateTable accepts. */
+  public static final List<String> DEFINITION_MEMBERS =
+      List.of(
+          "IndexName",
+          "VectorAttribute",
+          "Dimensions",
+          "DistanceFunction",
+          "Projection",
+          "SearchSchema");
+
   public VectorIndex {
     filters = List.copyOf(filters);
   }

@@ -2,6 +2,7 @@ package dev.stator.client.data.migrate.table;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.stator.model.table.VectorIndex;
 import dev.stator.proto.json.JsonMappers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,14 +27,6 @@ import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
  */
 public record VectorIndexes(List<JsonNode> definitions) {
   private static final String MEMBER = "VectorIndexes";
-  private static final List<String> DEFINITION_MEMBERS =
-      List.of(
-          "IndexName",
-          "VectorAttribute",
-          "Dimensions",
-          "DistanceFunction",
-          "Projection",
-          "SearchSchema");
 
   /** Calls DescribeTable. Indexes that are being deleted are left out. */
   static VectorIndexes describe(DynamoDbClient client, String table) {
@@ -45,7 +38,7 @@ public record VectorIndexes(List<JsonNode> definitions) {
             .path(MEMBER)
             .valueStream()
             .filter(index -> !index.path("IndexStatus").asText().equals("DELETING"))
-            .<JsonNode>map(index -> ((ObjectNode) index).retain(DEFINITION_MEMBERS))
+            .<JsonNode>map(index -> ((ObjectNode) index).retain(VectorIndex.DEFINITION_MEMBERS))
             .toList());
   }
 
