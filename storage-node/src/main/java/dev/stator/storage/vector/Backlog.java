@@ -5,10 +5,13 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.storage.serving.LagBackpressure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * visible in the store. It is removed after a refresh that follows a later read of the store.
  */
 final class Backlog {
+  /** An index whose oldest queued change has waited longer does not answer. */
+  static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+  /** If a shorter queue lags, writes are not the cause, and slowing them would not help. */
+  static final int BACKPRESSURE_KEYS_MIN = 256;
+
   /** The heap that a queued key takes, apart from its bytes. */
   private static final int KEY_OVERHEAD_BYTES = 120;
 
@@ -38,7 +47,8 @@ final class Backlog {
 
   private final List<KeyRange> slices;
   private final MemoryAccount memory;
-  private final VerificationTimes times = new VerificationTimes(System::nanoTime);
+  private final LongSupplier nanoTime;
+  private final VerificationTimes times;
 
   /** The time at which each key was queued, oldest first. */
   private final Map<Bytes, Long> queued = new LinkedHashMap<>();
@@ -57,12 +67,27 @@ final class Backlog {
   private long progress;
 
   /** The time at which a loaded key was last queued, or else this backlog began. */
-  private long loadedNanos = System.nanoTime() - 1;
+  private long loadedNanos;
+
+  /** Whether a batch has been indexed since the start or the last failure, and when. */
+  private boolean hasIndexed;
+
+  private long indexedNanos;
+
+  /** The time that the last batch took for each key if it was full, and otherwise 0. */
+  private long nanosPerKey;
+
+  /** Whether there are enough keys for backpressure. Writes read it without the lock. */
+  private volatile boolean isLong;
 
   private boolean closed;
 
   /** Starts with the whole range unverified. */
-  Backlog(TableSchema table, KeyRange range, MemoryAccount memory) {
+  Backlog(TableSchema table, KeyRange range, MemoryAccount memory, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.times = new VerificationTimes(nanoTime);
+    this.loadedNanos = nanoTime.getAsLong() - 1;
+    this.indexedNanos = loadedNanos;
     this.slices = Keyspace.tableRanges(table);
     this.memory = memory;
     this.range = range;
@@ -83,7 +108,9 @@ final class Backlog {
       return false;
     }
     bytes += cost;
-    queued.put(Bytes.wrap(key.toArray()), System.nanoTime()); // The key may be part of a command.
+    queued.put(
+        Bytes.wrap(key.toArray()), nanoTime.getAsLong()); // The key may be part of a command.
+    isLong = keys() >= BACKPRESSURE_KEYS_MIN;
     return true;
   }
 
@@ -109,6 +136,7 @@ final class Backlog {
     keys.clear();
     bytes -= freed;
     memory.release(freed);
+    isLong = keys() >= BACKPRESSURE_KEYS_MIN;
   }
 
   /** Follows a split or a merge. */
@@ -163,9 +191,26 @@ final class Backlog {
     return key;
   }
 
-  /** Forgets the keys that were taken. */
-  synchronized void indexed() {
+  /**
+   * Forgets the keys that were taken.
+   *
+   * @param full whether the batch reached its size limit, so that it shows the rate of indexing
+   */
+  synchronized void indexed(boolean full) {
+    long nowNanos = nanoTime.getAsLong();
+    long elapsedNanos = Math.min(nowNanos - indexedNanos, lagNanos());
+    nanosPerKey = full && !taken.isEmpty() ? elapsedNanos / taken.size() : 0;
+    indexedNanos = nowNanos;
+    hasIndexed = true;
     release(taken);
+    progress++;
+  }
+
+  /** Forgets all keys and makes the whole range unverified, because the files have lost changes. */
+  synchronized void reset() {
+    invalidate();
+    release(taken);
+    hasIndexed = false;
     progress++;
   }
 
@@ -207,7 +252,38 @@ final class Backlog {
   /** Returns how long the oldest key has been waiting, or 0. */
   synchronized long lagNanos() {
     var times = (taken.isEmpty() ? queued : taken).values().iterator();
-    return times.hasNext() ? System.nanoTime() - times.next() : 0;
+    return times.hasNext() ? nanoTime.getAsLong() - times.next() : 0;
+  }
+
+  /**
+   * Returns the lag for {@link LagBackpressure}, which is the highest of three values.
+   *
+   * <ul>
+   *   <li>The age of the oldest key.
+   *   <li>The time that the whole queue will take. With the age alone, writers that are several
+   *       times faster than the index would queue too much before they are slowed.
+   *   <li>A share of the maximum lag that is reached when the queue is as large as the free memory.
+   *       An overflow would make the whole range unverified.
+   * </ul>
+   *
+   * <p>Returns 0 if slower writes would not help: the queue is short, it is waiting for loaded
+   * keys, or the index is being opened, has failed or makes no progress.
+   */
+  long backpressureMillis() {
+    if (!isLong) {
+      return 0;
+    }
+    synchronized (this) {
+      long ageNanos = lagNanos();
+      boolean stalled = Math.min(ageNanos, nanoTime.getAsLong() - indexedNanos) > LAG_NANOS_MAX;
+      if (!hasIndexed || stalled || hasLoadedKeys()) {
+        return 0;
+      }
+      long freeBytes = Math.max(1, memory.limitBytes() - memory.usedBytes());
+      return Math.max(
+          TimeUnit.NANOSECONDS.toMillis(Math.max(ageNanos, keys() * nanosPerKey)),
+          LagBackpressure.LAG_MAX_MILLIS * bytes / freeBytes);
+    }
   }
 
   /** Whether a key that was queued at or before this time is still waiting. */
@@ -218,7 +294,7 @@ final class Backlog {
 
   /** Records that the queue has keys of a restore, an import or a refill. */
   synchronized void markLoaded() {
-    loadedNanos = System.nanoTime();
+    loadedNanos = nanoTime.getAsLong();
   }
 
   /** Whether such keys are still waiting, so that the index is incomplete. */
@@ -228,7 +304,6 @@ final class Backlog {
 
   synchronized void close() {
     closed = true;
-    invalidate();
-    indexed();
+    reset();
   }
 }

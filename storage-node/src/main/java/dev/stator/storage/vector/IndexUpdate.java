@@ -51,8 +51,9 @@ final class IndexUpdate {
       }
     }
     files.refresh();
-    backlog.indexed();
-    return items == ITEMS_MAX || bytes >= BYTES_MAX;
+    boolean full = items == ITEMS_MAX || bytes >= BYTES_MAX;
+    backlog.indexed(full);
+    return full;
   }
 
   /** Compares the start of an unverified range with the store, and corrects the differences. */

@@ -93,7 +93,7 @@ final class LocalIndex {
     this.source = source;
     this.resources = resources;
     this.readable = readable;
-    this.backlog = new Backlog(source.table(), range, resources.memory);
+    this.backlog = new Backlog(source.table(), range, resources.memory, System::nanoTime);
     this.folder = new IndexFolder(root, source, resources, this::contentLost);
     this.planner =
         new MergePlanner(
@@ -119,8 +119,7 @@ final class LocalIndex {
   private void contentLost() {
     synchronized (backlog) {
       handoffs.clear();
-      backlog.invalidate();
-      backlog.indexed();
+      backlog.reset();
     }
   }
 
@@ -172,6 +171,12 @@ final class LocalIndex {
       resources.overflows.increment();
     }
     scheduleUpdate();
+  }
+
+  /** Returns the lag that slows the table's writes, or 0 if the index cannot be updated. */
+  long backpressureMillis() {
+    long millis = backlog.backpressureMillis();
+    return millis > 0 && mayUpdate() ? millis : 0;
   }
 
   /** Called before reads see a new range. Does not block. */

@@ -5,30 +5,37 @@ import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.LoadRows;
+import dev.stator.proto.log.PutItems;
+import dev.stator.proto.log.RepairIndex;
 import dev.stator.proto.vector.VectorIndexStatus;
 import dev.stator.proto.vector.VectorMatches;
 import dev.stator.proto.vector.VectorSearch;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.serving.CallHandler;
+import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.store.StoreClosedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the searches and status calls of one replica, on the node's search threads. */
+/**
+ * Answers the searches and status calls of one replica, on the node's search threads, and applies
+ * backpressure to its writes while indexing lags.
+ */
 public final class VectorCalls implements CallHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VectorCalls.class);
 
-  /** An index whose oldest queued change has waited longer does not answer. */
-  static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  static final String LAG_MESSAGE =
+      "A vector index of the table is not keeping up with its writes. Try again later, or reduce the write rate.";
 
   private static final StorageReply INCOMPLETE = new StorageReply.IndexIncomplete();
 
@@ -39,6 +46,7 @@ public final class VectorCalls implements CallHandler {
   private final Partition partition;
   private final CallHandler next;
   private final VectorFeature feature;
+  private final LagBackpressure backpressure = new LagBackpressure(LAG_MESSAGE);
 
   public VectorCalls(Partition partition, CallHandler next) {
     this.partition = partition;
@@ -52,8 +60,33 @@ public final class VectorCalls implements CallHandler {
       case StorageCall.SearchVectors(_, var search) ->
           read(() -> search(search), search.consistent());
       case StorageCall.VectorStatus status -> read(() -> status(status), false);
+      case StorageCall.Write write when mayLag() -> write(write);
       default -> next.call(call);
     };
+  }
+
+  /** Avoids decoding commands while no index lags. A follower must redirect the router at once. */
+  private boolean mayLag() {
+    return LagBackpressure.rejectsLoads(feature.backpressureMillis(_ -> true))
+        && partition.log().servingTerm() != 0;
+  }
+
+  /**
+   * Restores, imports and refills are exempt: their index cannot be searched anyway, and the table
+   * should be available early. The commands that end a transaction name no tables.
+   */
+  private CompletableFuture<StorageReply> write(StorageCall.Write call) {
+    var body = CommandCodec.decode(call.command()).body();
+    if (body instanceof LoadRows || body instanceof RepairIndex) {
+      return next.call(call);
+    }
+    long lagMillis =
+        feature.backpressureMillis(tableId -> body.writtenTables().anyMatch(id -> id == tableId));
+    if (LagBackpressure.delaysWrites(lagMillis)) {
+      resources().slowedWrites.increment();
+    }
+    return backpressure.admit(
+        lagMillis, body instanceof PutItems, call.command(), () -> next.call(call));
   }
 
   /**
@@ -88,7 +121,7 @@ public final class VectorCalls implements CallHandler {
   }
 
   private static boolean lags(Backlog backlog) {
-    return backlog.lagNanos() > LAG_NANOS_MAX || backlog.hasLoadedKeys();
+    return backlog.lagNanos() > Backlog.LAG_NANOS_MAX || backlog.hasLoadedKeys();
   }
 
   private StorageReply search(VectorSearch search) {

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,6 +97,19 @@ public final class VectorFeature implements PartitionFeature {
 
   @Nullable LocalIndex index(int tableId, long indexId) {
     return indexes.get(new Id(tableId, indexId));
+  }
+
+  /** Returns the highest {@link LocalIndex#backpressureMillis} of some tables' indexes. */
+  long backpressureMillis(IntPredicate tableIds) {
+    long millis = 0;
+    if (!indexes.isEmpty()) {
+      for (var index : indexes.values()) {
+        if (tableIds.test(index.source().table().tableId())) {
+          millis = Math.max(millis, index.backpressureMillis());
+        }
+      }
+    }
+    return millis;
   }
 
   /**

@@ -58,7 +58,7 @@ public final class VectorHealth {
     return indexes.stream()
         .filter(index ->
             (isIncomplete(index) && isBlocked(index))
-                || index.backlog().lagNanos() > VectorCalls.LAG_NANOS_MAX)
+                || index.backlog().lagNanos() > Backlog.LAG_NANOS_MAX)
         .map(index -> "table " + index.source().table().name() + " on " + nodeId)
         .distinct()
         .map(subject ->

@@ -48,6 +48,7 @@ final class VectorResources implements AutoCloseable {
   final Semaphore largeScans = new Semaphore(1);
   final LongAdder searches = new LongAdder();
   final LongAdder written = new LongAdder();
+  final LongAdder slowedWrites = new LongAdder();
   final LongAdder overflows = new LongAdder();
   final LongAdder failures = new LongAdder();
   final LongAdder rebuilds = new LongAdder();

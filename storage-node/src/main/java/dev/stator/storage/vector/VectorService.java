@@ -72,6 +72,10 @@ public final class VectorService implements FeatureService {
         "Entries that were added to vector indexes or replaced",
         resources.written.doubleValue());
     metrics.nodeCounter(
+        "stator_vector_backpressure_writes",
+        "Writes that were delayed or rejected because a vector index was over a second behind",
+        resources.slowedWrites.doubleValue());
+    metrics.nodeCounter(
         "stator_vector_queue_overflows",
         "Times that a queue of changed items was full, so that its index was compared with the table",
         resources.overflows.doubleValue());

@@ -19,9 +19,10 @@ enum ThrottleCause {
       "Find the busy node or partition with 'stator top'. Add nodes, or send fewer requests at a"
           + " time. If no node is busy, the client's error message names the cause."),
   INDEX_LAG(
-      "global index backpressure",
-      "The table's global indexes fell too far behind. Check that their partitions have leaders"
-          + " and are not hot. Project fewer attributes, or slow down the writes."),
+      "index backpressure",
+      "The table's indexes fell too far behind. For global indexes, check that their partitions"
+          + " have leaders and are not hot, or project fewer attributes. For vector indexes, add"
+          + " cores or nodes. Otherwise slow down the writes."),
   DISK_FULL(
       "a full disk",
       "Find the node with 'stator doctor'. Enlarge its disk, add a node, or delete data."),

@@ -4,7 +4,7 @@ package dev.stator.model.error;
 public enum OverloadCause {
   /** A storage node's queue or memory budget is full, or any cause that is not listed here. */
   NODE_BUSY,
-  /** Backpressure, because global indexes are too far behind their table. */
+  /** Backpressure, because global or vector indexes are too far behind their table. */
   INDEX_LAG,
   DISK_FULL,
   ROUTER_MEMORY

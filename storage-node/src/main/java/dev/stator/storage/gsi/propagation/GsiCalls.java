@@ -10,6 +10,7 @@ import dev.stator.storage.gsi.GsiFeature;
 import dev.stator.storage.gsi.GsiProgress;
 import dev.stator.storage.read.PartitionReader;
 import dev.stator.storage.serving.CallHandler;
+import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.serving.WriteGate;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ public final class GsiCalls implements CallHandler {
   private final Partition partition;
   private final CallHandler next;
   private final GsiProgress progress;
-  private final GsiBackpressure backpressure = new GsiBackpressure();
+  private final LagBackpressure backpressure = new LagBackpressure("");
 
   public GsiCalls(Partition partition, CallHandler next) {
     this.partition = partition;
@@ -61,7 +62,7 @@ public final class GsiCalls implements CallHandler {
 
   /** Avoids decoding commands while no table lags. */
   private boolean mayLag() {
-    return progress.hasDeferred() || GsiBackpressure.rejectsLoads(progress.sharedLagMillis());
+    return progress.hasDeferred() || LagBackpressure.rejectsLoads(progress.sharedLagMillis());
   }
 
   private CompletableFuture<StorageReply> write(StorageCall.Write call) {
@@ -69,12 +70,7 @@ public final class GsiCalls implements CallHandler {
     long lagMillis = body.writtenTables().mapToLong(this::lagMillis).max().orElse(0);
     boolean bulk =
         body instanceof LoadRows || body instanceof PutItems || body instanceof RepairIndex;
-    if (bulk && GsiBackpressure.rejectsLoads(lagMillis)) {
-      return CompletableFuture.completedFuture(new StorageReply.Overloaded());
-    }
-    return GsiBackpressure.delaysWrites(lagMillis)
-        ? backpressure.delay(lagMillis, call.command(), () -> next.call(call))
-        : next.call(call);
+    return backpressure.admit(lagMillis, bulk, call.command(), () -> next.call(call));
   }
 
   private long lagMillis(int tableId) {

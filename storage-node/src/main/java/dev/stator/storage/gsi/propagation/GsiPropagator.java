@@ -13,6 +13,7 @@ import dev.stator.storage.gsi.GsiQueueKey;
 import dev.stator.storage.gsi.StoredBackfill;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OpenReplica;
+import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.WriteGate;
 import dev.stator.storage.store.StoreClosedException;
 import io.prometheus.client.Histogram;
@@ -58,7 +59,7 @@ final class GsiPropagator implements AutoCloseable {
    */
   private static final long DEFER_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private static final long DEFER_LAG_MILLIS = GsiBackpressure.LAG_THRESHOLD_MILLIS / 2;
+  private static final long DEFER_LAG_MILLIS = LagBackpressure.LAG_THRESHOLD_MILLIS / 2;
 
   /** The lag at which warnings start, and the interval between them. */
   private static final long WARNING_MILLIS = 3_000;

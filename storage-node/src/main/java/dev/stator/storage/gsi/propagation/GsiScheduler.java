@@ -19,6 +19,7 @@ import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.OrderResults;
 import dev.stator.storage.replica.ReplicaMetrics;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.table.TableRows;
 import io.prometheus.client.Histogram;
@@ -104,7 +105,7 @@ public final class GsiScheduler implements FeatureService {
         .lagMillisByTable()
         .forEach((tableId, lagMillis) -> {
           var table = state.reader().table(tableId);
-          if (table != null && lagMillis > GsiBackpressure.LAG_MAX_MILLIS) {
+          if (table != null && lagMillis > LagBackpressure.LAG_MAX_MILLIS) {
             findings.add(
                 Finding.Check.TABLES.failure(
                     List.of("table " + table.name()),

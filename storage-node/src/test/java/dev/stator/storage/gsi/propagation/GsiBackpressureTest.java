@@ -20,6 +20,7 @@ import dev.stator.storage.fixture.TestLog;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.gsi.GsiFeature;
 import dev.stator.storage.serving.CallResources;
+import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.testing.Await;
@@ -100,7 +101,7 @@ class GsiBackpressureTest {
 
   @Test
   void farBehindOnlyTablesWithGlobalIndexesAreRefused() throws Exception {
-    lag(GsiBackpressure.LAG_MAX_MILLIS + 2_000);
+    lag(LagBackpressure.LAG_MAX_MILLIS + 2_000);
     assertEquals(
         new StorageReply.Overloaded("", OverloadCause.INDEX_LAG),
         writeOfIndexedTable().get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
@@ -112,7 +113,7 @@ class GsiBackpressureTest {
     for (int i = 0; i < 20; i++) {
       replica.apply(songs.someWrite(GlobalSongs.table(1)));
     }
-    lag(GsiBackpressure.LAG_MAX_MILLIS + 2_000);
+    lag(LagBackpressure.LAG_MAX_MILLIS + 2_000);
     var sender = new GlobalSongs.Sender(replica, TestReplica.EVERYTHING, 1);
     sender.targetEpoch = TestReplica.EVERYTHING.rangeEpoch();
     var rows = sender.next(10);
@@ -122,7 +123,7 @@ class GsiBackpressureTest {
 
   @Test
   void aLittleBehindWritesWaitAndAreTaken() throws Exception {
-    lag(GsiBackpressure.LAG_THRESHOLD_MILLIS + 500);
+    lag(LagBackpressure.LAG_THRESHOLD_MILLIS + 500);
     var slowed = writeOfIndexedTable();
     assertTrue(writeOfPlainTable().isDone(), "tables without indexes do not wait");
     assertTaken(slowed);
@@ -131,29 +132,30 @@ class GsiBackpressureTest {
   @Test
   void aHeldWriteStartsAfterTheDelayForItsLag() {
     var timers = new HashMap<Long, Runnable>();
-    var backpressure = new GsiBackpressure(millis -> task -> timers.put(millis, task));
+    var backpressure = new LagBackpressure("", millis -> task -> timers.put(millis, task));
     var written = new StorageReply.Written(new Outcome.Done());
     var reply =
-        backpressure.delay(5_000, Bytes.EMPTY, () -> CompletableFuture.completedFuture(written));
+        backpressure.admit(
+            5_000, false, Bytes.EMPTY, () -> CompletableFuture.completedFuture(written));
     assertFalse(reply.isDone());
-    timers.get(GsiBackpressure.waitMillis(5_000)).run();
+    timers.get(LagBackpressure.waitMillis(5_000)).run();
     assertEquals(written, reply.getNow(null));
   }
 
   @Test
   void nobodyWaitsForAnUsualLag() {
-    assertFalse(GsiBackpressure.delaysWrites(GsiBackpressure.LAG_THRESHOLD_MILLIS));
-    assertTrue(GsiBackpressure.delaysWrites(GsiBackpressure.LAG_THRESHOLD_MILLIS + 1));
+    assertFalse(LagBackpressure.delaysWrites(LagBackpressure.LAG_THRESHOLD_MILLIS));
+    assertTrue(LagBackpressure.delaysWrites(LagBackpressure.LAG_THRESHOLD_MILLIS + 1));
     assertTrue(writeOfIndexedTable().isDone());
   }
 
   @Test
   void theFurtherBehindTheLongerTheWait() {
-    assertEquals(0, GsiBackpressure.waitMillis(GsiBackpressure.LAG_THRESHOLD_MILLIS));
+    assertEquals(0, LagBackpressure.waitMillis(LagBackpressure.LAG_THRESHOLD_MILLIS));
     long before = 0;
-    for (long lag = 2_000; lag <= GsiBackpressure.LAG_MAX_MILLIS; lag += 1_000) {
-      assertFalse(GsiBackpressure.waitMillis(lag) <= before);
-      before = GsiBackpressure.waitMillis(lag);
+    for (long lag = 2_000; lag <= LagBackpressure.LAG_MAX_MILLIS; lag += 1_000) {
+      assertFalse(LagBackpressure.waitMillis(lag) <= before);
+      before = LagBackpressure.waitMillis(lag);
     }
     assertEquals(1_000, before);
   }

@@ -41,6 +41,7 @@ import dev.stator.storage.gsi.GsiQueue;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.serving.CallResources;
+import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.testing.Await;
@@ -241,9 +242,9 @@ class GsiIsolationTest {
   void onlyTheStalledTableLagsAndIsThrottled() {
     writeBoth(600);
     assertOnlyOtherIsPropagated();
-    items.nowMillis += 2 * GsiBackpressure.LAG_MAX_MILLIS;
+    items.nowMillis += 2 * LagBackpressure.LAG_MAX_MILLIS;
     Await.until(
-        "the lag", () -> progress().lagMillis(STALLED.tableId()) > GsiBackpressure.LAG_MAX_MILLIS);
+        "the lag", () -> progress().lagMillis(STALLED.tableId()) > LagBackpressure.LAG_MAX_MILLIS);
     assertEquals(
         List.of(List.of("table Songs")),
         GsiScheduler.findings(items.current()).stream().map(Finding::subjects).toList());
@@ -266,7 +267,7 @@ class GsiIsolationTest {
     assertOnlyOtherIsPropagated();
 
     stopPropagator();
-    items.nowMillis += 2 * GsiBackpressure.LAG_MAX_MILLIS;
+    items.nowMillis += 2 * LagBackpressure.LAG_MAX_MILLIS;
     log.term(2);
     items.term = 2;
     startPropagator();
@@ -274,7 +275,7 @@ class GsiIsolationTest {
     propagator.poll();
     assertOnlyOtherIsPropagated();
     Await.until(
-        "no lag", () -> !GsiBackpressure.delaysWrites(progress().lagMillis(STALLED.tableId())));
+        "no lag", () -> !LagBackpressure.delaysWrites(progress().lagMillis(STALLED.tableId())));
     assertInstanceOf(StorageReply.Written.class, write(STALLED));
     assertEquals(Map.of(), GlobalSongs.held(healthy, STALLED));
 
