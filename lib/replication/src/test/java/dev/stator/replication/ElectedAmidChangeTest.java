@@ -2,9 +2,9 @@ package dev.stator.replication;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.replication.replica.ReplicaLimits;
 import dev.stator.testing.Slow;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,10 +192,10 @@ class ElectedAmidChangeTest {
       cluster.await(
           "n4 has replaced n1",
           () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(voters)));
-      cluster.stop("n1");
-      cluster.stop("n3");
+      List.of("n1", "n3", "n4").forEach(cluster::stop);
 
       cluster.start(absent, List.of());
+      cluster.start(joining, List.of());
       cluster.put("after");
       awaitEntries(cluster, "n2", "before", "missed", "after");
     }
@@ -220,12 +220,13 @@ class ElectedAmidChangeTest {
       awaitEntries(cluster, "n3", "before");
       cluster.stop("n3");
       cluster.put("missed");
-      List.of("n2", "n5", "n1").forEach(cluster::stop);
+      List.of("n2", "n4", "n5", "n1").forEach(cluster::stop);
       hooks.removeAppendHook();
 
       cluster.electionTimeout(ReplicationConfig.DEFAULT_ELECTION_TIMEOUT);
-      cluster.start(voters.get(2), List.of());
-      cluster.start(voters.get(4), List.of());
+      for (var peer : voters.subList(2, 5)) {
+        cluster.start(peer, List.of());
+      }
       awaitEntries(cluster, "n4", "before", "missed");
     }
   }
@@ -241,29 +242,36 @@ class ElectedAmidChangeTest {
       cluster.start(joining, List.of());
       var voters = List.of(peer(cluster, "n1"), peer(cluster, "n2"), peer(cluster, "n3"), joining);
       var jointIndex = new AtomicLong(Long.MAX_VALUE);
-      var endOfN2 = new AtomicLong(Long.MAX_VALUE);
+      var endOfN1 = new AtomicLong(Long.MAX_VALUE);
       hooks.onAppend(
           cluster,
           (follower, request) -> {
-            for (var entry : request.getEntriesList()) {
-              if (entry.getConfigurationEntry().getOldPeersCount() > 0) {
+            var entries = request.getEntriesList();
+            for (var entry : entries) {
+              var configuration = entry.getConfigurationEntry();
+              if (configuration.getOldPeersCount() > 0) {
                 jointIndex.set(entry.getIndex());
-                long last = request.getEntriesList().getLast().getIndex();
-                assertTrue(follower.equals("n2") || last > endOfN2.get(), "dropped");
+                boolean complete = entries.getLast().getIndex() >= endOfN1.get();
+                assertTrue(follower.equals("n2") || complete, "dropped");
               } else {
-                assertTrue(
-                    entry.getConfigurationEntry().getPeersCount() < voters.size(), "dropped");
+                assertTrue(configuration.getPeersCount() < voters.size(), "dropped");
               }
             }
+            assertTrue(
+                entries.isEmpty() || entries.getFirst().getIndex() <= jointIndex.get(), "dropped");
           });
 
       var _ = cluster.log("n1").changeVoters(voters);
       cluster.await(
           "n2 has the joint configuration", () -> logEnd(cluster, "n2") >= jointIndex.get());
+      cluster.await(
+          "the leader has written as many entries as it may",
+          () ->
+              logEnd(cluster, "n1") - cluster.log("n1").status().committedIndex()
+                  > ReplicaLimits.ENTRIES_IN_FLIGHT_MAX);
       cluster.stop("n2");
-      endOfN2.set(logEnd(cluster, "n1"));
-      var _ = cluster.log("n1").propose("during".getBytes(StandardCharsets.UTF_8));
-      cluster.await("n4 has more than n2", () -> logEnd(cluster, "n4") > endOfN2.get());
+      endOfN1.set(logEnd(cluster, "n1"));
+      cluster.await("n4 has the leader's log", () -> logEnd(cluster, "n4") >= endOfN1.get());
       cluster.stop("n4");
       cluster.stop("n1");
       hooks.removeAppendHook();

@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
  * <p>A follower learns of a commit from the next request, or from a heartbeat if no entry follows
  * soon. During a slow request, heartbeats are sent in parallel so that neither side times out. An
  * unresponsive follower gets only heartbeats until it responds. A departing voter is sent no entry
- * that no other remaining voter holds ({@link DepartingVoterLimit}). A follower without disk space
- * gets only heartbeats while the others can commit ({@link FollowerDisks}).
+ * that most remaining voters lack ({@link DepartingVoterLimit}). A follower without disk space gets
+ * only heartbeats while the others can commit ({@link FollowerDisks}).
  *
  * <p>While the group is idle, the thread sleeps and {@link HeartbeatSender} sends the heartbeats.
  *
@@ -123,7 +123,10 @@ final class Appender extends LogAppenderBase {
     calls.addRaftPeers(follower.getPeer());
     memory = calls.sendingTo(follower.getId());
     departure =
-        new DepartingVoterLimit(follower.getId(), () -> DivisionBridge.matchIndexes(division));
+        new DepartingVoterLimit(
+            follower.getId(),
+            () -> leader.isFollowerBootstrapping(follower),
+            () -> DivisionBridge.fsyncedIndexes(division));
     holds =
         division.getStateMachine() instanceof RatisStateMachine<?> own
             ? own.holds()

@@ -2,39 +2,52 @@ package dev.stator.replication.ratis.leader;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * Limits replication to a follower that a voter change removes: it is sent no entry that none of
- * the remaining followers holds. If it had the longest log when the leader failed, it would vote
- * for nobody and could not be elected itself.
+ * Limits replication to a follower that a voter change removes: it is sent an entry only after a
+ * majority of the remaining voters has fsynced it. Every majority of them then has a member whose
+ * log is as long. Otherwise it could vote for nobody, and could not be elected itself.
  */
 public final class DepartingVoterLimit {
   private final RaftPeerId follower;
-  private final Supplier<Map<RaftPeerId, Long>> matchIndexes;
+  private final BooleanSupplier isLearner;
+  private final Supplier<Map<RaftPeerId, Long>> fsynced;
 
   /**
-   * @param matchIndexes the last index that each follower of the group is known to hold
+   * @param fsynced the last index that each member, including the leader, is known to have fsynced
    */
-  public DepartingVoterLimit(RaftPeerId follower, Supplier<Map<RaftPeerId, Long>> matchIndexes) {
+  public DepartingVoterLimit(
+      RaftPeerId follower, BooleanSupplier isLearner, Supplier<Map<RaftPeerId, Long>> fsynced) {
     this.follower = follower;
-    this.matchIndexes = matchIndexes;
+    this.isLearner = isLearner;
+    this.fsynced = fsynced;
   }
 
-  /** Whether the entry at this index must wait. It never does if no other follower remains. */
+  /** Whether the entry at this index must wait. */
   public boolean blocks(RaftConfiguration configuration, long index) {
-    if (!isChanging(configuration) || remains(configuration, follower)) {
+    if (!departs(configuration)) {
       return false;
     }
-    return matchIndexes.get().entrySet().stream()
-            .filter(match -> remains(configuration, match.getKey()))
-            .mapToLong(Map.Entry::getValue)
-            .max()
-            .orElse(index)
-        < index;
+    var indexes = fsynced.get();
+    var remaining = configuration.getCurrentPeers();
+    long holders =
+        remaining.stream().filter(peer -> indexes.getOrDefault(peer.getId(), -1L) >= index).count();
+    return 2 * holders <= remaining.size();
+  }
+
+  /**
+   * A leader that is elected during a removal starts its term with the new configuration, but still
+   * replicates to the departing voter.
+   */
+  private boolean departs(RaftConfiguration configuration) {
+    return isChanging(configuration)
+        ? !remains(configuration, follower)
+        : configuration.getPeer(follower) == null && !isLearner.getAsBoolean();
   }
 
   /**
@@ -42,7 +55,7 @@ public final class DepartingVoterLimit {
    * change before it makes that configuration the current one, so the entries are checked too.
    */
   public boolean blocks(RaftConfiguration configuration, List<LogEntryProto> entries) {
-    if (isChanging(configuration)) {
+    if (isChanging(configuration) || departs(configuration)) {
       return blocks(configuration, entries.getLast().getIndex());
     }
     for (var entry : entries) {

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -130,6 +131,13 @@ public final class DivisionBridge {
             .filter(each -> each.getFollower().getLastRpcResponseTime().elapsedTimeMs() > millis)
             .map(LogAppender::getFollowerId)
             .collect(Collectors.toSet());
+  }
+
+  /** Returns the {@link #matchIndexes}, and the last index that this member has fsynced. */
+  public static Map<RaftPeerId, Long> fsyncedIndexes(RaftServer.Division division) {
+    var indexes = new HashMap<>(matchIndexes(division));
+    indexes.put(division.getId(), division.getRaftLog().getFlushIndex());
+    return indexes;
   }
 
   /** Returns the match index of each follower; empty if this member does not lead. */

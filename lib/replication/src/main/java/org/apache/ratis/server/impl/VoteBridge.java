@@ -24,7 +24,8 @@ public final class VoteBridge {
    * log, which may contain its addition. Ratis refuses such a vote. A member that was down during a
    * move could then not elect the new voter, and only a leader can tell it of that voter.
    *
-   * <p>A removed voter cannot depose a leader this way, because a member that has one refuses.
+   * <p>A removed voter gains nothing, because its log is older than that of any member that knows
+   * of its removal. A new replica starts with a snapshot from the leader, and does not vote before.
    *
    * @return null if the vote is not granted here
    */
@@ -50,6 +51,7 @@ public final class VoteBridge {
         if (term < state.getCurrentTerm() || (term == state.getCurrentTerm() && votedForOther)) {
           return null;
         }
+        state.updateCurrentTerm(term); // persisted below, together with the vote
         // The future only reports that this member's own election thread has ended.
         var _ = server.changeToFollowerAndPersistMetadata(term, false, "candidate:" + candidate);
         state.grantVote(candidate);

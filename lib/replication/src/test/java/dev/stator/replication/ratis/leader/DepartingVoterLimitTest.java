@@ -27,7 +27,7 @@ class DepartingVoterLimitTest {
           LogProtoUtils.toLogEntryProto(CHANGING, 1L, 10));
 
   @Test
-  void aDepartingVoterGetsOnlyEntriesThatARemainingFollowerHolds() {
+  void aDepartingVoterGetsOnlyEntriesThatMostRemainingVotersHold() {
     var limit = limit("d", Map.of("b", 9L, "c", 11L, "d", 12L));
     assertFalse(limit.blocks(CHANGING, 11));
     assertTrue(limit.blocks(CHANGING, 12));
@@ -52,19 +52,43 @@ class DepartingVoterLimitTest {
   @Test
   void aMemberThatReturnsGetsTheEntryOfItsEarlierRemoval() {
     var after = configuration(11, peers("a", "b", "c"), peers());
-    assertFalse(limit("d", Map.of("b", 11L, "c", 11L, "d", 8L)).blocks(after, CHANGE));
+    assertFalse(limit("d", true, Map.of("b", 9L, "c", 9L, "d", 8L)).blocks(after, CHANGE));
   }
 
   @Test
-  void theOnlyFollowerIsNotLimited() {
-    assertFalse(
-        limit("d", Map.of("d", 9L)).blocks(configuration(10, peers("a"), peers("a", "d")), 10));
+  void aLeaderElectedDuringTheRemovalKeepsTheLimit() {
+    var after = configuration(11, peers("a", "b", "c"), peers());
+    var first = List.of(LogProtoUtils.toLogEntryProto(after, 2L, 11));
+    assertTrue(limit("d", Map.of("b", 10L, "c", 10L, "d", 10L)).blocks(after, first));
+    assertFalse(limit("d", Map.of("b", 11L, "c", 10L, "d", 10L)).blocks(after, first));
   }
 
-  private static DepartingVoterLimit limit(String follower, Map<String, Long> matchIndexes) {
-    var byId = new HashMap<RaftPeerId, Long>();
-    matchIndexes.forEach((id, index) -> byId.put(RaftPeerId.valueOf(id), index));
-    return new DepartingVoterLimit(RaftPeerId.valueOf(follower), () -> byId);
+  @Test
+  void threeOfFiveRemainingVotersMustHoldTheEntry() {
+    var changing =
+        configuration(10, peers("a", "b", "c", "e", "f"), peers("a", "b", "c", "d", "e", "f"));
+    var limit = limit("d", Map.of("b", 11L, "c", 10L, "e", 9L, "f", 9L));
+    assertFalse(limit.blocks(changing, 10));
+    assertTrue(limit.blocks(changing, 11));
+  }
+
+  @Test
+  void theOnlyFollowerWaitsForTheLeadersFsync() {
+    var changing = configuration(10, peers("a"), peers("a", "d"));
+    assertTrue(limit("d", Map.of("a", 9L, "d", 9L)).blocks(changing, 10));
+    assertFalse(limit("d", Map.of("a", 10L, "d", 9L)).blocks(changing, 10));
+  }
+
+  private static DepartingVoterLimit limit(String follower, Map<String, Long> fsynced) {
+    return limit(follower, false, fsynced);
+  }
+
+  /** The leader has fsynced every entry unless the map names it. */
+  private static DepartingVoterLimit limit(
+      String follower, boolean learner, Map<String, Long> fsynced) {
+    var byId = new HashMap<>(Map.of(RaftPeerId.valueOf("a"), Long.MAX_VALUE));
+    fsynced.forEach((id, index) -> byId.put(RaftPeerId.valueOf(id), index));
+    return new DepartingVoterLimit(RaftPeerId.valueOf(follower), () -> learner, () -> byId);
   }
 
   private static RaftConfiguration configuration(
