@@ -8,6 +8,7 @@ import dev.stator.chaos.check.StreamChecker.Shard;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.FaultKind;
+import dev.stator.chaos.fault.schedule.Fault;
 import dev.stator.chaos.fault.schedule.FaultSchedule;
 import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.CounterWorkload;
@@ -22,6 +23,7 @@ import dev.stator.chaos.workload.transaction.SdkWorkload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -139,7 +141,7 @@ final class Scenario implements AutoCloseable {
               driver,
               runLog,
               client -> set.add(client % 2 == 0 ? first : second, client),
-              restores == null ? (_, _) -> {} : restores::faultEnded);
+              this::faultEnded);
       schedule.run(driver, topology, recovery);
       if (options.balancer()) {
         balancerCheck = new BalancerCheck(cluster.excludeLostNode());
@@ -157,6 +159,15 @@ final class Scenario implements AutoCloseable {
     }
     if (!options.secure()) {
       reportProtocols();
+    }
+  }
+
+  private void faultEnded(Fault fault, Instant start) {
+    if (restores != null) {
+      restores.faultEnded(fault, start);
+    }
+    if (vectors != null) {
+      vectors.awaitSearches();
     }
   }
 

@@ -24,6 +24,8 @@ final class VectorCheck {
   private static final int LOADERS = 6;
   private static final int SAMPLE_ROWS = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final int SEARCHES_BETWEEN_FAULTS = 20;
+  private static final Duration FAULT_DELAY_MAX = Duration.ofSeconds(45);
 
   private final ClusterUnderTest cluster;
   private final RunLog runLog;
@@ -85,6 +87,20 @@ final class VectorCheck {
       verdict = VectorWorkload.compareWithTable(tables.getFirst());
     } while (!verdict.passed() && System.nanoTime() - deadlineNanos < 0);
     return verdict;
+  }
+
+  /**
+   * Delays the next fault until some more searches have been checked. On a slow machine, the
+   * cluster would otherwise be restarting for most of the run.
+   */
+  void awaitSearches() {
+    long target = workload.searches() + SEARCHES_BETWEEN_FAULTS;
+    try {
+      ClusterUnderTest.await(
+          "searches after a fault", FAULT_DELAY_MAX, () -> workload.searches() >= target);
+    } catch (ClusterUnderTest.UnhealthyException late) {
+      runLog.say("continuing, although the run " + late.getMessage());
+    }
   }
 
   boolean hasCoverage() {

@@ -89,6 +89,11 @@ public final class VectorWorkload {
     }
   }
 
+  /** Returns the number of successful searches. */
+  public long searches() {
+    return checker.searches();
+  }
+
   public boolean hasCoverage() {
     return checker.searches() >= SEARCHES_MIN && writes.sum() >= WRITES_MIN;
   }
