@@ -3,7 +3,10 @@ package dev.stator.api.lifecycle;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.admin.AdminClient;
 import dev.stator.api.harness.CheckedLoad;
+import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.testing.Await;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
@@ -22,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollingRestartTest {
   @TempDir Path directory;
   private final List<Server> servers = new ArrayList<>();
+  private final List<String> controlPlane = new ArrayList<>();
   private final List<String> routers = new ArrayList<>();
 
   /** With one connection, the longest gap covers a pause of any single partition. */
@@ -32,6 +36,7 @@ class RollingRestartTest {
       define(partitions);
       servers.forEach(server -> closing.add(server).start());
       servers.forEach(Server::awaitReady);
+      awaitActivePartitions();
       String bench =
           "bench put --conns=1 --endpoint=%s %s".formatted(String.join(",", routers), loadFlags);
       try (var load = CheckedLoad.start(TestProcess.stator(bench.split(" ", -1)))) {
@@ -49,6 +54,15 @@ class RollingRestartTest {
       }
       System.out.printf("Timing: all stopped together in %d ms%n", millisSince(startNanos));
       assertColdStartNeedsAQuorum();
+    }
+  }
+
+  /** A new cluster is ready before it has created all its first partitions. */
+  private void awaitActivePartitions() {
+    try (var admin = new AdminClient(controlPlane)) {
+      Await.until(
+          "all partitions are active",
+          () -> admin.image().partitions().values().stream().allMatch(PartitionRecord::active));
     }
   }
 
@@ -81,13 +95,12 @@ class RollingRestartTest {
 
   private void define(int partitions) throws IOException {
     var members = new ArrayList<String>();
-    var addresses = new ArrayList<String>();
     var ownFlags = new ArrayList<String>();
     for (String id : List.of("c1", "c2", "c3")) {
       int raftPort = TestPorts.reserve();
       int port = TestPorts.reserve();
       members.add("%s=127.0.0.1:%d:%d".formatted(id, raftPort, port));
-      addresses.add("127.0.0.1:" + port);
+      controlPlane.add("127.0.0.1:" + port);
       ownFlags.add("--id=%s --raft-port=%d --service-port=%d".formatted(id, raftPort, port));
     }
     for (String own : ownFlags) {
@@ -96,7 +109,7 @@ class RollingRestartTest {
               .formatted(own, String.join(",", members), partitions);
       servers.add(new Server(directory, "c" + (servers.size() + 1), commandLine));
     }
-    String control = "--control-plane=" + String.join(",", addresses);
+    String control = "--control-plane=" + String.join(",", controlPlane);
     for (String name : List.of("n1", "n2", "n3")) {
       servers.add(Server.storageNode(directory, name, control));
     }
