@@ -292,7 +292,7 @@ final class Backlog {
     return times.hasNext() && times.next() - nanos <= 0;
   }
 
-  /** Records that the queue has keys of a restore, an import or a refill. */
+  /** Records that the queue has keys of a restore, an import, a refill or a replay of the log. */
   synchronized void markLoaded() {
     loadedNanos = nanoTime.getAsLong();
   }

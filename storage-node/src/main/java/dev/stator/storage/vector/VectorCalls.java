@@ -120,8 +120,10 @@ public final class VectorCalls implements CallHandler {
     return range.contains(key) ? range : null;
   }
 
-  private static boolean lags(Backlog backlog) {
-    return backlog.lagNanos() > Backlog.LAG_NANOS_MAX || backlog.hasLoadedKeys();
+  private boolean lags(Backlog backlog) {
+    return feature.isReplaying()
+        || backlog.lagNanos() > Backlog.LAG_NANOS_MAX
+        || backlog.hasLoadedKeys();
   }
 
   private StorageReply search(VectorSearch search) {

@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -67,6 +68,8 @@ public final class VectorFeature implements PartitionFeature {
   private final Map<Id, LocalIndex> dropping = new ConcurrentHashMap<>();
   private final Map<Integer, List<LocalIndex>> bySlice = new HashMap<>();
   private volatile @Nullable VectorResources resources;
+  private volatile BooleanSupplier logCaughtUp = () -> false;
+  private volatile boolean hasCaughtUp;
   private @Nullable State state;
 
   // Used by the apply thread only.
@@ -81,10 +84,27 @@ public final class VectorFeature implements PartitionFeature {
     this.onFault = environment.onFault();
   }
 
-  /** Starts the indexes. A replica without a node, as in the simulator, has none. */
-  synchronized void attach(VectorResources attached) {
+  /**
+   * Starts the indexes. A replica without a node, as in the simulator, has none.
+   *
+   * @param caughtUp whether the replica has applied all that a leader had committed at some time
+   *     since it was opened
+   */
+  synchronized void attach(VectorResources attached, BooleanSupplier caughtUp) {
     resources = attached;
+    logCaughtUp = caughtUp;
     startIndexes(null);
+  }
+
+  /**
+   * Whether the replica may still be applying old entries. After a crash, those can hold items that
+   * searches have long returned.
+   */
+  boolean isReplaying() {
+    if (!hasCaughtUp && logCaughtUp.getAsBoolean()) {
+      hasCaughtUp = true;
+    }
+    return !hasCaughtUp;
   }
 
   List<LocalIndex> indexes() {
@@ -156,7 +176,7 @@ public final class VectorFeature implements PartitionFeature {
     }
     commands.atEntryEnd(entry -> {
       if (hasIndexedTables || schemaChanged || entry.range().rangeEpoch() != rangeEpoch) {
-        entry.afterCommit(() -> publish(core, entry));
+        entry.afterCommit(() -> publish(core, entry, isReplaying()));
       }
     });
   }
@@ -194,7 +214,7 @@ public final class VectorFeature implements PartitionFeature {
     }
   }
 
-  private synchronized void publish(PartitionCore core, ApplyContext entry) {
+  private synchronized void publish(PartitionCore core, ApplyContext entry, boolean replayed) {
     boolean reshaped = entry.range().rangeEpoch() != rangeEpoch;
     if (reshaped || schemaChanged) {
       var changed = readState(core, entry.range());
@@ -210,6 +230,9 @@ public final class VectorFeature implements PartitionFeature {
     for (var change : entry.changedRows()) {
       for (var index : bySlice.getOrDefault(Keyspace.sliceId(change.key()), List.of())) {
         index.changed(change.key());
+        if (replayed) {
+          index.backlog().markLoaded();
+        }
       }
     }
     for (int slice : loadedSlices) {

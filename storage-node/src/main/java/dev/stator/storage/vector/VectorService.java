@@ -28,7 +28,11 @@ public final class VectorService implements FeatureService {
 
   @Override
   public void replicaOpened(Partition partition) {
-    partition.state().features().get(VectorFeature.class).attach(resources);
+    partition
+        .state()
+        .features()
+        .get(VectorFeature.class)
+        .attach(resources, () -> partition.log().lag() != null);
   }
 
   @Override

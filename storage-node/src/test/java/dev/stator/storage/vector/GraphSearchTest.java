@@ -79,7 +79,7 @@ class GraphSearchTest {
       write(node, replica, 0, 8_000, 1, vectors::next);
       node.awaitGraph(replica, 0);
       replica.reopen();
-      VectorNode.feature(replica).attach(small);
+      VectorNode.feature(replica).attach(small, () -> true);
       node.awaitIndexed(replica);
       write(node, replica, 8_000, 12_000, 1, vectors::next);
 

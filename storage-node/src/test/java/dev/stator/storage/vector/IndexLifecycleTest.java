@@ -133,6 +133,34 @@ class IndexLifecycleTest {
     }
   }
 
+  /** The store has lost its last writes in the crash, and the index follows it at first. */
+  @Test
+  void searchesAreRefusedUntilTheReplayedLogIsIndexed() throws IOException {
+    try (var node = node()) {
+      var replica = filled(node);
+      replica.store().flush();
+      replica.crash();
+      node.replaying = true;
+      node.attach(replica);
+      node.awaitIndexed(replica);
+      var search =
+          new StorageCall.SearchVectors(
+              TestReplica.ID, node.request(replica, vectors.next(), 100, null));
+      assertEquals(new StorageReply.IndexIncomplete(), node.call(replica, search));
+
+      node.paused = true;
+      write(node, replica, ITEMS, 2 * ITEMS);
+      node.replaying = false;
+      assertEquals(new StorageReply.IndexIncomplete(), node.call(replica, search));
+      node.paused = false;
+      assertComplete(node, replica);
+
+      node.paused = true;
+      write(node, replica, 0, 1);
+      assertFalse(node.search(replica, search.search()).matches().isEmpty());
+    }
+  }
+
   @Test
   void anIndexIsAddedToExistingAndLoadedItemsAndDeletedWithItsFiles() throws IOException {
     try (var node = node()) {

@@ -73,6 +73,9 @@ final class VectorNode implements AutoCloseable {
   /** Stops all updates of the indexes, as a full disk does. */
   volatile boolean paused;
 
+  /** Whether a replica that has been opened is still behind its leader. */
+  volatile boolean replaying;
+
   /** No graph is built while this is 0. */
   volatile long spareDiskBytes = Long.MAX_VALUE;
 
@@ -131,12 +134,13 @@ final class VectorNode implements AutoCloseable {
   TestReplica split(TestReplica parent, Bytes at) throws Exception {
     var child = parent.split(at, 100 + replicas.size());
     replicas.add(TestReplica.found(root.resolve("child" + replicas.size()), stores, parent, child));
+    attach(replicas.getLast());
     return replicas.getLast();
   }
 
   /** Needed again after a replica is reopened. */
   void attach(TestReplica replica) {
-    feature(replica).attach(resources);
+    feature(replica).attach(resources, () -> !replaying);
   }
 
   static VectorFeature feature(TestReplica replica) {
