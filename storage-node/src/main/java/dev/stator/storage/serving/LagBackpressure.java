@@ -24,6 +24,12 @@ public final class LagBackpressure {
   private static final long COMMANDS_WAITING_MAX = 2_048;
   private static final long BYTES_WAITING_MAX = 16L << 20;
 
+  /**
+   * How long another kind of index has just delayed the write. The sum of two delays would exceed
+   * the time after which a router sends the write again.
+   */
+  private static final ScopedValue<Long> WAITED_MILLIS = ScopedValue.newInstance();
+
   private final StorageReply rejection;
   private final LongFunction<Executor> afterMillis;
   private final WriteAdmission waiting =
@@ -78,8 +84,9 @@ public final class LagBackpressure {
     if (lagMillis > LAG_MAX_MILLIS || !waiting.enter(bytes)) {
       return CompletableFuture.completedFuture(rejection);
     }
-    var later = afterMillis.apply(waitMillis(lagMillis));
+    long millis = waitMillis(lagMillis);
+    var later = afterMillis.apply(Math.max(0, millis - WAITED_MILLIS.orElse(0L)));
     return CompletableFuture.runAsync(() -> waiting.leave(bytes), later)
-        .thenCompose(waited -> write.get());
+        .thenCompose(_ -> ScopedValue.where(WAITED_MILLIS, millis).call(write::get));
   }
 }

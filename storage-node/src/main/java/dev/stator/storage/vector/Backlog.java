@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ final class Backlog {
   private static final int GUARANTEED_BYTES = 4096;
 
   /** The part of a backlog that a child inherits. */
-  record Inherited(List<Bytes> keys, boolean hasLoadedKeys, List<KeyRange> unverified) {}
+  record Inherited(Map<Bytes, Long> keys, long loadedNanos, List<KeyRange> unverified) {}
 
   /**
    * A range to compare with the store.
@@ -97,6 +96,10 @@ final class Backlog {
 
   /** Queues a changed key. Returns false if the queue overflows, which leaves all unverified. */
   synchronized boolean add(Bytes key) {
+    return add(key, nanoTime.getAsLong());
+  }
+
+  private boolean add(Bytes key, long queuedNanos) {
     if (closed || queued.containsKey(key)) {
       return true;
     }
@@ -108,8 +111,7 @@ final class Backlog {
       return false;
     }
     bytes += cost;
-    queued.put(
-        Bytes.wrap(key.toArray()), nanoTime.getAsLong()); // The key may be part of a command.
+    queued.put(Bytes.wrap(key.toArray()), queuedNanos); // The key may be part of a command.
     isLong = keys() >= BACKPRESSURE_KEYS_MIN;
     return true;
   }
@@ -161,18 +163,17 @@ final class Backlog {
   }
 
   synchronized Inherited within(KeyRange child) {
-    var keys =
-        Stream.concat(taken.keySet().stream(), queued.keySet().stream()).filter(child::contains);
-    return new Inherited(keys.toList(), hasLoadedKeys(), Ranges.within(unverified, child));
+    var keys = new LinkedHashMap<>(taken);
+    queued.forEach(keys::putIfAbsent);
+    keys.keySet().removeIf(key -> !child.contains(key));
+    return new Inherited(keys, loadedNanos, Ranges.within(unverified, child));
   }
 
   /** Replaces the initial state, for an index that starts as a copy of its parent's. */
   synchronized void inherit(Inherited parent) {
     unverified = parent.unverified;
     parent.keys.forEach(this::add);
-    if (parent.hasLoadedKeys) {
-      markLoaded();
-    }
+    loadedNanos = parent.loadedNanos;
   }
 
   /** Returns the oldest queued key, or null. It counts as queued until {@link #indexed}. */

@@ -69,7 +69,10 @@ public final class VectorFeature implements PartitionFeature {
   private final Map<Integer, List<LocalIndex>> bySlice = new HashMap<>();
   private volatile @Nullable VectorResources resources;
   private volatile BooleanSupplier logCaughtUp = () -> false;
-  private volatile boolean hasCaughtUp;
+
+  /** Whether the keys of an old entry are not queued yet, although it may count as applied. */
+  private volatile boolean appliesOldEntry;
+
   private @Nullable State state;
 
   // Used by the apply thread only.
@@ -87,8 +90,7 @@ public final class VectorFeature implements PartitionFeature {
   /**
    * Starts the indexes. A replica without a node, as in the simulator, has none.
    *
-   * @param caughtUp whether the replica has applied all that a leader had committed at some time
-   *     since it was opened
+   * @param caughtUp whether the replica has applied all but the most recent entries
    */
   synchronized void attach(VectorResources attached, BooleanSupplier caughtUp) {
     resources = attached;
@@ -97,14 +99,11 @@ public final class VectorFeature implements PartitionFeature {
   }
 
   /**
-   * Whether the replica may still be applying old entries. After a crash, those can hold items that
-   * searches have long returned.
+   * Whether the replica is applying old entries, after a crash or an isolation. Those can hold
+   * items that searches have long returned. Call this before asking whether such keys are queued.
    */
   boolean isReplaying() {
-    if (!hasCaughtUp && logCaughtUp.getAsBoolean()) {
-      hasCaughtUp = true;
-    }
-    return !hasCaughtUp;
+    return !logCaughtUp.getAsBoolean() || appliesOldEntry;
   }
 
   List<LocalIndex> indexes() {
@@ -176,7 +175,8 @@ public final class VectorFeature implements PartitionFeature {
     }
     commands.atEntryEnd(entry -> {
       if (hasIndexedTables || schemaChanged || entry.range().rangeEpoch() != rangeEpoch) {
-        entry.afterCommit(() -> publish(core, entry, isReplaying()));
+        appliesOldEntry = !logCaughtUp.getAsBoolean();
+        entry.afterCommit(() -> publish(core, entry));
       }
     });
   }
@@ -214,7 +214,7 @@ public final class VectorFeature implements PartitionFeature {
     }
   }
 
-  private synchronized void publish(PartitionCore core, ApplyContext entry, boolean replayed) {
+  private synchronized void publish(PartitionCore core, ApplyContext entry) {
     boolean reshaped = entry.range().rangeEpoch() != rangeEpoch;
     if (reshaped || schemaChanged) {
       var changed = readState(core, entry.range());
@@ -230,7 +230,7 @@ public final class VectorFeature implements PartitionFeature {
     for (var change : entry.changedRows()) {
       for (var index : bySlice.getOrDefault(Keyspace.sliceId(change.key()), List.of())) {
         index.changed(change.key());
-        if (replayed) {
+        if (appliesOldEntry) {
           index.backlog().markLoaded();
         }
       }
@@ -239,6 +239,7 @@ public final class VectorFeature implements PartitionFeature {
       bySlice.getOrDefault(slice, List.of()).forEach(index -> index.backlog().markLoaded());
     }
     loadedSlices.clear();
+    appliesOldEntry = false;
   }
 
   private void startIndexes(@Nullable VectorFeature parent) {

@@ -11,6 +11,9 @@ import java.util.List;
 
 /** Gives the replicas of a node what their vector indexes need, and reports the metrics. */
 public final class VectorService implements FeatureService {
+  /** A replica that has caught up is at most this many election timeouts behind its leader. */
+  private static final int LAG_CONTACT_LIMITS_MAX = 5;
+
   private final String nodeId;
   private final VectorResources resources;
 
@@ -32,7 +35,17 @@ public final class VectorService implements FeatureService {
         .state()
         .features()
         .get(VectorFeature.class)
-        .attach(resources, () -> partition.log().lag() != null);
+        .attach(resources, () -> hasCaughtUp(partition));
+  }
+
+  /** A serving leader has applied all earlier terms. Its lag is not measured continuously. */
+  private static boolean hasCaughtUp(Partition partition) {
+    var log = partition.log();
+    if (log.servingTerm() != 0) {
+      return true;
+    }
+    var lag = log.lag();
+    return lag != null && lag.toMillis() <= LAG_CONTACT_LIMITS_MAX * log.contactLimitMillis();
   }
 
   @Override

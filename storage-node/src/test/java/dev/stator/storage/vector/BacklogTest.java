@@ -54,6 +54,19 @@ class BacklogTest {
   }
 
   @Test
+  void aChildInheritsTheAgeOfItsKeys() {
+    add(2);
+    backlog.take();
+    nowMillis += 60_000;
+    var child =
+        new Backlog(
+            Commands.TABLE, KeyRange.ALL, memory, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis));
+    child.inherit(backlog.within(KeyRange.ALL));
+    assertEquals(2, child.keys());
+    assertEquals(TimeUnit.MINUTES.toNanos(1), child.lagNanos());
+  }
+
+  @Test
   void aBurstCountsWithTheTimeThatItWillTake() {
     nowMillis += 60_000;
     add(3000);
@@ -130,7 +143,7 @@ class BacklogTest {
   void aChildInheritsTheKeysThatAreBeingIndexed() {
     backlog.add(KEY);
     assertEquals(KEY, backlog.take());
-    assertEquals(List.of(KEY), backlog.within(KeyRange.ALL).keys());
+    assertEquals(List.of(KEY), List.copyOf(backlog.within(KeyRange.ALL).keys().keySet()));
   }
 
   @Test

@@ -158,6 +158,11 @@ class IndexLifecycleTest {
       node.paused = true;
       write(node, replica, 0, 1);
       assertFalse(node.search(replica, search.search()).matches().isEmpty());
+
+      node.replaying = true; // after an isolation
+      write(node, replica, 1, 2);
+      node.replaying = false;
+      assertEquals(new StorageReply.IndexIncomplete(), node.call(replica, search));
     }
   }
 

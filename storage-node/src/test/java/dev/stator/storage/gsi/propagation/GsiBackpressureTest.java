@@ -143,6 +143,25 @@ class GsiBackpressureTest {
   }
 
   @Test
+  void twoLaggingKindsOfIndexDelayAWriteByTheLongerWait() {
+    var timers = new HashMap<Long, Runnable>();
+    var backpressure = new LagBackpressure("", millis -> task -> timers.put(millis, task));
+    var written = new StorageReply.Written(new Outcome.Done());
+    var reply =
+        backpressure.admit(
+            7_000,
+            false,
+            Bytes.EMPTY,
+            () ->
+                backpressure.admit(
+                    9_000, false, Bytes.EMPTY, () -> CompletableFuture.completedFuture(written)));
+    long first = LagBackpressure.waitMillis(7_000);
+    timers.get(first).run();
+    timers.get(LagBackpressure.waitMillis(9_000) - first).run();
+    assertEquals(written, reply.getNow(null));
+  }
+
+  @Test
   void nobodyWaitsForAnUsualLag() {
     assertFalse(LagBackpressure.delaysWrites(LagBackpressure.LAG_THRESHOLD_MILLIS));
     assertTrue(LagBackpressure.delaysWrites(LagBackpressure.LAG_THRESHOLD_MILLIS + 1));
