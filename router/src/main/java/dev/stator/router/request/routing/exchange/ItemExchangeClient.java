@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   /** Sends one message on the caller's thread, if the stream is open and nobody else is sending. */
   private boolean trySendHere() {
     var open = stream;
-    if (open == null || open.broken || sending.isHeldByCurrentThread() || !sending.tryLock()) {
+    if (open == null || open.isBroken() || sending.isHeldByCurrentThread() || !sending.tryLock()) {
       return false;
     }
     try {
@@ -212,7 +213,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
   private Stream openStream() {
     var open = stream;
-    if (open != null && !open.broken) {
+    if (open != null && !open.isBroken()) {
       return open;
     }
     if (closed) {
@@ -252,12 +253,18 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   private final class Stream implements ClientResponseObserver<CallBatch, ReplyBatch> {
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
     private @Nullable ClientCallStreamObserver<CallBatch> requests;
-    private volatile boolean broken;
+
+    /** The first failure, which all calls on the stream get. It tells whether they were sent. */
+    private final AtomicReference<@Nullable ExchangeFailedException> endedBy = new AtomicReference<>();
 
     @Override
     public void beforeStart(ClientCallStreamObserver<CallBatch> requests) {
       this.requests = requests;
       requests.setOnReadyHandler(ItemExchangeClient.this::signal);
+    }
+
+    boolean isBroken() {
+      return endedBy.get() != null;
     }
 
     /** A stream that is still connecting accepts calls, but a full stream does not. */
@@ -269,9 +276,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
       if (requests != null) {
         requests.onNext(batch);
       }
-      if (broken) {
-        failPending(new ExchangeFailedException(address, "the stream broke"));
-      }
+      failPendingIfEnded();
     }
 
     @Override
@@ -300,8 +305,8 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
     }
 
     private void end(ExchangeFailedException failure) {
-      broken = true;
-      failPending(failure);
+      endedBy.compareAndSet(null, failure);
+      failPendingIfEnded();
       failQueued(failure); // they waited for this stream; their callers will choose another node
     }
 
@@ -312,7 +317,11 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
       }
     }
 
-    private void failPending(ExchangeFailedException failure) {
+    private void failPendingIfEnded() {
+      var failure = endedBy.get();
+      if (failure == null) {
+        return;
+      }
       for (var failed : List.copyOf(pending.values())) {
         if (pending.remove(failed.number(), failed)) {
           finish(failed, failure);

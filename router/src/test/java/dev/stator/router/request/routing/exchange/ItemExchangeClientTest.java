@@ -24,6 +24,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
@@ -104,11 +105,47 @@ class ItemExchangeClientTest {
     var address = "127.0.0.1:" + TestPorts.reserve();
     try (var refused =
         new ItemExchangeClient(address, channels.to(address), LIMITS, new MemoryAccount(1 << 20))) {
-      var failure = assertThrows(ExecutionException.class, refused.call(get(1))::get).getCause();
-      assertTrue(
-          assertInstanceOf(ExchangeFailedException.class, failure).connectionRefused(),
-          failure.toString());
+      assertRefused(refused.call(get(1)));
     }
+  }
+
+  @Test
+  void aCallThatJoinsAStreamAsItIsRefusedGetsThatCause() throws IOException {
+    var lateReply = new CompletableFuture<CompletableFuture<StorageReply>>();
+    var refuseBeforeSending =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+              @Override
+              public boolean isReady() {
+                // The first call fails, and the second is queued, after the stream was chosen.
+                lateReply.join();
+                return true;
+              }
+            };
+          }
+        };
+    var channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", TestPorts.reserve())
+            .usePlaintext()
+            .intercept(refuseBeforeSending)
+            .build();
+    try (var refused = new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20))) {
+      assertRefused(refused.call(get(1)));
+      lateReply.complete(refused.call(get(2)));
+      assertRefused(lateReply.join());
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static void assertRefused(CompletableFuture<StorageReply> reply) {
+    var failure = assertThrows(ExecutionException.class, reply::get).getCause();
+    assertTrue(
+        assertInstanceOf(ExchangeFailedException.class, failure).connectionRefused(),
+        failure.toString());
   }
 
   @Test
