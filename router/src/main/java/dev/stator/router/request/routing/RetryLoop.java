@@ -120,9 +120,11 @@ final class RetryLoop {
    * blocking.
    */
   boolean isAnswered() {
-    return started != null
-        && started.reply.state() == Future.State.SUCCESS
-        && isAnswer(started.reply.resultNow());
+    return started != null && hasAnswer(started.reply);
+  }
+
+  private static boolean hasAnswer(CompletableFuture<StorageReply> reply) {
+    return reply.state() == Future.State.SUCCESS && isAnswer(reply.resultNow());
   }
 
   /**
@@ -334,7 +336,7 @@ final class RetryLoop {
     if (started != null) {
       reply = started.reply;
       started = null;
-    } else if (reply == null || reply.isDone()) {
+    } else if (reply == null || (reply.isDone() && !hasAnswer(reply))) {
       var exchange = client.exchanges.with(node);
       if (exchange == null) {
         recordUnsent(call.partitionId(), node, "unknown node");

@@ -142,6 +142,33 @@ class StorageClientTest extends StorageClientFixture {
     assertEquals(List.of("n1", "n2"), nodes.asked);
   }
 
+  /** A second copy could be rejected until the deadline, which would leave the outcome unknown. */
+  @Test
+  void aLateAnswerThatArrivesJustBeforeItsNodeIsAskedAgainCounts() {
+    var partition = ScriptedNodes.onePartition().partitionOf(KEY);
+    var late = new CompletableFuture<StorageReply>();
+    nodes.when(
+        "n1",
+        _ -> {
+          client.leaders.learn(partition.partitionId(), "n2"); // as another request may
+          return late;
+        });
+    nodes.answers("n2", new StorageReply.NotLeader("n1"));
+    var loop =
+        new RetryLoop(client, _ -> partition, true, System.nanoTime() + Await.TIMEOUT.toNanos());
+    var reply =
+        loop.run(
+            partitionId -> {
+              if (nodes.asked.contains("n2")) {
+                late.complete(WRITTEN);
+              }
+              return new StorageCall.Write(partitionId, COMMAND);
+            },
+            true);
+    assertEquals(WRITTEN, reply);
+    assertEquals(List.of("n1", "n2"), nodes.asked);
+  }
+
   @Test
   void aSlowLeaderIsAskedAgainAfterItsLateRejection() {
     rejectsLate(new StorageReply.Unknown(null), WRITTEN);

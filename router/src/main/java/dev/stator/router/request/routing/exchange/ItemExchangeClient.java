@@ -255,7 +255,8 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
     private @Nullable ClientCallStreamObserver<CallBatch> requests;
 
     /** The first failure, which all calls on the stream get. It tells whether they were sent. */
-    private final AtomicReference<@Nullable ExchangeFailedException> endedBy = new AtomicReference<>();
+    private final AtomicReference<@Nullable ExchangeFailedException> endedBy =
+        new AtomicReference<>();
 
     @Override
     public void beforeStart(ClientCallStreamObserver<CallBatch> requests) {

@@ -132,7 +132,8 @@ class ItemExchangeClientTest {
             .usePlaintext()
             .intercept(refuseBeforeSending)
             .build();
-    try (var refused = new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20))) {
+    try (var refused =
+        new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20))) {
       assertRefused(refused.call(get(1)));
       lateReply.complete(refused.call(get(2)));
       assertRefused(lateReply.join());
