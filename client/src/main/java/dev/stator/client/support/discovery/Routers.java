@@ -27,9 +27,9 @@ public record Routers(List<HostPort> endpoints, ClientSecurity security) {
     return new DynamoClient(endpoints, security, attemptTimeout, timeout);
   }
 
-  /** Asks the routers for their control plane, and connects to it. */
+  /** Asks the routers for their control plane with these credentials, and connects to it. */
   public AdminClient connectAdmin() {
-    var locator = new ClusterLocator(security.directory());
+    var locator = new ClusterLocator(System.getenv(), security.directory(), (router, _) -> RouterStatus.controlPlane(router, security));
     String controlPlane = locator.controlPlaneOf(endpoints, "--endpoint");
     return new AdminClient(
         List.of(controlPlane.split(",")),
