@@ -155,7 +155,16 @@ class RecoveryDuringJobsTest {
 
   @Test
   void aTransactionWhoseLedgerIsLostIsReportedAndThenAborted() throws Exception {
-    var halves = create("Ledger");
+    // A global index in the lost partition could lag, and the writes would then be throttled.
+    fixture.call(
+        "CreateTable",
+        """
+        {`TableName`:`Ledger`,`BillingMode`:`PAY_PER_REQUEST`,
+         `AttributeDefinitions`:[{`AttributeName`:`id`,`AttributeType`:`S`}],
+         `KeySchema`:[{`AttributeName`:`id`,`KeyType`:`HASH`}]}\
+        """);
+    client.awaitActive("Ledger");
+    var halves = splitAndFill("Ledger");
     var lost = fixture.admin().image().partition(halves.right).range();
     var table = client.table("Ledger");
     String token =
@@ -217,6 +226,10 @@ class RecoveryDuringJobsTest {
 
   private Halves create(String table) {
     fixture.createTable(table);
+    return splitAndFill(table);
+  }
+
+  private Halves splitAndFill(String table) {
     var split = client.split(client.segmentStart(table, 1, 2));
     fixture.put(table, "item", 30, 10);
     fixture.awaitApplied("n1");

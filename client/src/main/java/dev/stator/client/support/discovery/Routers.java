@@ -29,7 +29,11 @@ public record Routers(List<HostPort> endpoints, ClientSecurity security) {
 
   /** Asks the routers for their control plane with these credentials, and connects to it. */
   public AdminClient connectAdmin() {
-    var locator = new ClusterLocator(System.getenv(), security.directory(), (router, _) -> RouterStatus.controlPlane(router, security));
+    var locator =
+        new ClusterLocator(
+            System.getenv(),
+            security.directory(),
+            (router, _) -> RouterStatus.controlPlane(router, security));
     String controlPlane = locator.controlPlaneOf(endpoints, "--endpoint");
     return new AdminClient(
         List.of(controlPlane.split(",")),
