@@ -23,7 +23,7 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
     check_indexes(database, expected)
     check_stream(database.api, expected)
     if "features" in expected:
-        features.check(database, expected)
+        features.check(database, expected, same_caller=not secure)
     if "identities" in expected:
         identities.check(database.api, expected["identities"])
     check_time_to_live(database, expected)

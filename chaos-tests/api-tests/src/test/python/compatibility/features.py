@@ -91,9 +91,10 @@ def describe(database: Database, recorded: Json) -> Json:
     }
 
 
-def check(database: Database, expected: Json) -> None:
+def check(database: Database, expected: Json, same_caller: bool) -> None:
     api, recorded = database.api, expected["features"]
-    write_log_tail(api)
+    if same_caller:  # A transaction token belongs to its caller.
+        write_log_tail(api)
     expect_equal("Accounts after a repeated transaction", expected["items"]["Accounts"], database.items("Accounts"))
     deposit(api, "after-the-upgrade")
     expect_equal("features", recorded["descriptions"], describe(database, recorded), allow_new_fields=True)
