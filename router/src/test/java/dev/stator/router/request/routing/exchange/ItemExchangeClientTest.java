@@ -138,6 +138,7 @@ class ItemExchangeClientTest {
       lateReply.complete(refused.call(get(2)));
       assertRefused(lateReply.join());
     } finally {
+      lateReply.cancel(false);
       channel.shutdownNow();
     }
   }
