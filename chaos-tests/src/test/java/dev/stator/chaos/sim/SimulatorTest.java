@@ -65,6 +65,12 @@ class SimulatorTest {
     assertNoViolation(seed, 1);
   }
 
+  /** A leader is re-elected, and its log then takes the progress that it proposed before. */
+  @Test
+  void aResendOfIndexChangesSkipsNoDeletion() throws IOException {
+    assertNoViolation(620_833_080, 3);
+  }
+
   /** Fixed seeds, because a few others reach version 1's known error in closing a trimmed shard. */
   @Test
   void indexesAndTtlMatchTheModelAtVersion1() throws IOException {

@@ -29,7 +29,10 @@ final class IndexRowsCodec {
 
   static IndexesShippedCommand toMessage(LogCommand.IndexesShipped command) {
     var message =
-        IndexesShippedCommand.newBuilder().setIndex(command.index()).setOrdinal(command.ordinal());
+        IndexesShippedCommand.newBuilder()
+            .setIndex(command.index())
+            .setOrdinal(command.ordinal())
+            .setFencedTerm(command.fencedTerm());
     for (var cursor : command.deferred()) {
       message
           .addDeferredBuilder()
@@ -47,7 +50,8 @@ final class IndexRowsCodec {
         message.getDeferredList().stream()
             .map(each ->
                 new LogCommand.SliceCursor(each.getSliceId(), each.getIndex(), each.getOrdinal()))
-            .toList());
+            .toList(),
+        message.getFencedTerm());
   }
 
   static RepairIndexCommand toMessage(RepairIndex command) {

@@ -412,10 +412,13 @@ public record LogCommand(
    * Records that the index changes up to this log index and ordinal have been propagated.
    *
    * @param deferred the exceptions. The later changes of each slice move to a queue of its own
+   * @param fencedTerm the only term in which the command has an effect, or 0 for any. The leader of
+   *     a later term resends the queue, and must find all of it
    */
-  public record IndexesShipped(long index, int ordinal, List<SliceCursor> deferred)
+  public record IndexesShipped(long index, int ordinal, List<SliceCursor> deferred, long fencedTerm)
       implements Body {
     public static final int DEFERRAL_SINCE_VERSION = 3;
+    private static final int FENCE_SINCE_VERSION = 3;
 
     public IndexesShipped {
       deferred = List.copyOf(deferred);
@@ -425,9 +428,22 @@ public record LogCommand(
       this(index, ordinal, List.of());
     }
 
+    public IndexesShipped(long index, int ordinal, List<SliceCursor> deferred) {
+      this(index, ordinal, deferred, 0);
+    }
+
+    /** Restricts the command to one term, if the partition's semantics version allows that. */
+    public IndexesShipped fenced(long term, int semanticsVersion) {
+      return semanticsVersion >= FENCE_SINCE_VERSION
+          ? new IndexesShipped(index, ordinal, deferred, term)
+          : this;
+    }
+
     @Override
     public int minSemanticsVersion() {
-      return deferred.isEmpty() ? 1 : DEFERRAL_SINCE_VERSION;
+      return Math.max(
+          deferred.isEmpty() ? 1 : DEFERRAL_SINCE_VERSION,
+          fencedTerm == 0 ? 1 : FENCE_SINCE_VERSION);
     }
   }
 

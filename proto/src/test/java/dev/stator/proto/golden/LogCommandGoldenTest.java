@@ -214,6 +214,10 @@ class LogCommandGoldenTest {
     var removed = new LogCommand.IndexRowChange(END, 8, 9, null, 0);
     check("index rows", new LogCommand.IndexRows(SOURCE, List.of(written, removed)));
     check("indexes shipped", new LogCommand.IndexesShipped(1, 2));
+    check(
+        "indexes shipped in a term, with a deferred slice",
+        new LogCommand.IndexesShipped(
+            3, 4, List.of(new LogCommand.SliceCursor(TABLE_ID, 1, 2)), 5));
     check("reindex", new LogCommand.Reindex(TABLE_ID, 1));
     check(
         "repair index",

@@ -84,7 +84,8 @@ public final class RandomCommands {
                       ? List.of()
                       : List.of(
                           new LogCommand.SliceCursor(
-                              random.nextInt(), random.nextLong(), random.nextInt())));
+                              random.nextInt(), random.nextLong(), random.nextInt())),
+                  random.nextLong());
           case 20 ->
               random.nextBoolean()
                   ? new LogCommand.Reindex(random.nextInt(), random.nextInt())

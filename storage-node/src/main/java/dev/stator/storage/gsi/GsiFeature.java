@@ -78,11 +78,7 @@ public final class GsiFeature implements PartitionFeature {
             LogCommand.Reindex.class, (_, reindex, entry) -> backfills.reindex(reindex, entry)));
     commands.add(
         CommandSpec.of(
-                LogCommand.IndexesShipped.class,
-                (_, sent, entry) -> {
-                  queue.markSent(sent, entry.batch());
-                  return new Outcome.Done();
-                })
+                LogCommand.IndexesShipped.class, (_, sent, entry) -> markSent(queue, sent, entry))
             .allowedWhileFrozen());
     var repairs = new GsiRepairApplier(core.tables(), indexes, this);
     commands.add(
@@ -90,6 +86,15 @@ public final class GsiFeature implements PartitionFeature {
             .readingRows(
                 body -> body.suspects().stream().map(RepairIndex.Suspect::baseRow).toList()));
     commands.atEntryEnd(this::endEntry);
+  }
+
+  private static Outcome markSent(
+      GsiQueue queue, LogCommand.IndexesShipped sent, ApplyContext entry) {
+    if (sent.fencedTerm() != 0 && sent.fencedTerm() != entry.position().term()) {
+      return new Outcome.Stale("The leader that sent the index changes was deposed meanwhile.");
+    }
+    queue.markSent(sent, entry.batch());
+    return new Outcome.Done();
   }
 
   @Override

@@ -153,8 +153,13 @@ public final class GsiDriver {
   }
 
   private void await(List<LogCommand.SliceCursor> cursors) {
-    awaited = new LogCommand.IndexesShipped(cursor.index(), cursor.ordinal(), cursors);
+    awaited = progressCommand(cursors);
     recording = propose(awaited, false);
+  }
+
+  private LogCommand.IndexesShipped progressCommand(List<LogCommand.SliceCursor> cursors) {
+    return new LogCommand.IndexesShipped(cursor.index(), cursor.ordinal(), cursors)
+        .fenced(term, replica.state().semanticsVersion());
   }
 
   private boolean isAwaitedApplied() {
@@ -205,7 +210,7 @@ public final class GsiDriver {
 
   private void sendNextBatch(GsiQueue queue) {
     if (recording.isDone() && cursor.compareTo(queue.sentThrough()) > 0) {
-      recording = propose(new LogCommand.IndexesShipped(cursor.index(), cursor.ordinal()), false);
+      recording = propose(progressCommand(List.of()), false);
     }
     var batch = new GsiBatch(deferred.keySet());
     queue.take(cursor, taker(batch));

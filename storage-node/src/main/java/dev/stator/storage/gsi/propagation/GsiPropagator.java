@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * partitions have applied the current one. Each command identifies its sender ({@link
  * LogCommand.IndexSource}), so duplicate and late commands, and those of a deposed leader, are
  * harmless. A leader starts after it has applied an entry of its own term, and therefore all
- * progress that earlier leaders recorded.
+ * progress that earlier leaders recorded. Progress that reaches the log in a later term is ignored,
+ * because it could remove a deletion from the queue after the row's put has been resent.
  *
  * <p>A batch does not wait long for a slow or unavailable partition. The changes of the affected
  * tables are deferred instead ({@link DeferredSlices}), and the other tables continue.
@@ -335,7 +336,7 @@ final class GsiPropagator implements AutoCloseable {
   /** Logs the cursors and waits for the result. Returns false if the term has ended first. */
   private boolean commitProgress(GsiQueueKey reached, List<LogCommand.SliceCursor> cursors)
       throws InterruptedException {
-    var command = new LogCommand.IndexesShipped(reached.index(), reached.ordinal(), cursors);
+    var command = progressCommand(reached, cursors);
     var backoff = Backoff.ofMillis(BACKOFF_MILLIS_INITIAL, BACKOFF_MILLIS_MAX);
     long startTerm = term;
     while (leads() && term == startTerm) {
@@ -346,6 +347,12 @@ final class GsiPropagator implements AutoCloseable {
       Thread.sleep(backoff.next());
     }
     return false;
+  }
+
+  private LogCommand.IndexesShipped progressCommand(
+      GsiQueueKey reached, List<LogCommand.SliceCursor> cursors) {
+    return new LogCommand.IndexesShipped(reached.index(), reached.ordinal(), cursors)
+        .fenced(term, replica.state().semanticsVersion());
   }
 
   private static boolean isDone(@Nullable Proposal<Outcome> proposal) {
@@ -384,9 +391,9 @@ final class GsiPropagator implements AutoCloseable {
     recordedNanos = now;
     var reached = cursor;
     recording =
-        propose(new LogCommand.IndexesShipped(reached.index(), reached.ordinal()), false)
+        propose(progressCommand(reached, List.of()), false)
             .thenAccept(proposal -> {
-              if (proposal instanceof Proposal.Committed<Outcome>) {
+              if (isDone(proposal)) {
                 recorded = reached;
               }
             });

@@ -3,6 +3,7 @@ package dev.stator.storage.gsi.propagation;
 import static dev.stator.storage.fixture.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
@@ -10,6 +11,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
@@ -197,17 +199,7 @@ class GsiPropagatorTest {
 
   @Test
   void aPositionIsRecordedOnlyWhenItIsCommitted() {
-    log.fate(
-        body -> body instanceof LogCommand.IndexesShipped ? new Proposal.Unknown<>(null) : null);
-    write(20);
-    Await.until("the rows", this::isShipped);
-    Await.until(
-        "the last position",
-        () -> {
-          propagator.poll();
-          return lastChange().equals(lastPosition());
-        });
-    Await.until("the propagator's end", propagator::isIdle);
+    sendWithoutRecording();
     assertTrue(!new GsiQueue(items.store()).isEmpty());
     log.fate(body -> null);
     Await.until(
@@ -216,6 +208,51 @@ class GsiPropagatorTest {
           propagator.poll();
           return propagator.isIdle() && new GsiQueue(items.store()).isEmpty();
         });
+  }
+
+  /** The new leader resends the queue. Without its end, a row that was deleted would remain. */
+  @Test
+  void aPositionFromAnEarlierTermRemovesNothingFromTheQueue() {
+    propose(command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    var late = sendWithoutRecording();
+    propagator.close();
+    Await.until("the propagator's end", propagator::isIdle);
+    var last = lastChange();
+
+    items.term = 2;
+
+    assertInstanceOf(Outcome.Stale.class, items.applyOne(command(late)));
+    assertEquals(last, lastChange());
+  }
+
+  @Test
+  void aPartitionThatIsNotUpgradedGetsPositionsThatEarlierReleasesApply() {
+    assertEquals(ClusterVersion.OLDEST, sendWithoutRecording().minSemanticsVersion());
+  }
+
+  /** Sends some changes while no position is committed. Returns the command with the last one. */
+  private LogCommand.IndexesShipped sendWithoutRecording() {
+    log.fate(
+        body -> body instanceof LogCommand.IndexesShipped ? new Proposal.Unknown<>(null) : null);
+    while (new GsiQueue(items.store()).isEmpty()) {
+      write(20);
+    }
+    Await.until("the rows", this::isShipped);
+    Await.until(
+        "the last position",
+        () -> {
+          propagator.poll();
+          return lastChange().equals(lastPosition());
+        });
+    Await.until("the propagator's end", propagator::isIdle);
+    return positions().getLast();
+  }
+
+  private List<LogCommand.IndexesShipped> positions() {
+    return log.proposed().stream()
+        .filter(LogCommand.IndexesShipped.class::isInstance)
+        .map(LogCommand.IndexesShipped.class::cast)
+        .toList();
   }
 
   private GsiQueueKey lastChange() {
@@ -231,13 +268,10 @@ class GsiPropagatorTest {
   }
 
   private GsiQueueKey lastPosition() {
-    var last = GsiQueueKey.NONE;
-    for (var body : log.proposed()) {
-      if (body instanceof LogCommand.IndexesShipped(var index, var ordinal, var _)) {
-        last = new GsiQueueKey(index, ordinal);
-      }
-    }
-    return last;
+    var all = positions();
+    return all.isEmpty()
+        ? GsiQueueKey.NONE
+        : new GsiQueueKey(all.getLast().index(), all.getLast().ordinal());
   }
 
   /** Each time a batch arrives, more than one batch of new changes is waiting. */
