@@ -379,6 +379,11 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     return config.host() + ":" + folder.servicePort();
   }
 
+  /** Returns null until the node has an identity. */
+  @Nullable ServingNode serving() {
+    return serving;
+  }
+
   @Override
   public ItemExchange exchange() {
     return this;

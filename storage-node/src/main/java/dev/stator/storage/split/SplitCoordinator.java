@@ -49,12 +49,17 @@ public final class SplitCoordinator implements FeatureService {
   private static final class Work {
     final SplitOrder order;
     final long jobId;
+
+    /** The term in which the order was accepted. */
+    final long term;
+
     volatile String progress = "begins";
     volatile @Nullable OrderResult ended;
 
-    Work(SplitOrder order) {
+    Work(SplitOrder order, long term) {
       this.order = order;
       this.jobId = order.jobId();
+      this.term = term;
     }
   }
 
@@ -109,7 +114,8 @@ public final class SplitCoordinator implements FeatureService {
       return new Cut(new OrderResult.NotLeader(null), Bytes.EMPTY);
     }
     var log = replica.partition().log();
-    if (log.servingTerm() == 0) {
+    long term = log.servingTerm();
+    if (term == 0) {
       return new Cut(new OrderResult.NotLeader(log.status().leader()), Bytes.EMPTY);
     }
     for (var child : replica.state().reader().children()) {
@@ -125,7 +131,7 @@ public final class SplitCoordinator implements FeatureService {
     if (work != null) {
       byPartition.remove(order.partitionId(), work); // another leader reported its result
     }
-    return new Cut(begin(order, replica), Bytes.EMPTY);
+    return new Cut(begin(order, replica, term), Bytes.EMPTY);
   }
 
   /** Returns the progress of a split. A failure is reported once, and the next order retries. */
@@ -139,8 +145,8 @@ public final class SplitCoordinator implements FeatureService {
     return ended;
   }
 
-  private OrderResult begin(SplitOrder order, OpenReplica replica) {
-    var work = new Work(order);
+  private OrderResult begin(SplitOrder order, OpenReplica replica, long term) {
+    var work = new Work(order, term);
     if (byPartition.putIfAbsent(order.partitionId(), work) == null) {
       Thread.ofVirtual()
           .name("split-" + order.partitionId())
@@ -225,8 +231,9 @@ public final class SplitCoordinator implements FeatureService {
     work.progress = "flushes the replicas";
     flush(order.partitionId(), voters);
     work.progress = "splits";
-    long term = log.servingTerm();
-    if (term == 0) {
+    long term = work.term;
+    if (log.servingTerm() != term) {
+      // Another leader may have let the job fail meanwhile, so this needs a new order.
       return new OrderResult.NotLeader(log.status().leader());
     }
     var reader = replica.state().reader();

@@ -8,13 +8,19 @@ import dev.stator.model.Bytes;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.storage.failpoint.Failpoint;
+import dev.stator.storage.failpoint.Failpoints;
+import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.fixture.Commands;
+import dev.stator.storage.split.SplitCoordinator;
+import dev.stator.storage.split.SplitOrder;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +81,69 @@ class SplitTest extends StorageNodesFixture {
     assertEquals(
         new OrderResult.Impossible("The key is not inside the partition's range."),
         refusal(row(7)));
+  }
+
+  /** The leader in between may have let the job fail, and the map would never show the child. */
+  @Test
+  void aReelectedLeaderDoesNotFinishAnEarlierOrder() {
+    createPartition();
+    assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(Commands.TABLE)));
+    var reelected = new AtomicBoolean();
+    var prepared = new AtomicBoolean();
+    var splits =
+        coordinator(
+            "na",
+            point -> {
+              if (point == Failpoint.SPLIT_PREPARED && !prepared.getAndSet(true)) {
+                elect("nb");
+                elect("na");
+                reelected.set(true);
+              }
+            });
+
+    var result =
+        await(() -> {
+          if (!prepared.get()) {
+            elect("na");
+          }
+          var answer = splits.order(new SplitOrder(7, 1, 1, row(7), CHILD)).order();
+          return answer instanceof OrderResult.Working || !reelected.get() ? null : answer;
+        });
+
+    assertInstanceOf(OrderResult.NotLeader.class, result);
+    assertEquals(1, client("na").status().replicas().getFirst().rangeEpoch());
+    assertEquals(row(7), split(1, 1, row(7), CHILD + 1));
+  }
+
+  /** Returns another coordinator for a node's replicas. It uses no other part of the node. */
+  private SplitCoordinator coordinator(String nodeId, Failpoints failpoints) {
+    var replicas = ((StorageNodeProcess) nodes.get(nodeId)).serving().replicas();
+    return new SplitCoordinator(
+        new NodeContext(
+            nodeId,
+            replicas,
+            null,
+            null,
+            null,
+            channels::to,
+            null,
+            null,
+            null,
+            failpoints,
+            null,
+            null,
+            null));
+  }
+
+  private void elect(String nodeId) {
+    await(() -> {
+      String leader = leader();
+      if (leader.equals(nodeId)) {
+        return true;
+      }
+      client(leader).transferLeadership(1, nodeId);
+      return null;
+    });
   }
 
   private OrderResult refusal(Bytes at) {

@@ -76,7 +76,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 abstract class StorageNodesFixture {
 
   @TempDir Path root;
-  private final GrpcChannels channels = new GrpcChannels();
+  final GrpcChannels channels = new GrpcChannels();
   final Map<String, StorageNode> nodes = new LinkedHashMap<>();
   final AtomicInteger steps = new AtomicInteger();
   final Map<String, HeatReport> heatReports = new ConcurrentHashMap<>();
