@@ -84,8 +84,7 @@ public final class CommandCodec {
               .setN(n)
               .setOutcomes(Wire.string(outcomes));
       case LogCommand.MergeCommit adopt -> message.setAdopt(MergeCodec.toMessage(adopt));
-      case LogCommand.MergeCancel(var jobId, var why) ->
-          message.getAdoptCancelBuilder().setJobId(jobId).setWhy(why);
+      case LogCommand.MergeCancel cancel -> message.setAdoptCancel(MergeCodec.toMessage(cancel));
       case LogCommand.MergeSettled(var jobId) -> message.getAdoptSettledBuilder().setJobId(jobId);
       case LogCommand.Freeze(var jobId, var survivorId, var fencedTerm) ->
           message
@@ -179,9 +178,7 @@ public final class CommandCodec {
                   message.getAdoptOutcomes().getN(),
                   Wire.bytes(message.getAdoptOutcomes().getOutcomes()));
           case ADOPT -> MergeCodec.fromMessage(message.getAdopt());
-          case ADOPT_CANCEL ->
-              new LogCommand.MergeCancel(
-                  message.getAdoptCancel().getJobId(), message.getAdoptCancel().getWhy());
+          case ADOPT_CANCEL -> MergeCodec.fromMessage(message.getAdoptCancel());
           case ADOPT_SETTLED -> new LogCommand.MergeSettled(message.getAdoptSettled().getJobId());
           case FREEZE ->
               new LogCommand.Freeze(

@@ -281,8 +281,25 @@ public record LogCommand(
     }
   }
 
-  /** Cancels a merge that is not committed. */
-  public record MergeCancel(long jobId, String why) implements Body {}
+  /**
+   * Cancels a merge that is not committed.
+   *
+   * @param neighbour if present, a merge that has not begun is recorded as cancelled too, so that
+   *     it cannot begin later
+   */
+  public record MergeCancel(long jobId, String why, @Nullable PartitionRecord neighbour)
+      implements Body {
+    public static final int NEIGHBOUR_SINCE_VERSION = 3;
+
+    public MergeCancel(long jobId, String why) {
+      this(jobId, why, null);
+    }
+
+    @Override
+    public int minSemanticsVersion() {
+      return neighbour == null ? 1 : NEIGHBOUR_SINCE_VERSION;
+    }
+  }
 
   /** Records that the neighbour has been notified of the merge's result. */
   public record MergeSettled(long jobId) implements Body {}

@@ -2,6 +2,7 @@ package dev.stator.proto.log;
 
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.wire.AdoptBeginCommand;
+import dev.stator.proto.wire.AdoptCancelCommand;
 import dev.stator.proto.wire.AdoptCommand;
 import dev.stator.proto.wire.AdoptRowsCommand;
 import dev.stator.proto.wire.CopiedFactsMessage;
@@ -25,6 +26,22 @@ public final class MergeCodec {
   static LogCommand.MergeBegin fromMessage(AdoptBeginCommand message) {
     return new LogCommand.MergeBegin(
         message.getJobId(), fromMessage(message.getNeighbour()), message.getOpenersList());
+  }
+
+  static AdoptCancelCommand toMessage(LogCommand.MergeCancel cancel) {
+    var message = AdoptCancelCommand.newBuilder().setJobId(cancel.jobId()).setWhy(cancel.why());
+    var neighbour = cancel.neighbour();
+    if (neighbour != null) {
+      message.setNeighbour(toMessage(neighbour));
+    }
+    return message.build();
+  }
+
+  static LogCommand.MergeCancel fromMessage(AdoptCancelCommand message) {
+    return new LogCommand.MergeCancel(
+        message.getJobId(),
+        message.getWhy(),
+        message.hasNeighbour() ? fromMessage(message.getNeighbour()) : null);
   }
 
   static AdoptRowsCommand toMessage(LogCommand.MergeRows rows) {

@@ -166,6 +166,7 @@ class LogCommandGoldenTest {
     check(
         "commit merge at version 2", new LogCommand.MergeCommit(1, 2, DIGEST, facts(2), List.of()));
     check("cancel merge", new LogCommand.MergeCancel(1, "reason"));
+    check("reject merge", new LogCommand.MergeCancel(1, "reason", NEIGHBOUR));
     check("merge settled", new LogCommand.MergeSettled(1));
     check("freeze", new LogCommand.Freeze(1, 2, 3));
     check("unfreeze", new LogCommand.Unfreeze(1));

@@ -61,7 +61,9 @@ public final class RandomCommands {
           case 7 -> new LogCommand.MergeRows(random.nextLong(), random.nextLong(), copiedPart());
           case 8 -> new LogCommand.MergeOutcomes(random.nextLong(), random.nextLong(), bytes());
           case 9 -> adopt();
-          case 10 -> new LogCommand.MergeCancel(random.nextLong(), text());
+          case 10 ->
+              new LogCommand.MergeCancel(
+                  random.nextLong(), text(), random.nextBoolean() ? partition() : null);
           case 11 -> new LogCommand.MergeSettled(random.nextLong());
           case 12 -> new LogCommand.Freeze(random.nextLong(), random.nextLong(), random.nextLong());
           case 13 -> new LogCommand.Unfreeze(random.nextLong());

@@ -274,6 +274,13 @@ final class MergeApplier {
   }
 
   Outcome cancel(LogCommand.MergeCancel command, ApplyContext entry) {
+    var neighbour = command.neighbour();
+    if (neighbour != null && (last == null || (last.settled() && last.jobId() < command.jobId()))) {
+      // The neighbour is frozen only for a merge that has begun, so it needs no notification.
+      var unstarted = MergeState.begun(command.jobId(), neighbour);
+      save(unstarted.ended(State.CANCELLED, command.why()).asSettled(), entry);
+      return new Outcome.Done();
+    }
     if (last == null || last.jobId() != command.jobId() || last.state() == State.COMMITTED) {
       return new Outcome.Stale("There is nothing to be cancelled.");
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.item.Items;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
@@ -166,6 +167,23 @@ class MergeApplierTest {
     assertDone(left, begin(JOB + 1));
   }
 
+  @Test
+  void aRejectedMergeCannotBeginAndDisturbsNoOther() throws Exception {
+    assertDone(left, body(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    assertDone(left, reject(JOB - 1));
+    left.reopen();
+    assertStale(left, begin(JOB - 1));
+
+    assertDone(left, begin(JOB));
+    assertStale(left, reject(JOB - 1));
+    assertStale(left, reject(JOB + 1));
+    assertDone(left, copy(0, middle, null));
+  }
+
+  private ByteBuffer reject(long jobId) {
+    return body(new LogCommand.MergeCancel(jobId, "why", neighbour()));
+  }
+
   /** One of two large rows would not fit into a command. */
   @Test
   void aPartOfSeveralRowsIsNeverLarge() {
@@ -314,8 +332,11 @@ class MergeApplierTest {
   }
 
   private ByteBuffer begin(long jobId) {
-    var neighbour = new PartitionRecord(2, middle, null, 7, List.of("n1", "n2", "n3"), "n1", true);
-    return command(new LogCommand.MergeBegin(jobId, neighbour, List.of()), 4);
+    return command(new LogCommand.MergeBegin(jobId, neighbour(), List.of()), 4);
+  }
+
+  private PartitionRecord neighbour() {
+    return new PartitionRecord(2, middle, null, 7, List.of("n1", "n2", "n3"), "n1", true);
   }
 
   private static LogCommand.Freeze freezeOf(long jobId) {

@@ -15,6 +15,7 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.StreamSchema;
 import dev.stator.model.table.StreamView;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
 import dev.stator.model.write.Outcome;
@@ -219,6 +220,27 @@ class MergeTest extends MergeFixture {
     assertEquals(new OrderResult.Done(), merge(FIRST_JOB + 1, 2, 2));
     assertAllAre(1);
     assertEquals(new OrderResult.Done(), merge(FIRST_JOB + 1, 2, 2));
+  }
+
+  /** The job has failed, so the cluster map would never show a merge that still took place. */
+  @Test
+  void aMergeThatWasCancelledBeforeItBeganCannotBeginLater() {
+    cutInTwo(i -> Commands.put("k" + i, i));
+    var upgrade = new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST);
+    assertEquals(new OrderResult.Done(), propose(upgrade));
+    await(() ->
+        client(leader(RIGHT)).proposeCommand(RIGHT, CommandCodec.encode(LogCommand.of(upgrade)))
+                instanceof OrderResult.Done
+            ? true
+            : null);
+    var cancelled = new OrderResult.Impossible("The merge was cancelled.");
+    await(() -> cancelled.equals(order(FIRST_JOB, 2, 2, true)) ? true : null);
+
+    assertEquals(cancelled, merge(FIRST_JOB, 2, 2));
+
+    assertAllAre(RIGHT);
+    assertEquals(new OrderResult.Done(), merge(FIRST_JOB + 1, 2, 2));
+    assertAllAre(1);
   }
 
   /** A leader proposes this only if a change arrives just before the freeze. */

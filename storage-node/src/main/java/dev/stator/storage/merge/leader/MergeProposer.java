@@ -78,11 +78,15 @@ final class MergeProposer {
   }
 
   /**
-   * Rejects a merge that has not begun. An earlier attempt's MergeBegin may still be in flight, so
-   * this proposes a cancellation: once that is applied, such a merge is known and cancelled.
+   * Rejects a merge that has not begun. A MergeBegin may still come from an earlier attempt, a
+   * re-elected leader or a delayed order, so this logs a cancellation. Before version 3, that ends
+   * only a merge that begins earlier in the log.
    */
   void reject(String why) throws JobAttemptException, InterruptedException {
-    var cancelled = proposal(new LogCommand.MergeCancel(order.jobId(), why));
+    boolean recordable =
+        replica.state().semanticsVersion() >= LogCommand.MergeCancel.NEIGHBOUR_SINCE_VERSION;
+    var cancelled =
+        proposal(new LogCommand.MergeCancel(order.jobId(), why, recordable ? order.right() : null));
     if (!(cancelled instanceof Proposal.Committed<Outcome>)) {
       throw JobAttemptException.retry("could not commit a step: " + OrderResults.of(cancelled));
     }
