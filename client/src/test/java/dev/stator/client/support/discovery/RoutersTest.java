@@ -10,6 +10,7 @@ import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.SecurityFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ class RoutersTest {
         admin.resolve(SecurityFiles.CREDENTIALS),
         "[default]\naws_access_key_id = ADMIN\naws_secret_access_key = test\n");
     var authorization = new AtomicReference<>("");
-    var router = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    var router = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     router.createContext(
         "/",
         exchange -> {
