@@ -32,6 +32,11 @@ public record FeedReport(
     elsewhere = List.copyOf(elsewhere);
   }
 
+  /** Returns the value of {@code lost} in a partition that does not have the consumer. */
+  public static String notRegistered(String consumer) {
+    return "the consumer " + consumer + " is not registered";
+  }
+
   /** Returns a sentence that describes the gap, or null if there is none. */
   public @Nullable String gap() {
     return lost == null

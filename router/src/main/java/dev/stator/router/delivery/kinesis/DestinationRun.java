@@ -1,7 +1,10 @@
 package dev.stator.router.delivery.kinesis;
 
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.feed.FeedReport;
 import dev.stator.model.feed.FeedSubscription;
+import dev.stator.model.key.Keyspace;
+import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.stream.ItemChange;
 import dev.stator.router.delivery.feed.FeedFollower;
 import dev.stator.router.delivery.feed.FeedOptions;
@@ -37,6 +40,8 @@ final class DestinationRun implements Runnable {
   private volatile KinesisDestination destination;
   private @Nullable FeedFollower follower;
   private long followedVersion;
+  private boolean drained;
+  private @Nullable String finalLoss;
 
   DestinationRun(
       KinesisDestinations.Parts parts, TableRecord table, KinesisDestination destination) {
@@ -93,7 +98,8 @@ final class DestinationRun implements Runnable {
         case DISABLING -> {
           drain();
           removeConsumer();
-          store(current, current.withStatus(KinesisDestination.Status.DISABLED));
+          var disabled = current.withStatus(KinesisDestination.Status.DISABLED);
+          store(current, finalLoss == null ? disabled : disabled.withDescription(finalLoss));
         }
         case DISABLED, ENABLE_FAILED ->
             throw new IllegalStateException("The destination has ended");
@@ -137,8 +143,7 @@ final class DestinationRun implements Runnable {
             .formatted(
                 Instant.ofEpochMilli(ItemChange.millisOf(resumed.feedVersion())), status.gap());
     if (store(current, resumed.withDescription(loss))) {
-      LOG.error("Kinesis destination of {}: {}", table.name(), loss);
-      parts.metrics().gap();
+      reportLoss(loss);
     }
   }
 
@@ -180,31 +185,62 @@ final class DestinationRun implements Runnable {
     followedVersion = current.feedVersion();
   }
 
-  /** Waits until the changes up to now are delivered, or until the timeout. */
+  /** Delivers the remaining changes once, and reports any loss. */
   private void drain() throws InterruptedException {
-    if (follower == null) {
+    if (follower == null || drained) {
       return;
     }
+    String loss = awaitDelivery(follower, destination.consumer(), isRecovering());
+    drained = true;
+    if (loss != null) {
+      finalLoss = loss;
+      reportLoss(loss);
+    }
+  }
+
+  private boolean isRecovering() {
+    var image = parts.map().image();
+    var ranges = Keyspace.tableRanges(table.schema());
+    return PartitionRecovery.all(image.propertySet()).stream()
+        .filter(recovery -> recovery.phase() != PartitionRecovery.Phase.DONE)
+        .map(recovery -> image.partition(recovery.partitionId()))
+        .anyMatch(each -> each != null && ranges.stream().anyMatch(each.range()::overlaps));
+  }
+
+  /**
+   * Waits until the changes up to now are delivered, or until the timeout. Returns a description of
+   * those that are not, or null.
+   *
+   * @param recovering whether a partition of the table is being recovered. A refilled one has lost
+   *     the consumer
+   */
+  static @Nullable String awaitDelivery(FeedFollower follower, String consumer, boolean recovering)
+      throws InterruptedException {
     long start = System.nanoTime();
     while (true) {
       var status = follower.freshStatus();
       var waited = Duration.ofNanos(System.nanoTime() - start);
       boolean onlyLaterChanges = status.backlogAge().plus(STEP_INTERVAL).compareTo(waited) < 0;
-      // A gap means that another router has finished, and removed the consumer.
-      if (status.gap() != null
-          || (status.complete() && (status.backlogBytes() == 0 || onlyLaterChanges))) {
-        return;
+      String gap = status.gap();
+      if ((status.complete() || gap != null) && (status.backlogBytes() == 0 || onlyLaterChanges)) {
+        // Another router removes the consumer when it has finished.
+        return gap == null || (!recovering && gap.contains(FeedReport.notRegistered(consumer)))
+            ? null
+            : "Some changes were not delivered. " + gap;
       }
       if (waited.compareTo(DRAIN_TIMEOUT) > 0) {
-        LOG.error(
-            "The Kinesis destination of {} ends with {} of undelivered changes",
-            table.name(),
-            Figures.size(status.backlogBytes()));
-        parts.metrics().gap();
-        return;
+        return status.complete()
+            ? "The destination ended with %s of undelivered changes."
+                .formatted(Figures.size(status.backlogBytes()))
+            : "Some changes may not have been delivered, because a partition did not answer or had a gap.";
       }
       Thread.sleep(DRAIN_POLL_INTERVAL);
     }
+  }
+
+  private void reportLoss(String loss) {
+    LOG.error("Kinesis destination of {}: {}", table.name(), loss);
+    parts.metrics().gap();
   }
 
   private void removeConsumer() throws IOException, InterruptedException {

@@ -114,7 +114,7 @@ public final class FeedReader {
   static @Nullable String whyLost(FeedView view, StoredConsumer.Key key, long subscriptionVersion) {
     var consumer = view.consumer();
     if (consumer == null) {
-      return "the consumer " + key.name() + " is not registered";
+      return FeedReport.notRegistered(key.name());
     }
     return switch (consumer.state()) {
       case ACTIVE ->
