@@ -66,6 +66,10 @@ public sealed interface ReplicaCommand extends LogCommand.Body {
   record RaiseBounds(
       int tableId, long incarnation, KeyRange covered, long floor, long minimumStamp, long fence)
       implements ReplicaCommand {
+    public RaiseBounds withoutFloor() {
+      return new RaiseBounds(tableId, incarnation, covered, 0, minimumStamp, fence);
+    }
+
     @Override
     public boolean addsData() {
       return false;

@@ -113,9 +113,25 @@ final class PartitionWrites {
     if (body instanceof LogCommand.WriteItem item) {
       return writeItem(command, item, true);
     }
+    if (body instanceof ReplicaCommand.RaiseBounds raise && hasOutdatedFloor(raise)) {
+      return write(CommandCodec.encode(LogCommand.of(raise.withoutFloor())));
+    }
     return body instanceof TransactionCommand.Prepare prepare
         ? locks.admit(prepare, () -> proposeOther(command, body))
         : proposeOther(command, body);
+  }
+
+  /**
+   * A floor states that this partition has all changes up to it. One that was computed before a
+   * recovery would make the partition ignore the copies of its lost items. Omitting a floor only
+   * keeps tombstones until the next one.
+   */
+  private boolean hasOutdatedFloor(ReplicaCommand.RaiseBounds raise) {
+    return raise.floor() > 0
+        && !state
+            .features()
+            .get(FeedCoverage.class)
+            .hasRecordedSince(raise.tableId(), raise.floor());
   }
 
   private CompletableFuture<StorageReply> proposeOther(Bytes command, LogCommand.Body body) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class FeedState {
   private final TreeMap<StoredConsumer.Key, StoredConsumer> consumers = new TreeMap<>();
   private final Map<Integer, RecordedImages> recorded = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> recordedSince = new ConcurrentHashMap<>();
   private final TreeMap<ShardId, StoredFeedShard> shards = new TreeMap<>();
 
   /** The cursor rows that the current entry has changed. Each is written once, at its end. */
@@ -45,6 +46,12 @@ final class FeedState {
   /** Returns what to record for a table. Any thread. */
   RecordedImages images(int tableId) {
     return hasConsumers ? recorded.getOrDefault(tableId, RecordedImages.NONE) : RecordedImages.NONE;
+  }
+
+  /** Whether an active consumer of the table was registered at or before a version. Any thread. */
+  boolean hasRecordedSince(int tableId, long version) {
+    Long since = recordedSince.get(tableId);
+    return since != null && since <= version;
   }
 
   @Nullable StoredConsumer consumer(StoredConsumer.Key key) {
@@ -71,7 +78,10 @@ final class FeedState {
     var active = activeConsumers(tableId);
     if (active.isEmpty()) {
       recorded.remove(tableId);
+      recordedSince.remove(tableId);
     } else {
+      recordedSince.put(
+          tableId, active.stream().mapToLong(StoredConsumer::since).min().orElseThrow());
       boolean before = active.stream().anyMatch(StoredConsumer::beforeImages);
       recorded.put(tableId, before ? RecordedImages.BEFORE_AND_AFTER : RecordedImages.AFTER);
     }

@@ -13,7 +13,6 @@ import dev.stator.storage.partition.MergeHooks;
 import dev.stator.storage.partition.Mutation;
 import dev.stator.storage.partition.MutationPlan;
 import dev.stator.storage.partition.PartitionCore;
-import dev.stator.storage.partition.PartitionFeature;
 import dev.stator.storage.partition.RecordedImages;
 import dev.stator.storage.partition.SplitHooks;
 import dev.stator.storage.partition.environment.Initializer;
@@ -21,6 +20,7 @@ import dev.stator.storage.partition.environment.ReplicaEnvironment;
 import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.StoredRange;
+import dev.stator.storage.serving.FeedCoverage;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreBatch;
 import dev.stator.storage.table.PartitionTables;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Appends a record for each change of an item in a table that has a stream or a change feed
  * consumer.
  */
-public final class StreamFeature implements PartitionFeature, RecordedImages.Source {
+public final class StreamFeature implements FeedCoverage, RecordedImages.Source {
 
   private final long partitionId;
   private final StreamRecordBuilder records = new StreamRecordBuilder();
@@ -233,6 +233,12 @@ public final class StreamFeature implements PartitionFeature, RecordedImages.Sou
   public boolean hasConsumers() {
     var current = publishedFeed;
     return current != null && current.hasConsumers();
+  }
+
+  @Override
+  public boolean hasRecordedSince(int tableId, long version) {
+    var current = publishedFeed;
+    return current != null && current.hasRecordedSince(tableId, version);
   }
 
   /**

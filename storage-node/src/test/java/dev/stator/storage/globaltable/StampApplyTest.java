@@ -286,6 +286,30 @@ class StampApplyTest {
         StoredBounds.read(region.partitions.first().store(), TABLE_ID));
   }
 
+  /** With that floor, the partition would ignore the copies of the items that it has lost. */
+  @Test
+  void aFloorFromBeforeARecoveryIsNotAdmitted() throws Exception {
+    long earlier = region.feed.version() + 1;
+    assertEquals(earlier, floorAfterAdmitting(earlier));
+
+    region.partitions.applyToAll(new LogCommand.SkipSequenceNumbers(1 << 20));
+    assertEquals(earlier, floorAfterAdmitting(earlier + 1));
+    region.partitions.first().nowMillis += 1_000;
+    long registered = region.partitions.register("link", false).version();
+    assertEquals(earlier, floorAfterAdmitting(earlier + 1));
+
+    assertEquals(registered, floorAfterAdmitting(registered));
+  }
+
+  private long floorAfterAdmitting(long floor) throws IOException {
+    var raise = new ReplicaCommand.RaiseBounds(TABLE_ID, INCARNATION, KeyRange.ALL, floor, 1, 0);
+    var call = new StorageCall.Write(TestReplica.ID, CommandCodec.encode(LogCommand.of(raise)));
+    assertEquals(
+        new StorageReply.Written(new Outcome.Done()),
+        region.partitions.partition(TestReplica.ID).call(call).join());
+    return StoredBounds.read(region.partitions.first().store(), TABLE_ID).floor();
+  }
+
   @Test
   void changesBelowTheFenceAreRejected() throws Exception {
     var rows = List.of(put("a", 1, FUTURE));
