@@ -180,7 +180,7 @@ final class LeaderServices {
     return term < 0
         ? null
         : new TermContext(
-            leadership, new GrpcOrderClient(member::fencedChannel, tokenTerm, orderSteps));
+            leadership, term, new GrpcOrderClient(member::fencedChannel, tokenTerm, orderSteps));
   }
 
   /** Registers the metrics, starts the balancer, and returns the gRPC services. */

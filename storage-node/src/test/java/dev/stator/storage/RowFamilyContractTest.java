@@ -246,6 +246,7 @@ class RowFamilyContractTest {
 
     @Override
     protected void atRest(TestReplica replica) throws Exception {
+      done(replica, new LogCommand.CancelSplit(1));
       if (RESTARTS.isEmpty()) {
         shipDeferring(replica, GsiQueueKey.NONE);
       }
@@ -320,6 +321,7 @@ class RowFamilyContractTest {
     @Override
     protected void afterSplit(TestReplica parent, TestReplica child) {
       SPLITS.add(new Split(first, Rows.of(parent), Rows.of(child)));
+      done(child, new LogCommand.CancelSplit(2));
       if (SPLITS.size() == 1) {
         // A merge waits for deferred changes.
         var all = new GsiQueueKey(parent.nextIndex(), 0);

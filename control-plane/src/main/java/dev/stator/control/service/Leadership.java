@@ -4,6 +4,7 @@ import dev.stator.control.cluster.membership.ControlPlaneGroup;
 import dev.stator.control.cluster.membership.MemberDirectory;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCodec;
+import dev.stator.control.core.metadata.MetadataCodec.Requested;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
@@ -37,11 +38,13 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
       new GroupStatus("STARTING", null, false, 0, -1, -1, List.of(), Long.MAX_VALUE, true, "");
 
   private final Predicate<MetadataCommand> backdatesStreamEnd;
+  private final Supplier<Metadata> metadata;
   private final PropertyQuotas quotas;
   private volatile @Nullable ReplicatedLog<MetadataResult> log;
   private CompletableFuture<Boolean> voterChange = CompletableFuture.completedFuture(true);
 
   public Leadership(Predicate<MetadataCommand> backdatesStreamEnd, Supplier<Metadata> metadata) {
+    this.metadata = metadata;
     this.quotas = new PropertyQuotas(metadata);
     this.backdatesStreamEnd = backdatesStreamEnd;
   }
@@ -169,27 +172,49 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   @Override
   public MetadataResult propose(Bytes requestId, MetadataCommand command)
       throws InterruptedException {
+    return propose(new Requested(requestId, command));
+  }
+
+  /**
+   * Like {@link #propose(Bytes, MetadataCommand)}, for a command that was decided from the state of
+   * one term. It must not take effect in a later term of this member, because other leaders may
+   * have changed that state.
+   */
+  MetadataResult proposeInTerm(long term, MetadataCommand command) throws InterruptedException {
+    return propose(new Requested(Bytes.EMPTY, command, term));
+  }
+
+  private MetadataResult propose(Requested requested) throws InterruptedException {
     var joined = log;
     if (joined == null) {
       throw new DeposedException("this member is still starting");
     }
-    if (backdatesStreamEnd.test(command)) {
+    if (backdatesStreamEnd.test(requested.command())) {
       throw new DeposedException(
           "a stream cannot end until storage nodes confirm the time, and any clock jump is corrected or accepted. Run 'stator doctor'");
     }
-    return quotas.propose(requestId, command, checked -> append(joined, requestId, checked));
+    return quotas.propose(
+        requested.requestId(),
+        requested.command(),
+        checked ->
+            append(joined, new Requested(requested.requestId(), checked, requested.fencedTerm())));
   }
 
-  private static MetadataResult append(
-      ReplicatedLog<MetadataResult> joined, Bytes requestId, MetadataCommand command)
+  private MetadataResult append(ReplicatedLog<MetadataResult> joined, Requested requested)
       throws InterruptedException {
+    // Before version 3, apply does not compare terms, so only the check below protects.
+    byte[] encoded =
+        metadata.get().image().clusterVersion() >= Requested.FENCE_SINCE_VERSION
+            ? MetadataCodec.encode(requested)
+            : MetadataCodec.encode(requested.requestId(), requested.command());
+    requireTerm(requested, joined.status().term());
     try {
-      var proposal =
-          joined
-              .propose(MetadataCodec.encode(requestId, command))
-              .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var proposal = joined.propose(encoded).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return switch (proposal) {
-        case Proposal.Committed<MetadataResult>(var position, var result) -> result;
+        case Proposal.Committed<MetadataResult>(var position, var result) -> {
+          requireTerm(requested, position.term());
+          yield result;
+        }
         case Proposal.NotLeader<MetadataResult>(var leader) ->
             throw new DeposedException("this member does not lead; the leader is " + leader);
         case Proposal.Overloaded<MetadataResult>() ->
@@ -201,6 +226,12 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
       throw new DeposedException("no majority of members answered within " + TIMEOUT);
     } catch (ExecutionException e) {
       throw new DeposedException("the log failed: " + e.getCause());
+    }
+  }
+
+  private static void requireTerm(Requested requested, long term) {
+    if (!requested.appliesIn(term)) {
+      throw new DeposedException("term " + requested.fencedTerm() + " has ended");
     }
   }
 }

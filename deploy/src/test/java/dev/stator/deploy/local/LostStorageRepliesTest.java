@@ -8,6 +8,7 @@ import dev.stator.admin.StreamAdmin;
 import dev.stator.admin.verify.PartitionVerdict;
 import dev.stator.admin.verify.Verification;
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.recovery.PartitionRecovery;
@@ -141,6 +142,7 @@ class LostStorageRepliesTest extends LostRepliesFixture {
     "NodeService/TrimStream",
     "MembershipService/RemoveNode",
     "index_rows",
+    "cancel_split",
     "repair_index",
     "retire",
     "unfreeze",
@@ -172,6 +174,15 @@ class LostStorageRepliesTest extends LostRepliesFixture {
         "{'TableName':'Items','IndexName':'ByCount','ProjectionExpression':'n'}",
         "[{'n':{'N':'2'}}]");
     cluster.run(new JobSpec.Merge(split.partitionId(), split.childId()));
+    var empty =
+        cluster.member.image().partitions().values().stream()
+            .filter(each -> !each.contains(at))
+            .findFirst()
+            .orElseThrow();
+    long impossible =
+        cluster.client.submit(new JobSpec.Split(empty.partitionId(), null, 0)).jobId();
+    Await.until("the split ends", () -> !cluster.client.job(impossible).runs());
+    assertEquals(JobRecord.State.FAILED, cluster.client.job(impossible).state());
     assertEquals(3, cluster.member.image().partitions().size());
 
     String added = cluster.startNode("D");

@@ -75,6 +75,8 @@ public final class CommandCodec {
           message.getPrepareSplitBuilder().setJobId(jobId).setAt(Wire.string(at));
       case LogCommand.Split split -> message.setSplit(SplitCodec.toMessage(split));
       case LogCommand.SplitDone(var childId) -> message.getSplitDoneBuilder().setChildId(childId);
+      case LogCommand.CancelSplit(var childId) ->
+          message.getCancelSplitBuilder().setChildId(childId);
       case LogCommand.MergeBegin begin -> message.setAdoptBegin(MergeCodec.toMessage(begin));
       case LogCommand.MergeRows rows -> message.setAdoptRows(MergeCodec.toMessage(rows));
       case LogCommand.MergeOutcomes(var jobId, var n, var outcomes) ->
@@ -170,6 +172,7 @@ public final class CommandCodec {
                   Wire.bytes(message.getPrepareSplit().getAt()));
           case SPLIT -> SplitCodec.fromMessage(message.getSplit());
           case SPLIT_DONE -> new LogCommand.SplitDone(message.getSplitDone().getChildId());
+          case CANCEL_SPLIT -> new LogCommand.CancelSplit(message.getCancelSplit().getChildId());
           case ADOPT_BEGIN -> MergeCodec.fromMessage(message.getAdoptBegin());
           case ADOPT_ROWS -> MergeCodec.fromMessage(message.getAdoptRows());
           case ADOPT_OUTCOMES ->

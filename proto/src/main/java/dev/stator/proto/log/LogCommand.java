@@ -58,6 +58,7 @@ public record LogCommand(
           PrepareSplit,
           Split,
           SplitDone,
+          CancelSplit,
           MergeBegin,
           MergeRows,
           MergeOutcomes,
@@ -233,6 +234,19 @@ public record LogCommand(
 
   /** Records that a majority of the child's voters holds its base. */
   public record SplitDone(long childId) implements Body {}
+
+  /**
+   * Keeps the splits with child IDs up to this one from taking effect. The outcome is Stale if this
+   * child has already been split off.
+   */
+  public record CancelSplit(long childId) implements Body {
+    public static final int SINCE_VERSION = 3;
+
+    @Override
+    public int minSemanticsVersion() {
+      return SINCE_VERSION;
+    }
+  }
 
   /**
    * Starts a merge with the right neighbour, whose rows later commands copy.

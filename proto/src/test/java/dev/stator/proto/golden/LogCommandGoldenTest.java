@@ -153,6 +153,7 @@ class LogCommandGoldenTest {
     check("prepare split", new LogCommand.PrepareSplit(1, START));
     check("split", new LogCommand.Split(1, START, 2, List.of("n1", "n2"), 3, 4, COUNTS));
     check("split done", new LogCommand.SplitDone(2));
+    check("cancel split", new LogCommand.CancelSplit(2));
   }
 
   private void merges() throws IOException {

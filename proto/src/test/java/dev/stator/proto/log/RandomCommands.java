@@ -55,7 +55,10 @@ public final class RandomCommands {
           case 2 -> new LogCommand.Verify(random.nextLong());
           case 3 -> new LogCommand.PrepareSplit(random.nextLong(), bytes());
           case 4 -> split();
-          case 5 -> new LogCommand.SplitDone(random.nextLong());
+          case 5 ->
+              random.nextBoolean()
+                  ? new LogCommand.SplitDone(random.nextLong())
+                  : new LogCommand.CancelSplit(random.nextLong());
           case 6 ->
               new LogCommand.MergeBegin(random.nextLong(), partition(), several(random::nextLong));
           case 7 -> new LogCommand.MergeRows(random.nextLong(), random.nextLong(), copiedPart());

@@ -23,6 +23,7 @@ import dev.stator.storage.gsi.propagation.GsiScheduler;
 import dev.stator.storage.merge.leader.FreezeOrder;
 import dev.stator.storage.merge.leader.MergeCoordinator;
 import dev.stator.storage.merge.leader.MergeOrder;
+import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.scrub.DisputeResolver;
 import dev.stator.storage.service.NodeOrders;
@@ -34,15 +35,13 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Dispatches the control plane's orders and queries. {@link ReplicaLifecycle} checks the fencing
- * tokens.
- */
+/** Dispatches the control plane's orders and queries. */
 final class NodeOrderHandler implements NodeOrders {
   private final NodeIdentity node;
   private final Replicas replicas;
   private final RatisReplication replication;
   private final ReplicaLifecycle lifecycle;
+  private final OrderTokens tokens;
   private final ReplicaReports reports;
   private final LeaderAdminHandler leaders;
   private final ReplicaSeeder seeder;
@@ -66,6 +65,7 @@ final class NodeOrderHandler implements NodeOrders {
     this.replicas = replicas;
     this.replication = replication;
     this.lifecycle = new ReplicaLifecycle(node, replicas, resources, failpoints);
+    this.tokens = new OrderTokens(node.nodeId(), replicas);
     this.reports = reports;
     this.leaders = leaders;
     this.seeder = seeder;
@@ -93,19 +93,19 @@ final class NodeOrderHandler implements NodeOrders {
   @Override
   public OrderResult seedReplica(
       FencingToken token, PartitionRecord partition, List<PeerAddress> voters) {
-    var refused = lifecycle.checkToken(token, partition.partitionId());
+    var refused = tokens.check(token, partition.partitionId());
     return refused == null ? seeder.seed(token, partition, voters) : refused;
   }
 
   @Override
   public Cut splitPartition(FencingToken token, SplitOrder order) {
-    var refused = lifecycle.checkToken(token, order.partitionId());
+    var refused = tokens.check(token, order.partitionId());
     return refused == null ? splits.order(order) : new Cut(refused, Bytes.EMPTY);
   }
 
   @Override
   public OrderResult mergePartitions(FencingToken token, MergeOrder order) {
-    var refused = lifecycle.checkToken(token, order.left().partitionId());
+    var refused = tokens.check(token, order.left().partitionId());
     return refused == null ? merges.order(order) : refused;
   }
 
@@ -145,7 +145,7 @@ final class NodeOrderHandler implements NodeOrders {
 
   @Override
   public OrderResult changeVoters(FencingToken token, long partitionId, List<PeerAddress> voters) {
-    var refused = lifecycle.checkToken(token, partitionId);
+    var refused = tokens.check(token, partitionId);
     if (refused != null) {
       return refused;
     }

@@ -9,6 +9,7 @@ import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.replica.CatalogEntry;
+import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.store.StoreResources;
@@ -35,6 +36,7 @@ final class ReplicaLifecycle {
 
   private final NodeIdentity node;
   private final Replicas replicas;
+  private final OrderTokens tokens;
   private final StoreResources resources;
   private final Failpoints failpoints;
 
@@ -42,6 +44,7 @@ final class ReplicaLifecycle {
       NodeIdentity node, Replicas replicas, StoreResources resources, Failpoints failpoints) {
     this.node = node;
     this.replicas = replicas;
+    this.tokens = new OrderTokens(node.nodeId(), replicas);
     this.resources = resources;
     this.failpoints = failpoints;
   }
@@ -62,7 +65,7 @@ final class ReplicaLifecycle {
   private OrderResult createLocked(
       FencingToken token, PartitionRecord partition, List<PeerAddress> peers, boolean campaign) {
     long partitionId = partition.partitionId();
-    var refused = checkToken(token, partitionId);
+    var refused = tokens.check(token, partitionId);
     if (refused != null) {
       return refused;
     }
@@ -131,7 +134,7 @@ final class ReplicaLifecycle {
   }
 
   private OrderResult removeLocked(FencingToken token, long partitionId) {
-    var refused = checkToken(token, partitionId);
+    var refused = tokens.check(token, partitionId);
     if (refused != null) {
       return refused;
     }
@@ -146,20 +149,5 @@ final class ReplicaLifecycle {
       LOG.error("Removing the replica of partition {} failed", partitionId, e);
       return new OrderResult.Refused(String.valueOf(e.getMessage()));
     }
-  }
-
-  /** Returns the rejection of an order that is stale or is for another node, or null. */
-  @Nullable OrderResult checkToken(FencingToken token, long partitionId) {
-    if (!token.nodeId().isEmpty() && !token.nodeId().equals(node.nodeId())) {
-      return new OrderResult.Refused(
-          "The order is for " + token.nodeId() + ", this is " + node.nodeId());
-    }
-    var entry = replicas.catalog().get(partitionId);
-    if (entry != null
-        && token.compareTo(new FencingToken(entry.tokenTerm(), entry.tokenStep(), node.nodeId()))
-            < 0) {
-      return new OrderResult.Refused("The order is older than one that was already applied");
-    }
-    return null;
   }
 }

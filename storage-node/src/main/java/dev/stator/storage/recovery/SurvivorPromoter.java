@@ -14,6 +14,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.RepairIndex;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
@@ -24,6 +25,7 @@ import dev.stator.replication.LogPosition;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.replica.OpenReplica;
+import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.store.StoreResources;
@@ -31,6 +33,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,7 @@ public final class SurvivorPromoter {
   private final StoreResources resources;
   private final GroupRecovery groups;
   private final ReplicaFence fence;
+  private final OrderTokens tokens;
   private final LostKeys lostKeys;
   private volatile Set<Long> suspended = Set.of();
   private volatile List<CopyBack> copyBacks = List.of();
@@ -61,6 +65,7 @@ public final class SurvivorPromoter {
     this.nodeId = node.nodeId();
     this.replicas = replicas;
     this.groups = groups;
+    this.tokens = new OrderTokens(nodeId, replicas);
     this.fence = new ReplicaFence(node, replicas, groups);
   }
 
@@ -186,8 +191,11 @@ public final class SurvivorPromoter {
   /**
    * Makes the replica the only voter, after creating it for a refill. The node's own map must order
    * this, so the node already rejects the abandoned replicas and can tell them so when they start.
+   *
+   * @param token rejects earlier orders, such as a late removal of this replica. Null if the
+   *     control plane runs an earlier release
    */
-  public OrderResult promote(long partitionId, long term) {
+  public OrderResult promote(@Nullable FencingToken token, long partitionId, long term) {
     var map = replicas.map();
     var recovery = PartitionRecovery.of(map.propertySet(), partitionId);
     var self = replicas.address(nodeId, partitionId);
@@ -199,6 +207,10 @@ public final class SurvivorPromoter {
       return new OrderResult.Refused(nodeId + " has no cluster map with this recovery yet.");
     }
     try {
+      var refused = token == null ? null : tokens.raise(token, partitionId);
+      if (refused != null) {
+        return refused;
+      }
       var partition = map.partition(partitionId);
       if (partition != null && recovery.phase() == PartitionRecovery.Phase.CREATING) {
         EmptyReplica.createIfAbsent(replicas, resources, partition, self);

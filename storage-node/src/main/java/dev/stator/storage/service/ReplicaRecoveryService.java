@@ -50,8 +50,10 @@ public final class ReplicaRecoveryService
 
   @Override
   public void promoteSurvivor(PromoteSurvivorRequest request, StreamObserver<OrderReply> reply) {
+    var token = request.hasToken() ? NodeCodec.decode(request.getToken()) : null;
     answer(
-        reply, node -> NodeCodec.encode(node.promote(request.getPartitionId(), request.getTerm())));
+        reply,
+        node -> NodeCodec.encode(node.promote(token, request.getPartitionId(), request.getTerm())));
   }
 
   @Override

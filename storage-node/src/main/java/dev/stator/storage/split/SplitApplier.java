@@ -9,6 +9,7 @@ import dev.stator.storage.partition.environment.ReplicaEnvironment;
 import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.read.PartitionReader;
 import dev.stator.storage.row.StoreException;
+import dev.stator.storage.row.StoredLong;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.table.SplitStatsDelta;
 import dev.stator.storage.table.StoredCount;
@@ -77,6 +78,9 @@ import org.jspecify.annotations.Nullable;
  * so in a term in which earlier leases have expired, and the entry takes effect only in that term.
  * No lease on the parent is therefore used for the child's range once the split is committed.
  *
+ * <p><b>A split that fails.</b> An order can arrive after its job has failed, and the map would
+ * never show that child. The control plane therefore logs CancelSplit before it fails the job.
+ *
  * <p><b>Crashes.</b> A split that has taken effect is never undone.
  *
  * <ul>
@@ -97,10 +101,13 @@ final class SplitApplier {
   /** The number of children that are remembered. IDs increase, so the lowest is dropped first. */
   private static final int CHILDREN_MAX = 8;
 
+  static final String CANCELLED = "The split was cancelled.";
+
   private final PartitionCore core;
   private final ReplicaEnvironment environment;
   private final SplitStatsScanner statsScanner;
   private final NavigableMap<Long, StoredChild> children;
+  private long cancelledThrough;
 
   SplitApplier(
       PartitionCore core,
@@ -111,6 +118,7 @@ final class SplitApplier {
     this.environment = environment;
     this.statsScanner = statsScanner;
     this.children = children;
+    this.cancelledThrough = SplitFeature.cancelledThrough(core.store());
   }
 
   Outcome prepare(LogCommand command, LogCommand.PrepareSplit prepare, ApplyContext entry) {
@@ -183,6 +191,9 @@ final class SplitApplier {
       LogCommand.Split split, @Nullable SplitStatsDelta delta, ApplyContext entry) {
     var range = entry.range();
     var voters = entry.voters();
+    if (split.childId() <= cancelledThrough) {
+      return CANCELLED;
+    }
     if (!entry.alone()) {
       return "A split stands alone in its entry.";
     }
@@ -219,6 +230,26 @@ final class SplitApplier {
     } catch (IOException e) {
       throw new StoreException("the base of partition " + childId + " cannot be made", e);
     }
+  }
+
+  Outcome cancel(LogCommand command, LogCommand.CancelSplit cancel, ApplyContext entry) {
+    if (entry.range().rangeEpoch() < command.rangeEpoch()) {
+      // A recovered partition must first repeat the splits that it missed, which have lower IDs.
+      return new Outcome.Stale("The partition's range is older than the cluster map's.");
+    }
+    if (children.containsKey(cancel.childId())) {
+      return new Outcome.Stale("The split has taken effect.");
+    }
+    if (cancel.childId() > cancelledThrough) {
+      cancelledThrough = cancel.childId();
+      entry
+          .batch()
+          .put(
+              SplitFeature.CANCELLED,
+              SplitFeature.CANCELLED.key(),
+              StoredLong.encode(cancelledThrough));
+    }
+    return new Outcome.Done();
   }
 
   /** Marks a split as done. The parent no longer needs the child's base or rows. */

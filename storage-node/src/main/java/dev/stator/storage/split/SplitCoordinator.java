@@ -142,7 +142,8 @@ public final class SplitCoordinator implements FeatureService {
           work.jobId == order.jobId() ? work.progress : "waits for another split");
     }
     byPartition.remove(order.partitionId(), work);
-    return ended;
+    // The split ended after the caller looked for the child. Only that row has the split key.
+    return ended instanceof OrderResult.Done ? new OrderResult.Working(work.progress) : ended;
   }
 
   private OrderResult begin(SplitOrder order, OpenReplica replica, long term) {
@@ -179,6 +180,9 @@ public final class SplitCoordinator implements FeatureService {
     // Impossible is final.
     if (state.reader().fenced()) {
       return new OrderResult.Working("waits for the outcome of an earlier split");
+    }
+    if (order.childId() <= SplitFeature.cancelledThrough(state.store())) {
+      return new OrderResult.Impossible(SplitApplier.CANCELLED);
     }
     var range = state.range();
     var voters = state.voters();

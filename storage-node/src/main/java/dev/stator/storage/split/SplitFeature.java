@@ -33,6 +33,19 @@ public final class SplitFeature implements PartitionFeature {
       RowFamily.of(
           "child", Layout.METADATA, 0x07, OnSplit.PARENT_ONLY, OnMerge.SURVIVOR_ONLY, OnDrop.KEPT);
 
+  /**
+   * The highest child ID of a cancelled split. A partition's splits run in the order of their IDs.
+   */
+  static final RowFamily CANCELLED =
+      RowFamily.of(
+              "cancelled split",
+              Layout.SINGLE_ROW,
+              0x4e,
+              OnSplit.PARENT_ONLY,
+              OnMerge.SURVIVOR_ONLY,
+              OnDrop.KEPT)
+          .since(LogCommand.CancelSplit.SINCE_VERSION);
+
   private final ReplicaEnvironment environment;
   private final SplitStatsScanner statsScanner;
 
@@ -43,7 +56,7 @@ public final class SplitFeature implements PartitionFeature {
 
   @Override
   public List<RowFamily> rowFamilies() {
-    return List.of(CHILD, SplitStatsDelta.FAMILY);
+    return List.of(CHILD, CANCELLED, SplitStatsDelta.FAMILY);
   }
 
   @Override
@@ -54,6 +67,7 @@ public final class SplitFeature implements PartitionFeature {
     var splits = new SplitApplier(core, environment, statsScanner, children);
     commands.add(CommandSpec.of(LogCommand.PrepareSplit.class, splits::prepare));
     commands.add(CommandSpec.of(LogCommand.Split.class, splits::split));
+    commands.add(CommandSpec.of(LogCommand.CancelSplit.class, splits::cancel));
     commands.add(
         CommandSpec.of(LogCommand.SplitDone.class, (_, done, entry) -> splits.done(done, entry))
             .allowedWhileFrozen());
@@ -84,6 +98,11 @@ public final class SplitFeature implements PartitionFeature {
 
   public static NavigableMap<Long, StoredChild> children(PartitionStore store) {
     return store.load(CHILD, RowFamily::number, (_, value) -> StoredChild.decode(value));
+  }
+
+  /** Returns the child ID up to which splits are cancelled, or 0. */
+  static long cancelledThrough(PartitionStore store) {
+    return store.getLong(CANCELLED, 0);
   }
 
   /** Returns the scanner that counts the child's rows for the leader. Callable from any thread. */

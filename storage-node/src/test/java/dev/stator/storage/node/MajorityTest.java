@@ -244,7 +244,7 @@ class MajorityTest extends StorageNodesFixture {
     Await.until(
         "nb is promoted",
         () -> {
-          var result = recoveryClient("nb").promoteSurvivor(1, recovery.term());
+          var result = recoveryClient("nb").promoteSurvivor(token("nb"), 1, recovery.term());
           assertFalse(result.toString().contains("disputed"), result.toString());
           return result instanceof OrderResult.Done;
         });

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
@@ -83,6 +84,18 @@ class SplitTest extends StorageNodesFixture {
         refusal(row(7)));
   }
 
+  /** A job whose leader changed after the cancellation must still end. */
+  @Test
+  void anOrderAfterItsCancellationIsImpossible() {
+    createPartition();
+    var upgrade = new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST);
+    assertEquals(new OrderResult.Done(), propose(upgrade));
+    assertEquals(new OrderResult.Done(), propose(new LogCommand.CancelSplit(77)));
+
+    assertEquals(new OrderResult.Impossible("The split was cancelled."), refusal(row(7)));
+    assertEquals(row(7), split(1, 1, row(7), 78));
+  }
+
   /** The leader in between may have let the job fail, and the map would never show the child. */
   @Test
   void aReelectedLeaderDoesNotFinishAnEarlierOrder() {
@@ -113,6 +126,27 @@ class SplitTest extends StorageNodesFixture {
     assertInstanceOf(OrderResult.NotLeader.class, result);
     assertEquals(1, client("na").status().replicas().getFirst().rangeEpoch());
     assertEquals(row(7), split(1, 1, row(7), CHILD + 1));
+  }
+
+  /** A poll can look for the child just before the split ends. Another child ID has that effect. */
+  @Test
+  void aPollThatFindsNoChildIsNeverDone() {
+    createPartition();
+    var splits = coordinator("na", _ -> {});
+    await(() -> {
+      elect("na");
+      var started = splits.order(new SplitOrder(7, 1, 1, row(7), CHILD)).order();
+      return started instanceof OrderResult.Working ? started : null;
+    });
+
+    var result =
+        await(() -> {
+          var answer = splits.order(new SplitOrder(7, 1, 1, row(7), CHILD + 1)).order();
+          return answer instanceof OrderResult.Working ? null : answer;
+        });
+
+    assertEquals(
+        new OrderResult.Refused("The partition's range has changed: its epoch is 2"), result);
   }
 
   /** Returns another coordinator for a node's replicas. It uses no other part of the node. */

@@ -10,7 +10,10 @@ import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.ReplicaState;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.wire.PromoteSurvivorRequest;
+import dev.stator.proto.wire.ReplicaRecoveryServiceGrpc;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.testing.Await;
 import java.util.List;
@@ -30,7 +33,9 @@ class SurvivorPromotionTest extends StorageNodesFixture {
         new PartitionRecovery(
             1, Phase.PROMOTING, PartitionRecovery.TERM_GAP, "na", 3, List.of("nb", "nc"));
     assertInstanceOf(
-        OrderResult.Refused.class, recoveryClient("na").promoteSurvivor(1, recovery.term()));
+        OrderResult.Refused.class,
+        recoveryClient("na").promoteSurvivor(token("na"), 1, recovery.term()));
+    var deposed = token("na");
 
     publish(recovery);
     for (String id : recovery.abandoned()) {
@@ -44,7 +49,12 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     }
     Await.until(
         "the survivor is promoted",
-        () -> recoveryClient("na").promoteSurvivor(1, recovery.term()) instanceof OrderResult.Done);
+        () ->
+            recoveryClient("na").promoteSurvivor(token("na"), 1, recovery.term())
+                instanceof OrderResult.Done);
+    var stale = new OrderResult.Refused("The order is older than one that was already applied");
+    assertEquals(stale, client("na").removeReplica(deposed, 1));
+    assertEquals(stale, recoveryClient("na").promoteSurvivor(deposed, 1, recovery.term()));
     assertEquals("na", leader());
     var read =
         new StorageCall.Get(
@@ -56,6 +66,26 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     assertEquals(kept, get("kept"));
     put("new", 2);
     assertEquals(List.of("na"), client("na").status().replicas().getFirst().voters());
+  }
+
+  @Test
+  void anOrderOfThePreviousReleaseNeedsNoToken() {
+    createPartition();
+    publish(
+        new PartitionRecovery(
+            1, Phase.PROMOTING, PartitionRecovery.TERM_GAP, "na", 3, List.of("nb", "nc")));
+    var service =
+        ReplicaRecoveryServiceGrpc.newBlockingStub(channels.to(nodes.get("na").serviceAddress()));
+    var order =
+        PromoteSurvivorRequest.newBuilder()
+            .setPartitionId(1)
+            .setTerm(PartitionRecovery.TERM_GAP)
+            .build();
+    Await.until("the node has the map", () -> recoveryClient("na").inspect("na") != null);
+    Await.until(
+        "the survivor is promoted",
+        () -> NodeCodec.decode(service.promoteSurvivor(order)) instanceof OrderResult.Done);
+    assertEquals("na", leader());
   }
 
   private void publish(PartitionRecovery recovery) {

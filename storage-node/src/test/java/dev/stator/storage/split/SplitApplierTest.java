@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.fixture.Commands;
@@ -89,6 +90,40 @@ class SplitApplierTest {
       parent.crash();
       assertHolds(model.headMap(at, false), parent, at, false);
     }
+  }
+
+  @Test
+  void aCancelledSplitNeverTakesEffect() throws Exception {
+    parent.apply(command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    var at = row(Commands.TABLE, "k1");
+    var counts = prepare(at);
+    assertEquals(new Outcome.Done(), cancel(CHILD + 1));
+    assertEquals(new Outcome.Done(), cancel(CHILD - 1));
+    assertEquals(new Outcome.Stale(SplitApplier.CANCELLED), split(at, counts));
+    parent.reopen();
+    assertEquals(new Outcome.Stale(SplitApplier.CANCELLED), split(at, counts));
+  }
+
+  @Test
+  void aSplitThatHasTakenEffectCannotBeCancelled() {
+    parent.apply(command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    var at = row(Commands.TABLE, "k1");
+    assertEquals(new Outcome.Done(), cancel(CHILD - 1));
+    assertEquals(new Outcome.Done(), split(at, prepare(at)));
+    assertInstanceOf(Outcome.Stale.class, cancel(CHILD));
+  }
+
+  @Test
+  void aPartitionThatHasMissedASplitAcceptsNoCancellation() {
+    parent.apply(command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    var later = ranged(new LogCommand.CancelSplit(CHILD + 1), 2);
+    assertInstanceOf(Outcome.Stale.class, parent.applyOne(later));
+    var at = row(Commands.TABLE, "k1");
+    assertEquals(new Outcome.Done(), split(at, prepare(at)));
+  }
+
+  private Outcome cancel(long childId) {
+    return parent.applyOne(command(new LogCommand.CancelSplit(childId)));
   }
 
   private void writeRandomly(Random random, Map<Bytes, Bytes> model, int writes) {

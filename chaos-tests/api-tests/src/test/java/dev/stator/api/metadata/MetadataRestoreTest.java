@@ -12,6 +12,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.LastMetadataBackup;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.encryption.EncryptionState;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.rpc.control.GenerationHeader;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.ReplicaRecoveryClient;
@@ -77,7 +78,9 @@ class MetadataRestoreTest {
     Await.until(
         "n1 rejects the old generation",
         () -> new NodeClient(old, Await.TIMEOUT).flushReplica(1).toString().contains(rejected));
-    var promotion = new ReplicaRecoveryClient(old, Await.TIMEOUT).promoteSurvivor(1, 1);
+    var promotion =
+        new ReplicaRecoveryClient(old, Await.TIMEOUT)
+            .promoteSurvivor(new FencingToken(1, 1, "n1"), 1, 1);
     assertTrue(promotion.toString().contains(rejected), promotion::toString);
   }
 

@@ -66,7 +66,7 @@ public final class RecoveryCoordinator {
     this.metadata = metadata;
     this.reports = reports;
     this.channels = channels;
-    this.reconciler = new RecoveryReconciler(reports, channels);
+    this.reconciler = new RecoveryReconciler(reports);
   }
 
   public Reconciler reconciler() {

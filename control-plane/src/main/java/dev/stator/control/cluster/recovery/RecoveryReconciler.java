@@ -15,14 +15,10 @@ import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.recovery.CopyBack;
-import dev.stator.rpc.node.ReplicaRecoveryClient;
-import io.grpc.Channel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,15 +29,12 @@ import org.slf4j.LoggerFactory;
  */
 final class RecoveryReconciler implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryReconciler.class);
-  private static final Duration PROMOTE_TIMEOUT = Duration.ofSeconds(30);
 
-  private final Function<String, Channel> channels;
   private final ReplicationSteps replication;
   private final DeletionSteps deletion;
   private final Map<Long, String> waiting = new ConcurrentHashMap<>();
 
-  RecoveryReconciler(NodeReports reports, Function<String, Channel> channels) {
-    this.channels = channels;
+  RecoveryReconciler(NodeReports reports) {
     this.replication = new ReplicationSteps(reports);
     this.deletion = new DeletionSteps(reports);
   }
@@ -91,7 +84,8 @@ final class RecoveryReconciler implements Reconciler {
               case REFILLING, INDEXING -> null; // The refill's data job takes these steps.
               case PROMOTING ->
                   context ->
-                      advance(context, recovery, promote(image, recovery), Phase.RECONCILING);
+                      advance(
+                          context, recovery, promote(context, image, recovery), Phase.RECONCILING);
               case RECONCILING ->
                   context ->
                       advance(
@@ -137,23 +131,23 @@ final class RecoveryReconciler implements Reconciler {
         : context.orders().removeReplica(node, recovery.partitionId());
   }
 
-  private OrderResult create(
+  private static OrderResult create(
       ReconcileContext context,
       Metadata metadata,
       PartitionRecord partition,
       PartitionRecovery recovery) {
-    var created = promote(metadata.image(), recovery);
+    var created = promote(context, metadata.image(), recovery);
     return created instanceof OrderResult.Done
         ? ReconcileSteps.run(context, metadata, partition)
         : created;
   }
 
-  private OrderResult promote(ClusterImage image, PartitionRecovery recovery) {
+  private static OrderResult promote(
+      ReconcileContext context, ClusterImage image, PartitionRecovery recovery) {
     var node = image.nodes().get(recovery.survivor());
     return node == null
         ? new OrderResult.Refused("There is no node " + recovery.survivor() + ".")
-        : new ReplicaRecoveryClient(channels.apply(node.serviceAddress()), PROMOTE_TIMEOUT)
-            .promoteSurvivor(recovery.partitionId(), recovery.term());
+        : context.orders().promoteSurvivor(node, recovery.partitionId(), recovery.term());
   }
 
   private boolean advance(

@@ -49,13 +49,34 @@ public final class MetadataCodec {
 
   private MetadataCodec() {}
 
-  /** A command and the request it belongs to, whose id may be empty. */
-  public record Requested(Bytes requestId, MetadataCommand command) {}
+  /**
+   * A command and the request it belongs to, whose id may be empty.
+   *
+   * @param fencedTerm the only Raft term in which the command takes effect, or {@link #ANY_TERM}
+   */
+  public record Requested(Bytes requestId, MetadataCommand command, long fencedTerm) {
+    public static final long ANY_TERM = 0;
+    public static final int FENCE_SINCE_VERSION = 3;
+
+    public Requested(Bytes requestId, MetadataCommand command) {
+      this(requestId, command, ANY_TERM);
+    }
+
+    public boolean appliesIn(long term) {
+      return fencedTerm == ANY_TERM || fencedTerm == term;
+    }
+  }
 
   public static byte[] encode(Bytes requestId, MetadataCommand command) {
+    return encode(new Requested(requestId, command));
+  }
+
+  public static byte[] encode(Requested requested) {
     var message =
-        MetadataCommandMessage.newBuilder().setRequestId(ByteString.copyFrom(requestId.buffer()));
-    switch (command) {
+        MetadataCommandMessage.newBuilder()
+            .setRequestId(ByteString.copyFrom(requested.requestId().buffer()))
+            .setFencedTerm(requested.fencedTerm());
+    switch (requested.command()) {
       case FormCluster(var clusterId, var version) ->
           message
               .getFormClusterBuilder()
@@ -173,7 +194,10 @@ public final class MetadataCodec {
     bytes.get(array);
     try {
       var message = MetadataCommandMessage.parseFrom(VersionedEnvelope.body(FORMAT, array));
-      return new Requested(Bytes.wrap(message.getRequestId().toByteArray()), command(message));
+      return new Requested(
+          Bytes.wrap(message.getRequestId().toByteArray()),
+          command(message),
+          message.getFencedTerm());
     } catch (InvalidProtocolBufferException e) {
       throw new IOException("Not a metadata command", e);
     }

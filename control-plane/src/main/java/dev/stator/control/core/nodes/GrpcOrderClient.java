@@ -15,6 +15,7 @@ import dev.stator.rpc.node.NodeClient.Cut;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
 import dev.stator.rpc.node.NodeClient.Verification;
 import dev.stator.rpc.node.NodeUnreachableException;
+import dev.stator.rpc.node.ReplicaRecoveryClient;
 import dev.stator.rpc.vector.VectorStatusClient;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcOrderClient implements OrderClient {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
   private static final Duration CREATE_DEADLINE = Duration.ofSeconds(20);
+  private static final Duration PROMOTE_DEADLINE = Duration.ofSeconds(30);
 
   private final Function<String, Channel> channels;
   private final long term;
@@ -62,6 +64,12 @@ public final class GrpcOrderClient implements OrderClient {
   @Override
   public OrderResult removeReplica(NodeRecord node, long partitionId) {
     return client(node, CREATE_DEADLINE).removeReplica(token(node), partitionId);
+  }
+
+  @Override
+  public OrderResult promoteSurvivor(NodeRecord node, long partitionId, long recoveryTerm) {
+    return new ReplicaRecoveryClient(channels.apply(node.serviceAddress()), PROMOTE_DEADLINE)
+        .promoteSurvivor(token(node), partitionId, recoveryTerm);
   }
 
   @Override

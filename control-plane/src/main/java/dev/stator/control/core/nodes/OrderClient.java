@@ -40,6 +40,9 @@ public interface OrderClient {
   /** Deletes the node's replica. The node never bootstraps that group again. */
   OrderResult removeReplica(NodeRecord node, long partitionId);
 
+  /** Makes the node's replica the only voter, as the recovery with this Raft term orders. */
+  OrderResult promoteSurvivor(NodeRecord node, long partitionId, long recoveryTerm);
+
   /** Sent to the partition's leader. Waits until a new voter has caught up. */
   OrderResult changeVoters(NodeRecord node, long partitionId, List<PeerAddress> voters);
 

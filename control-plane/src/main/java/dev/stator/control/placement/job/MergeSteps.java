@@ -60,7 +60,9 @@ final class MergeSteps {
       return JobUpdates.failed(context, job, "The partitions are no longer adjacent.");
     }
     var answer = orderMerge(context, image, job, left, right);
-    return RangeChange.conclude(context, stalls, job, answer, new MergePartitions(job.jobId()));
+    // The partition's leader logs the cancellation before it reports a failure.
+    return RangeChange.conclude(
+        context, stalls, job, answer, new MergePartitions(job.jobId()), /* cancel= */ () -> true);
   }
 
   /** Repeats the order until the left partition's leader has finished or this step ends. */

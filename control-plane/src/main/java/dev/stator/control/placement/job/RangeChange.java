@@ -6,6 +6,7 @@ import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.proto.node.OrderResult;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /** The step that splits and merges share: acting on the partition leader's answer to the order. */
 final class RangeChange {
@@ -18,6 +19,7 @@ final class RangeChange {
    * Updates the cluster map if the partition has changed its range, or fails the job if it will
    * not.
    *
+   * @param cancel makes sure that the change cannot take effect later, and returns whether it has
    * @return false if the order must be repeated later
    */
   static boolean conclude(
@@ -25,7 +27,8 @@ final class RangeChange {
       StalledJobs stalls,
       JobRecord job,
       OrderResult answer,
-      MetadataCommand mapUpdate)
+      MetadataCommand mapUpdate,
+      BooleanSupplier cancel)
       throws InterruptedException {
     return switch (answer) {
       case OrderResult.Done() -> {
@@ -33,9 +36,11 @@ final class RangeChange {
         yield !(context.propose(mapUpdate) instanceof MetadataResult.Refused(var reason))
             || JobUpdates.failed(context, job, reason);
       }
-      case OrderResult.Impossible(var reason) -> JobUpdates.failed(context, job, reason);
+      case OrderResult.Impossible(var reason) ->
+          cancel.getAsBoolean() && JobUpdates.failed(context, job, reason);
       case OrderResult.Refused(var reason) ->
           stalls.stalledFor(job.jobId(), REFUSAL_TIMEOUT)
+              && cancel.getAsBoolean()
               && JobUpdates.failed(context, job, reason);
       case OrderResult.Working _, OrderResult.NotLeader _, OrderResult.Unreachable _ -> {
         stalls.clear(job.jobId());

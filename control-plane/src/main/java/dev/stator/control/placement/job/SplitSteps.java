@@ -13,6 +13,10 @@ import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec.Split;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.recovery.PartitionRecovery;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.LogCommand.CancelSplit;
+import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient.Cut;
 import java.util.ArrayList;
 
@@ -21,8 +25,8 @@ import java.util.ArrayList;
  * that the split has committed, however long ago. Then the map is updated, and the job waits for
  * the child, which the partition's nodes bootstrap themselves.
  *
- * <p>A committed split is never abandoned, because its leader would report it as done. So a leader
- * that keeps refusing has not split, and the job fails without side effects.
+ * <p>A committed split is never abandoned. If the leader keeps refusing, the job fails only after
+ * the partition has logged a cancellation, because an earlier order may still be on its way.
  */
 final class SplitSteps {
   private final NodeReports reports;
@@ -54,7 +58,26 @@ final class SplitSteps {
     }
     var cut = cut(context, image, job, split, parent);
     return RangeChange.conclude(
-        context, stalls, job, cut.order(), new SplitPartition(job.jobId(), cut.at()));
+        context,
+        stalls,
+        job,
+        cut.order(),
+        new SplitPartition(job.jobId(), cut.at()),
+        () -> cancel(context, image, split, parent));
+  }
+
+  /** Returns false if the split has taken effect, or still may. The next order shows which. */
+  private boolean cancel(
+      ReconcileContext context, ClusterImage image, Split split, PartitionRecord parent) {
+    if (image.clusterVersion() < CancelSplit.SINCE_VERSION) {
+      return true;
+    }
+    var command =
+        CommandCodec.encode(
+            new LogCommand(Bytes.EMPTY, 0, parent.rangeEpoch(), new CancelSplit(split.childId())));
+    return leaders.order(
+            image, parent, node -> context.orders().propose(node, parent.partitionId(), command))
+        instanceof OrderResult.Done;
   }
 
   /** Repeats the order until the partition's leader has finished or this step ends. */

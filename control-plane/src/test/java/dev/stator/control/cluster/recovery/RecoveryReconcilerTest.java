@@ -128,12 +128,7 @@ class RecoveryReconcilerTest extends ControlPlaneFixture {
   }
 
   private void reconcile(int rounds) throws InterruptedException {
-    var reconciler =
-        new RecoveryReconciler(
-            control.reports(),
-            address -> {
-              throw new AssertionError("unexpected call to " + address);
-            });
+    var reconciler = new RecoveryReconciler(control.reports());
     for (int round = 0; round < rounds; round++) {
       sendHeartbeats();
       for (var work : reconciler.due(control.metadata())) {

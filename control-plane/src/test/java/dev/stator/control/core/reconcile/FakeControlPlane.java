@@ -231,6 +231,11 @@ public final class FakeControlPlane implements ReconcileContext {
       }
 
       @Override
+      public OrderResult promoteSurvivor(NodeRecord node, long partitionId, long recoveryTerm) {
+        return effect(() -> nodes.promoteSurvivor(node, partitionId, recoveryTerm));
+      }
+
+      @Override
       public OrderResult changeVoters(NodeRecord node, long partitionId, List<PeerAddress> voters) {
         return effect(() -> nodes.changeVoters(node, partitionId, voters));
       }

@@ -35,6 +35,9 @@ public final class FakeGroup {
   /** The first keys of the children that were split off, by child ID. */
   public final Map<Long, Bytes> children = new TreeMap<>();
 
+  /** The child IDs of the splits that were cancelled. */
+  public final Set<Long> cancelledSplits = new TreeSet<>();
+
   /** Voters that have not applied the split that makes a child. */
   final Map<Long, Set<String>> behind = new TreeMap<>();
 
@@ -73,6 +76,12 @@ public final class FakeGroup {
         tables.remove(tableId);
         schemas.remove(tableId);
         dropped.add(tableId);
+      }
+      case LogCommand.CancelSplit(var childId) -> {
+        if (children.containsKey(childId)) {
+          return new OrderResult.Refused("The split has taken effect.");
+        }
+        cancelledSplits.add(childId);
       }
       case LogCommand.SetTableAccess _ -> {}
       case FeedCommand _ -> {}

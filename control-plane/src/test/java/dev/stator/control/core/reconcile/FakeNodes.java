@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * tables. They enforce the rules of real nodes and record each violation.
  */
 public final class FakeNodes implements OrderClient {
+  /** Whether an earlier order splits the partition just after the leader has refused a split. */
+  public boolean lateOrderSplits;
+
   /** The Raft term that every replica reports. */
   public long term = 1;
 
@@ -281,6 +284,11 @@ public final class FakeNodes implements OrderClient {
   }
 
   @Override
+  public OrderResult promoteSurvivor(NodeRecord node, long partitionId, long recoveryTerm) {
+    throw new AssertionError("unexpected promotion on " + node.nodeId());
+  }
+
+  @Override
   public synchronized OrderResult changeVoters(
       NodeRecord node, long partitionId, List<PeerAddress> voters) {
     if (changesStall) {
@@ -367,12 +375,20 @@ public final class FakeNodes implements OrderClient {
     }
     var refusal = unsplittable.get(partition.partitionId());
     if (refusal != null) {
+      if (lateOrderSplits) {
+        var _ = splitGroup(group, partition, key, childId);
+      }
       return refusal;
     }
     if (group.splitting != jobId) {
       group.splitting = jobId;
       return new OrderResult.Working("counts");
     }
+    return splitGroup(group, partition, key, childId);
+  }
+
+  private OrderResult splitGroup(
+      FakeGroup group, PartitionRecord partition, Bytes key, long childId) {
     if (!group.voters.equals(new TreeSet<>(partition.replicas()))) {
       broken.add("partition " + partition.partitionId() + " was split while its voters changed");
     }

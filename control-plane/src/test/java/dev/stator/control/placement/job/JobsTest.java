@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.core.metadata.MetadataCommand.FormCluster;
 import dev.stator.control.core.reconcile.ControlPlaneFixture;
 import dev.stator.model.cluster.JobRecord.State;
 import dev.stator.model.cluster.JobSpec;
@@ -16,6 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests operators' jobs with nodes that fail or refuse, and without a possible target. */
 class JobsTest extends ControlPlaneFixture {
@@ -56,6 +59,31 @@ class JobsTest extends ControlPlaneFixture {
     control.rounds(1);
     assertEquals(why, job(split).why());
     assertEquals(State.FAILED, job(split).state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aSplitIsCancelledInThePartitionBeforeItsJobFails(int version) throws InterruptedException {
+    begin(Integer.MAX_VALUE, false);
+    control.commit(new FormCluster("cluster", version));
+    grow(3);
+    nodes.answerSplits(1, new OrderResult.Impossible("too small"));
+    var split = submit(new JobSpec.Split(1, null, 0));
+    control.settle();
+    assertEquals("too small", job(split).why());
+    long childId = ((JobSpec.Split) job(split).spec()).childId();
+    assertEquals(version < 3 ? Set.of() : Set.of(childId), group(1).cancelledSplits);
+  }
+
+  @Test
+  void aSplitThatALateOrderCompletesReachesTheMap() throws InterruptedException {
+    cluster(3);
+    nodes.answerSplits(1, new OrderResult.Impossible("too small"));
+    nodes.lateOrderSplits = true;
+    var split = submit(new JobSpec.Split(1, null, 0));
+    control.settle();
+    assertEquals(State.DONE, job(split).state());
+    assertEquals(4, image().partitions().size());
   }
 
   /** A voter that got the split from a snapshot of the parent does not bootstrap the child. */

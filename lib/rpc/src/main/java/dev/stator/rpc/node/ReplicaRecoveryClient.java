@@ -4,6 +4,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.UnfinishedTransaction;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.recovery.RecoveryCodec;
@@ -53,7 +54,7 @@ public final class ReplicaRecoveryClient {
     }
   }
 
-  public OrderResult promoteSurvivor(long partitionId, long term) {
+  public OrderResult promoteSurvivor(FencingToken token, long partitionId, long term) {
     try {
       return NodeCodec.decode(
           stub()
@@ -61,6 +62,7 @@ public final class ReplicaRecoveryClient {
                   PromoteSurvivorRequest.newBuilder()
                       .setPartitionId(partitionId)
                       .setTerm(term)
+                      .setToken(NodeCodec.encode(token))
                       .build()));
     } catch (StatusRuntimeException e) {
       return new OrderResult.Unreachable(StatusText.of(e.getStatus()));

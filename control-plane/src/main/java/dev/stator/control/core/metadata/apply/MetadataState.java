@@ -139,7 +139,10 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
     for (var bytes : commands) {
       try {
         var requested = MetadataCodec.decode(bytes);
-        results.add(MetadataRules.apply(draft, requested.requestId(), requested.command()));
+        results.add(
+            requested.appliesIn(position.term())
+                ? MetadataRules.apply(draft, requested.requestId(), requested.command())
+                : new MetadataResult.Refused("The command was decided in an earlier term."));
       } catch (UnsupportedVersionException e) {
         rejected.completeExceptionally(e);
         throw e;

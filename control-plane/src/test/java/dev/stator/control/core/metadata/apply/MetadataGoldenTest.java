@@ -121,6 +121,9 @@ class MetadataGoldenTest {
                 PropertyChange.remove("b"),
                 PropertyChange.replace("c", "2", "3"))));
     check("keep streams", new KeepStreams(1000));
+    check(
+        "keep streams in a term",
+        new MetadataCodec.Requested(Bytes.EMPTY, new KeepStreams(1000), 7));
     check("admit member", new AdmitMember("c1", "folder", "lost"));
     golden.checkReadable(
         "admit node",
@@ -299,10 +302,14 @@ class MetadataGoldenTest {
   }
 
   private void check(String name, MetadataCommand command) throws IOException {
+    check(name, new MetadataCodec.Requested(REQUEST_ID, command));
+  }
+
+  private void check(String name, MetadataCodec.Requested requested) throws IOException {
     golden.check(
         name,
-        new MetadataCodec.Requested(REQUEST_ID, command),
-        value -> MetadataCodec.encode(value.requestId(), value.command()),
+        requested,
+        MetadataCodec::encode,
         bytes -> MetadataCodec.decode(ByteBuffer.wrap(bytes)));
   }
 
