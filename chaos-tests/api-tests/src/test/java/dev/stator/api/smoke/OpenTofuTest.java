@@ -14,6 +14,7 @@ import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -26,6 +27,10 @@ class OpenTofuTest {
   private static final Path PLUGINS =
       Path.of(
           System.getProperty("user.home"), ".cache/stator/terraform-provider-aws-6.46.0/plugins");
+
+  /** The provider sleeps for 90 seconds after it creates a replica, and is slow to start. */
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(6);
+
   private static final Pattern HCL_BLOCK = Pattern.compile("(?s)```hcl\n(.*?)```");
   private static final Pattern NGINX_BLOCK = Pattern.compile("(?s)```nginx\n(.*?)```");
   private static final String NGINX_CONFIG =
@@ -140,10 +145,12 @@ class OpenTofuTest {
     environment.keySet().removeIf(name -> name.matches("AWS_ENDPOINT_URL|TF_.*|(?i:.*_proxy)"));
     environment.put("HOME", directory.toString());
     environment.put("TF_VAR_stator_endpoint", stator.endpoint().toString());
-    var result = TestProcess.run(network.enter(command));
-    System.out.print(result.output());
-    assertEquals(0, result.exitCode(), result.output());
-    return result.output();
+    try (var process = TestProcess.start(network.enter(command))) {
+      var result = process.awaitExit(COMMAND_TIMEOUT);
+      System.out.print(result.output());
+      assertEquals(0, result.exitCode(), result.output());
+      return result.output();
+    }
   }
 
   private static void assertContains(String output, String expected) {
