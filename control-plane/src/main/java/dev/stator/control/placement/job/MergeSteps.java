@@ -60,6 +60,11 @@ final class MergeSteps {
       return JobUpdates.failed(context, job, "The partitions are no longer adjacent.");
     }
     var answer = orderMerge(context, image, job, left, right);
+    if (answer instanceof OrderResult.Refused(var reason)) {
+      // The node has rejected the token, so an earlier order may still take effect.
+      JobUpdates.progress(context, job, "waits for the partition's leader: " + reason);
+      return false;
+    }
     // The partition's leader logs the cancellation before it reports a failure.
     return RangeChange.conclude(
         context, stalls, job, answer, new MergePartitions(job.jobId()), /* cancel= */ () -> true);

@@ -57,6 +57,7 @@ public final class FakeNodes implements OrderClient {
   private final Set<String> down = new HashSet<>();
   private final Map<String, Integer> replicaLimits = new TreeMap<>();
   private final Map<Long, OrderResult> unsplittable = new TreeMap<>();
+  private String mergeRefusal;
   private final Map<String, Set<Long>> stopped = new HashMap<>();
   private final Map<String, Set<Long>> removed = new HashMap<>();
 
@@ -414,11 +415,14 @@ public final class FakeNodes implements OrderClient {
 
   private OrderResult merge(
       FakeGroup group, long jobId, PartitionRecord left, PartitionRecord right, boolean cancel) {
+    if (mergeRefusal != null) {
+      return new OrderResult.Refused(mergeRefusal);
+    }
     if (group.adopted.contains(right.partitionId())) {
       return new OrderResult.Done();
     }
     if (left.rangeEpoch() != group.rangeEpoch) {
-      return new OrderResult.Refused("The partition's range has changed");
+      return new OrderResult.Impossible("The partition's range has changed");
     }
     var adopted = groups.get(right.partitionId());
     if (cancel) {
@@ -430,6 +434,11 @@ public final class FakeNodes implements OrderClient {
     }
     group.adopt(right.partitionId(), adopted);
     return new OrderResult.Done();
+  }
+
+  /** Makes nodes reject the tokens of merge orders, or accept them again for null. */
+  public synchronized void refuseMerges(String reason) {
+    mergeRefusal = reason;
   }
 
   /** Sets the leader's reply to split orders. */

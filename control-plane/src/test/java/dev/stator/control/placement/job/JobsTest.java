@@ -140,6 +140,21 @@ class JobsTest extends ControlPlaneFixture {
   }
 
   @Test
+  void aMergeOutlastsANodeThatRejectsItsToken() throws InterruptedException {
+    cluster(3);
+    var merge = submit(new JobSpec.Merge(1, 2));
+    nodes.refuseMerges("The order is for n1, this is n9");
+    control.rounds(1);
+    control.pass(Duration.ofSeconds(6));
+    control.rounds(2);
+    assertTrue(job(merge).runs());
+    nodes.refuseMerges(null);
+    control.settle();
+    assertEquals(State.DONE, job(merge).state());
+    assertEquals(2, image().partitions().size());
+  }
+
+  @Test
   void ofTwoJobsOnAPartitionTheSecondWaits() throws InterruptedException {
     cluster(5);
     nodes.stop("n5", true);
