@@ -11,6 +11,7 @@ import dev.stator.model.load.LoadTarget;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.Refill;
 import dev.stator.proto.json.JsonMappers;
+import dev.stator.proto.log.ReplicaCommand;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param term that of the refill
  * @param generation the replica's generation at some time after the loss, or null until a router
  *     has recorded it. Only the copies to a later generation count
+ * @param fence the replica's fence when the generation was recorded, or 0 if it is unknown
  * @param percentByRegion the progress of the copies that are not complete; empty until it is known
  */
 public record CopyBack(
@@ -39,6 +41,7 @@ public record CopyBack(
     long term,
     KeyRange range,
     @Nullable Long generation,
+    long fence,
     Map<String, Integer> percentByRegion) {
   public static final String PREFIX = "copy-back/";
 
@@ -54,6 +57,7 @@ public record CopyBack(
         refill.term(),
         refill.range(),
         null,
+        0,
         Map.of());
   }
 
@@ -96,6 +100,16 @@ public record CopyBack(
     return current == null || current.schema().replica() == null;
   }
 
+  /**
+   * Whether another region's batch for these keys may have been admitted before the loss. The
+   * partition has lost the floor and the fence that would keep it from restoring a deleted item.
+   */
+  public boolean isOutdated(ReplicaCommand.Replicate batch) {
+    return batch.tableId() == tableId
+        && (generation == null || batch.fence() <= fence)
+        && batch.rows().stream().anyMatch(row -> range.contains(row.rowKey()));
+  }
+
   /** Whether the replica must start a generation, so that its peers start their copies. */
   public boolean needsGeneration(ClusterImage image, ReplicationState state) {
     var recovery = PartitionRecovery.of(image.propertySet(), partitionId);
@@ -113,7 +127,7 @@ public record CopyBack(
    */
   public @Nullable CopyBack advance(ReplicationState state, Map<String, ReplicationState> peers) {
     if (generation == null) {
-      return with(state.self().generation(), Map.of());
+      return with(state.self().generation(), state.fence(), Map.of());
     }
     if (state.self().generation() <= generation) {
       return this;
@@ -129,11 +143,11 @@ public record CopyBack(
         incomplete.put(region, inbound.copiedPercent());
       }
     }
-    return incomplete.isEmpty() ? null : with(generation, incomplete);
+    return incomplete.isEmpty() ? null : with(generation, fence, incomplete);
   }
 
-  private CopyBack with(long known, Map<String, Integer> progress) {
-    return new CopyBack(table, tableId, partitionId, term, range, known, progress);
+  private CopyBack with(long known, long knownFence, Map<String, Integer> progress) {
+    return new CopyBack(table, tableId, partitionId, term, range, known, knownFence, progress);
   }
 
   /** Returns the state and its consequences, for operators. */

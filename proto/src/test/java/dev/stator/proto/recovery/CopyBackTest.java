@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.global.Stamp;
 import dev.stator.model.global.link.DataHistory;
 import dev.stator.model.global.link.Link;
 import dev.stator.model.global.link.Member;
@@ -16,6 +17,7 @@ import dev.stator.model.global.link.Watermarks;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.load.LoadTarget;
 import dev.stator.model.recovery.PartitionRecovery;
+import dev.stator.proto.log.ReplicaCommand;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,7 @@ class CopyBackTest {
           100,
           new KeyRange(Bytes.ofHex("ab"), null),
           null,
+          0,
           Map.of());
 
   private static ReplicationState state(Member self, Link... links) {
@@ -73,6 +76,28 @@ class CopyBackTest {
     assertFalse(copy.needsGeneration(refilling, state(OLD)));
     assertTrue(copy.needsGeneration(ClusterImage.EMPTY, state(OLD)));
     assertFalse(copy.needsGeneration(ClusterImage.EMPTY, state(NEW)));
+  }
+
+  @Test
+  void batchesForItsKeysNeedAFenceFromAfterTheLoss() {
+    assertTrue(LOST.isOutdated(batch(7, 2, "ab01")));
+    var copy = LOST.advance(state(OLD), Map.of()).advance(state(NEW, following(B)), Map.of());
+    assertTrue(copy.isOutdated(batch(7, 1, "ab01")));
+    assertFalse(copy.isOutdated(batch(7, 2, "ab01")));
+    assertFalse(copy.isOutdated(batch(7, 1, "aa")));
+    assertFalse(copy.isOutdated(batch(8, 1, "ab01")));
+  }
+
+  private static ReplicaCommand.Replicate batch(int tableId, long fence, String rowKey) {
+    var row = new ReplicaCommand.StampedRow(Bytes.ofHex(rowKey), new Stamp(1, "b"), null);
+    return new ReplicaCommand.Replicate(tableId, 1, fence, List.of(row));
+  }
+
+  @Test
+  void aRecordWithoutAFenceIsRead() {
+    String older = LOST.put().value().replace("\"fence\":0,", "");
+    assertFalse(older.contains("fence"));
+    assertEquals(List.of(LOST), CopyBack.all(ClusterProperties.EMPTY.with(LOST.property(), older)));
   }
 
   @Test

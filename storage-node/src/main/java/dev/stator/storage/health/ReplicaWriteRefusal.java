@@ -5,6 +5,7 @@ import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.ReplicaCommand;
 import dev.stator.proto.recovery.CopyBack;
 import dev.stator.replication.DiskNotice;
 import dev.stator.storage.serving.WriteRefusal;
@@ -68,6 +69,11 @@ public final class ReplicaWriteRefusal implements WriteRefusal {
 
   private @Nullable StorageReply copyBackRefusal(LogCommand.Body body) {
     for (var copy : copyBacks.get()) {
+      if (body instanceof ReplicaCommand.Replicate batch && copy.isOutdated(batch)) {
+        return new StorageReply.Overloaded(
+            "This region has lost items of table %s, and waits for a copy from the other regions."
+                .formatted(copy.table().name()));
+      }
       for (var write : body.writes()) {
         if (write.tableId() == copy.tableId() && copy.range().contains(write.rowKey())) {
           return new StorageReply.Overloaded(

@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.error.OverloadCause;
+import dev.stator.model.global.Stamp;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.load.LoadTarget;
 import dev.stator.model.table.StreamView;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.ReplicaCommand;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.replication.DiskNotice;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.serving.WriteRefusal.Kind;
@@ -61,6 +67,17 @@ class DiskGuardTest {
     var tables = Map.of(Commands.TABLE.tableId(), Commands.streamed(StreamView.KEYS_ONLY, 1));
     return new ReplicaWriteRefusal(
         disk::refusal, disk, () -> Map.of("n3", follower), tables::get, List::of);
+  }
+
+  @Test
+  void aRefilledRangeRefusesABatchFromBeforeTheLoss() {
+    var table = new LoadTarget("1", "a", "Orders", "uuid");
+    var copy = new CopyBack(table, 7, 1, 100, KeyRange.ALL, 5L, 20, Map.of());
+    var refusal =
+        new ReplicaWriteRefusal(disk::refusal, disk, Map::of, _ -> null, () -> List.of(copy));
+    var rows = List.of(new ReplicaCommand.StampedRow(Bytes.ofHex("ab"), new Stamp(1, "b"), null));
+    assertNotNull(refusal.replyToCommand(new ReplicaCommand.Replicate(7, 1, 20, rows)));
+    assertNull(refusal.replyToCommand(new ReplicaCommand.Replicate(7, 1, 21, rows)));
   }
 
   @Test

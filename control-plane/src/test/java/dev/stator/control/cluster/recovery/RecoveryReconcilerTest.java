@@ -79,7 +79,7 @@ class RecoveryReconcilerTest extends ControlPlaneFixture {
   @Test
   void aRangeThatWaitsForOtherRegionsIsNotMergedUntilItsTableIsGone() throws InterruptedException {
     var gone = new LoadTarget("1", "a", "Gone", "uuid");
-    var copy = new CopyBack(gone, 7, 2, 1, partition(2).range(), null, Map.of());
+    var copy = new CopyBack(gone, 7, 2, 1, partition(2).range(), null, 0, Map.of());
     var _ = control.commit(new MetadataCommand.ChangeProperties(List.of(copy.put())));
     var merge = new SubmitJob(new JobSpec.Merge(1, 2), "");
     assertInstanceOf(MetadataResult.Refused.class, control.commit(merge));

@@ -80,9 +80,10 @@ final class LinkCoordinator implements LinkTask.Work {
       return store(state, adopted);
     }
     var table = replica.table();
-    parts.states().advanceCopyBacks(key, table, peers);
     var feeds = readFeeds(state);
     limits.applyFenceAndMinimumStamp(table.schema(), state);
+    // A copy-back keeps outdated batches from a refilled partition until the fence has reached it.
+    parts.states().advanceCopyBacks(key, table, peers);
     var next = updateConsumers(table, state, feeds);
     if (next.equals(state)) {
       next = MembershipRules.join(updateCopies(table.schema(), state), peers);
