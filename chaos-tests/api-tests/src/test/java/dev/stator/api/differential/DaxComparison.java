@@ -148,6 +148,9 @@ public final class DaxComparison {
       http.call(step.operation(), forDax(step.json())); // Clients reject ARNs in some requests.
       return null;
     }
+    if (namesATableInTwoWays(step) && actual.message().contains("one table in two ways")) {
+      return null; // A documented difference.
+    }
     var expectedText = describe(step, expected);
     var actualText = describe(step, actual).replace(daxPrefix, httpPrefix);
     if (expectedText.equals(actualText)) {
@@ -159,6 +162,12 @@ public final class DaxComparison {
       }
     }
     return raw.json().get("LastEvaluatedKey");
+  }
+
+  private static boolean namesATableInTwoWays(Step step) {
+    return step.operation().equals("BatchGetItem")
+        && step.request().get("RequestItems") instanceof Map<?, ?> tables
+        && tables.keySet().stream().anyMatch(name -> tables.containsKey(Step.ARN + name));
   }
 
   private String forDax(String json) {

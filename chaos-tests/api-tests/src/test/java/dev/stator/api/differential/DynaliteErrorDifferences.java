@@ -73,13 +73,16 @@ final class DynaliteErrorDifferences {
               .request("'[SB]':''"),
           unchecked("an index's throughput", "ProvisionedThroughput is not specified for index")
               .in("CreateTable"),
+          unchecked("for unused attribute definitions", "Some AttributeDefinitions are not used")
+              .in("CreateTable")
+              .request("SecondaryIndexes'"),
           unchecked("the enum of an index's KeyType", "SecondaryIndexes.*keyType' f" + CONSTRAINT)
               .in("CreateTable"),
           unchecked(
                   "that the fallback of if_not_exists exists",
                   "attribute that does not exist in the item")
               .request("if_not_exists\\([^,]*, [^:]"),
-          unchecked("the operands in Expected", "Supplied AttributeValue")
+          unchecked("the operands in Expected", "Supplied AttributeValue|set +may not be empty")
               .request("'Expected'.*'AttributeValueList'"),
           unchecked("Action", "member.action' f" + CONSTRAINT).in("UpdateItem"),
           unchecked("for a start key at the end of the range", "does not match the range key")
@@ -126,7 +129,9 @@ final class DynaliteErrorDifferences {
           because("dynalite parses an update before its condition")
               .messages("Invalid ConditionExpression", "Invalid UpdateExpression"),
           because("dynalite compares the types of legacy operands before it validates them")
-              .messages("Supplied AttributeValue", "must be of same type"),
+              .messages("Supplied AttributeValue|IN is not valid for", "must be of same type"),
+          because("dynalite checks Select before it parses expressions")
+              .messages("Invalid \\w+Expression: ", "'select' f" + CONSTRAINT),
           because("dynalite parses a read's expressions in another order")
               .messages("Invalid (Filter|Projection)Expression", "Invalid KeyConditionExpression"),
           because("dynalite checks a key condition's attributes before its operators")
