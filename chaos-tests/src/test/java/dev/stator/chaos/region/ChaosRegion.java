@@ -8,6 +8,7 @@ import dev.stator.client.support.region.RegionClient;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.cluster.TestAdmin;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
 import java.net.URI;
@@ -84,7 +85,8 @@ final class ChaosRegion implements AutoCloseable {
 
   /** The caller closes the result. */
   AdminClient admin() {
-    return new AdminClient(List.of(new RouterRegistry(registry).list().getFirst().controlPlane()));
+    return TestAdmin.connect(
+        List.of(new RouterRegistry(registry).list().getFirst().controlPlane()));
   }
 
   /** Returns the sum of a metric's series since the region was last started, or NaN. */

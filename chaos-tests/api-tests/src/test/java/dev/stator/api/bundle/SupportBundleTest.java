@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.admin.AdminClient;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerRole;
@@ -17,6 +16,7 @@ import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.VaultServer;
+import dev.stator.testing.cluster.TestAdmin;
 import dev.stator.testing.cluster.TestClient;
 import dev.stator.testing.cluster.TestCluster;
 import java.io.IOException;
@@ -47,7 +47,7 @@ class SupportBundleTest {
         var local = startLocal(workload);
         var http = HttpClient.newHttpClient()) {
       String controlPlane = controlPlaneOf(http, local.endpoint());
-      try (var admin = new AdminClient(List.of(controlPlane))) {
+      try (var admin = TestAdmin.connect(List.of(controlPlane))) {
         var client =
             TestClient.ofLocal(HostPort.parse("" + local.endpoint()), admin, controlPlane, null);
         workload.run(client);

@@ -18,6 +18,7 @@ import dev.stator.testing.LocalStator;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.Tier;
+import dev.stator.testing.cluster.TestAdmin;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ class BalancerProcessTest {
       var api = new RawClient(stator.endpoint());
       var controlPlane =
           new ClusterLocator().controlPlaneOf(HostPort.parseAll(router), "--endpoint");
-      try (var admin = new AdminClient(List.of(controlPlane.split(",")))) {
+      try (var admin = TestAdmin.connect(List.of(controlPlane.split(",")))) {
         createTable(api);
         int partitions = admin.image().partitions().size();
         var balancer = new BalancerAdmin(admin);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.heat.HeatReader;
 import dev.stator.admin.heat.NamedKey;
@@ -16,6 +15,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.cluster.TestAdmin;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class HeatReaderTest {
       Await.until("the table accepts a write", () -> api.call("PutItem", PUT).status() == 200);
       var controlPlane =
           new ClusterLocator().controlPlaneOf(HostPort.parseAll(router), "--endpoint");
-      try (var admin = new AdminClient(List.of(controlPlane.split(",")))) {
+      try (var admin = TestAdmin.connect(List.of(controlPlane.split(",")))) {
         Await.until("the map has the table", () -> !admin.image().tables().isEmpty());
         var table = admin.image().tables().values().iterator().next();
         var reader = new HeatReader(admin);

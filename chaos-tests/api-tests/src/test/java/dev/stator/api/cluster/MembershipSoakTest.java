@@ -10,6 +10,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.cluster.TestAdmin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class MembershipSoakTest {
     addresses.put("router", "127.0.0.1:" + TestPorts.reserve());
     define("router", List.of("router", "--port=" + port("router"), firstMember()));
     start("router").awaitOutput("metrics http");
-    try (var admin = new AdminClient(List.of(address("c1")));
+    try (var admin = TestAdmin.connect(List.of(address("c1")));
         var writer = awaitWriter(admin)) {
       for (String id : List.of("c2", "c3")) {
         startServer(

@@ -1,6 +1,5 @@
 package dev.stator.api.clusterbackup;
 
-import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.api.authorization.Caller;
 import dev.stator.client.HostPort;
@@ -20,6 +19,7 @@ import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.cluster.TestAdmin;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
 import java.net.URI;
@@ -72,7 +72,7 @@ record Site(
     }
     String controlPlane = "127.0.0.1:" + member.getProperty("service-port");
     var admin =
-        new AdminClient(
+        TestAdmin.connect(
             List.of(controlPlane), keys == null ? Security.NONE : keys.open(ProcessRole.ADMIN));
     var destroyed = new AtomicBoolean();
     var site =

@@ -8,6 +8,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.TestServers;
+import dev.stator.testing.cluster.TestAdmin;
 import dev.stator.testing.cluster.Timeouts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ final class MixedCluster implements AutoCloseable {
     for (String name : ROUTERS) {
       define(name, "router --port %d %s".formatted(reserve(name), controlPlaneFlag()));
     }
-    this.admin = new AdminClient(controlPlane.stream().map(this::address).toList());
+    this.admin = TestAdmin.connect(controlPlane.stream().map(this::address).toList());
   }
 
   /** Adds the settings of a storage node, without starting it. */

@@ -8,6 +8,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.heat.KeyPositions;
 import dev.stator.testing.Await;
+import dev.stator.testing.cluster.TestAdmin;
 import java.net.URI;
 import java.util.List;
 
@@ -18,7 +19,7 @@ public final class Splits implements AutoCloseable {
   public Splits(URI router) {
     var controlPlane =
         new ClusterLocator().controlPlaneOf(HostPort.parseAll(router.getAuthority()), "--endpoint");
-    admin = new AdminClient(List.of(controlPlane.split(",")));
+    admin = TestAdmin.connect(List.of(controlPlane.split(",")));
   }
 
   public AdminClient admin() {

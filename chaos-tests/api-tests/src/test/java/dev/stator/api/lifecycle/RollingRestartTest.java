@@ -3,7 +3,6 @@ package dev.stator.api.lifecycle;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.admin.AdminClient;
 import dev.stator.api.harness.CheckedLoad;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.runtime.lifecycle.Closing;
@@ -11,6 +10,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.cluster.TestAdmin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +59,7 @@ class RollingRestartTest {
 
   /** A new cluster is ready before it has created all its first partitions. */
   private void awaitActivePartitions() {
-    try (var admin = new AdminClient(controlPlane)) {
+    try (var admin = TestAdmin.connect(controlPlane)) {
       Await.until(
           "all partitions are active",
           () -> admin.image().partitions().values().stream().allMatch(PartitionRecord::active));

@@ -15,6 +15,7 @@ import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.TestServers;
+import dev.stator.testing.cluster.TestAdmin;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
 import java.net.URI;
@@ -82,7 +83,7 @@ class ManyReplicasTest {
             "--election-timeout-ms=" + electionTimeoutMillis,
             "--metrics-port=0"));
     servers.get("A").awaitOutput("storage node in AZ");
-    admin = new AdminClient(List.of(controlPlane));
+    admin = TestAdmin.connect(List.of(controlPlane));
     dynamo = TestClient.sdk(URI.create("http://127.0.0.1:" + apiPort)).build();
   }
 
