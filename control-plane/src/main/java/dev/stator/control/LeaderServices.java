@@ -176,7 +176,7 @@ final class LeaderServices {
 
   private @Nullable ReconcileContext reconcileContext() throws InterruptedException {
     long term = leadership.confirm();
-    long tokenTerm = RestorePoint.of(member.image()).termBase() + term;
+    long tokenTerm = RestorePoint.of(member.image()).fencingTerm(term);
     return term < 0
         ? null
         : new TermContext(

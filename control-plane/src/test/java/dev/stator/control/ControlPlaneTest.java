@@ -91,6 +91,7 @@ class ControlPlaneTest {
           watch.await(image -> image.table(ACCOUNT, REGION, "T1") == null, Await.TIMEOUT);
           for (var node : List.of(n1, n2, n3)) {
             node.heartbeat(client);
+            assertTrue(node.tokenTerm > 0 && node.announcedTerm >= node.tokenTerm);
           }
           assertEquals(3, client.members().reports().size());
           assertEquals(List.of(), nodes.broken());

@@ -39,6 +39,12 @@ final class FakeStorageNode extends NodeServiceGrpc.NodeServiceImplBase implemen
   private final GrpcServer server;
   private volatile NodeRecord self = new NodeRecord("", "", "", "", "", "", "", null, false);
 
+  /** The term of the last order to create a replica. */
+  volatile long tokenTerm;
+
+  /** The term in the last reply to a heartbeat. */
+  volatile long announcedTerm;
+
   FakeStorageNode(FakeNodes nodes, String az) throws IOException {
     this.nodes = nodes;
     this.az = az;
@@ -72,6 +78,7 @@ final class FakeStorageNode extends NodeServiceGrpc.NodeServiceImplBase implemen
       answer(observer, new OrderResult.Refused("The order is for another node"));
       return;
     }
+    tokenTerm = request.getToken().getTerm();
     answer(
         observer,
         nodes.createReplica(
@@ -172,7 +179,7 @@ final class FakeStorageNode extends NodeServiceGrpc.NodeServiceImplBase implemen
         "a heartbeat is answered",
         () -> {
           try {
-            client.heartbeat(report());
+            announcedTerm = client.heartbeat(report()).fencingTerm();
             return true;
           } catch (ControlPlaneUnavailableException timedOut) {
             return false;

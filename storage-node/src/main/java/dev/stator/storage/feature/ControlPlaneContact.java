@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Grants leases to tasks that must not write after the control plane has given them to another
- * node. A lease lasts while the control plane keeps accepting this node's heartbeats, and is never
- * renewed after a gap. Thread-safe.
+ * What this node knows from the replies to its heartbeats. Thread-safe.
+ *
+ * <p>It grants leases to tasks that must not write after the control plane has given them to
+ * another node. A lease lasts while the control plane keeps accepting this node's heartbeats, and
+ * is never renewed after a gap.
  */
 public final class ControlPlaneContact {
   /** Shorter than the silence after which the control plane abandons a task. */
@@ -16,6 +18,7 @@ public final class ControlPlaneContact {
   private final LongSupplier nanoTime;
   private long lastSentNanos;
   private long gaps;
+  private volatile long fencingTerm;
 
   /** The right of one task to write. */
   public interface Lease {
@@ -38,6 +41,25 @@ public final class ControlPlaneContact {
       gaps++;
     }
     lastSentNanos = sentNanos;
+  }
+
+  /**
+   * The latest reply counts, not the highest term: a metadata restore starts above the stored
+   * tokens only.
+   *
+   * @param term 0 if the reply has none
+   */
+  public void learnFencingTerm(long term) {
+    if (term != 0) {
+      fencingTerm = term;
+    }
+  }
+
+  /**
+   * Returns the term in the fencing tokens of the control plane's leader, or 0 if it is unknown.
+   */
+  public long fencingTerm() {
+    return fencingTerm;
   }
 
   public synchronized Lease lease() {

@@ -121,12 +121,13 @@ final class ControlPlaneLink implements AutoCloseable {
   private Duration sendHeartbeat(Supplier<NodeReport> report, LongConsumer clockOffset) {
     try {
       long sentNanos = System.nanoTime();
-      long offsetMillis = client.heartbeat(report.get());
+      var result = client.heartbeat(report.get());
+      contact.learnFencingTerm(result.fencingTerm());
       contact.accepted(sentNanos);
       leaderKnownUntilNanos = System.nanoTime() + LEADER_KNOWN_FOR.toNanos();
       // A slow round trip says nothing about the clock, because the report may have been delayed.
       if (System.nanoTime() - sentNanos < CLOCK_SAMPLE_ROUND_TRIP_NANOS_MAX) {
-        clockOffset.accept(offsetMillis);
+        clockOffset.accept(result.clockOffsetMillis());
       }
     } catch (ControlPlaneUnavailableException e) {
       LOG.debug("no heartbeat: {}", e.getMessage());

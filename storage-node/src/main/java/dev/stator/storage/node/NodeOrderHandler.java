@@ -54,6 +54,7 @@ final class NodeOrderHandler implements NodeOrders {
   NodeOrderHandler(
       NodeIdentity node,
       Replicas replicas,
+      OrderTokens tokens,
       RatisReplication replication,
       StoreResources resources,
       ReplicaReports reports,
@@ -64,8 +65,8 @@ final class NodeOrderHandler implements NodeOrders {
     this.node = node;
     this.replicas = replicas;
     this.replication = replication;
-    this.lifecycle = new ReplicaLifecycle(node, replicas, resources, failpoints);
-    this.tokens = new OrderTokens(node.nodeId(), replicas);
+    this.lifecycle = new ReplicaLifecycle(node, replicas, tokens, resources, failpoints);
+    this.tokens = tokens;
     this.reports = reports;
     this.leaders = leaders;
     this.seeder = seeder;

@@ -41,10 +41,14 @@ final class ReplicaLifecycle {
   private final Failpoints failpoints;
 
   ReplicaLifecycle(
-      NodeIdentity node, Replicas replicas, StoreResources resources, Failpoints failpoints) {
+      NodeIdentity node,
+      Replicas replicas,
+      OrderTokens tokens,
+      StoreResources resources,
+      Failpoints failpoints) {
     this.node = node;
     this.replicas = replicas;
-    this.tokens = new OrderTokens(node.nodeId(), replicas);
+    this.tokens = tokens;
     this.resources = resources;
     this.failpoints = failpoints;
   }

@@ -42,6 +42,7 @@ import dev.stator.storage.planted.PlantedBugs;
 import dev.stator.storage.recovery.LostKeys;
 import dev.stator.storage.recovery.SurvivorPromoter;
 import dev.stator.storage.replica.Catalog;
+import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.replica.PartialSnapshotSweeper;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.scrub.DisputeResolver;
@@ -195,8 +196,10 @@ final class ServingNode implements AutoCloseable {
             clock,
             config.plantedBugs(),
             config.limits().stores().replicasMax());
+    var tokens = new OrderTokens(identity.nodeId(), replicas, contact::fencingTerm);
     this.recovery =
-        new SurvivorPromoter(identity, replicas, resources, replication.recovery(), lostKeys);
+        new SurvivorPromoter(
+            identity, replicas, tokens, resources, replication.recovery(), lostKeys);
     var heat = new HeatService(identity.nodeId(), replicas, folder.root(), heatReports);
     var context =
         new NodeContext(
@@ -233,6 +236,7 @@ final class ServingNode implements AutoCloseable {
         new NodeOrderHandler(
             identity,
             replicas,
+            tokens,
             replication,
             resources,
             reports,

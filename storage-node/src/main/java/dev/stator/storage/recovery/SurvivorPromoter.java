@@ -2,6 +2,7 @@ package dev.stator.storage.recovery;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.encryption.KeyUnavailableException;
+import dev.stator.model.global.link.ReplicationState;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.PartitionRecovery;
@@ -9,8 +10,10 @@ import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.ReplicaState.Condition;
 import dev.stator.model.recovery.UnfinishedTransaction;
 import dev.stator.model.version.UnsupportedVersionException;
+import dev.stator.proto.global.LinkCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.RepairIndex;
@@ -30,6 +33,7 @@ import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.store.StoreResources;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -57,6 +61,7 @@ public final class SurvivorPromoter {
   public SurvivorPromoter(
       NodeIdentity node,
       Replicas replicas,
+      OrderTokens tokens,
       StoreResources resources,
       GroupRecovery groups,
       LostKeys lostKeys) {
@@ -65,7 +70,7 @@ public final class SurvivorPromoter {
     this.nodeId = node.nodeId();
     this.replicas = replicas;
     this.groups = groups;
-    this.tokens = new OrderTokens(nodeId, replicas);
+    this.tokens = tokens;
     this.fence = new ReplicaFence(node, replicas, groups);
   }
 
@@ -253,7 +258,7 @@ public final class SurvivorPromoter {
           Replicas.peer(self),
           term,
           replica.state(),
-          commands(recovery));
+          commands(recovery, replicas.map()));
       if (replica.state().encrypts() && !flushReplay(replica.state(), term)) {
         return new OrderResult.Working(nodeId + " is applying its log.");
       }
@@ -290,19 +295,37 @@ public final class SurvivorPromoter {
   }
 
   /** The gap grows with each recovery, because a survivor may have missed the previous one. */
-  private static List<byte[]> commands(PartitionRecovery recovery) {
+  private static List<byte[]> commands(PartitionRecovery recovery, ClusterImage map) {
     var skip =
         new LogCommand.SkipSequenceNumbers(
             recovery.term() / PartitionRecovery.TERM_GAP * LOST_ENTRIES_MAX);
+    var commands = new ArrayList<LogCommand.Body>();
     if (recovery.refilling()) {
+      commands.add(new LogCommand.RaiseSemanticsVersion(PartitionRecovery.REFILL_SINCE_VERSION));
       // RollShards switches to time-based shard IDs, which cannot repeat those of the lost shards.
-      return List.of(
-          encode(new LogCommand.RaiseSemanticsVersion(PartitionRecovery.REFILL_SINCE_VERSION)),
-          encode(new LogCommand.RollShards(List.of())),
-          encode(skip));
+      commands.add(new LogCommand.RollShards(List.of()));
+    } else {
+      commands.add(new LogCommand.RaiseSemanticsVersion(skip.minSemanticsVersion()));
     }
-    return List.of(
-        encode(new LogCommand.RaiseSemanticsVersion(skip.minSemanticsVersion())), encode(skip));
+    commands.add(skip);
+    long published = highestWatermark(map);
+    if (published > 0) {
+      // Without a consumer, this only raises the partition's clock.
+      commands.add(new FeedCommand.CloseTime(0, "", published + 1));
+    }
+    return commands.stream().map(SurvivorPromoter::encode).toList();
+  }
+
+  /**
+   * Other regions may discard changes up to this version as duplicates. A survivor that has missed
+   * entries and has a slow clock would otherwise assign such versions again.
+   */
+  private static long highestWatermark(ClusterImage map) {
+    return map.propertySet().withPrefix(ReplicationState.PROPERTY_PREFIX).values().stream()
+        .map(text -> LinkCodec.fromText(text).watermarks())
+        .mapToLong(marks -> Math.max(marks.delivered(), marks.floor()))
+        .max()
+        .orElse(0);
   }
 
   private static byte[] encode(LogCommand.Body body) {

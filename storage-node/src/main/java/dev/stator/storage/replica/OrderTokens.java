@@ -3,17 +3,21 @@ package dev.stator.storage.replica;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the fencing tokens of the control plane's orders with the highest one that the catalog
- * has for their partition. Thread-safe.
+ * has for their partition, and with the term of the control plane's leader. The term also stops a
+ * late order on a node to which the new leader has sent none. Thread-safe.
  */
 public final class OrderTokens {
   private final String nodeId;
   private final Replicas replicas;
+  private final LongSupplier leaderTerm;
 
-  public OrderTokens(String nodeId, Replicas replicas) {
+  public OrderTokens(String nodeId, Replicas replicas, LongSupplier leaderTerm) {
+    this.leaderTerm = leaderTerm;
     this.nodeId = nodeId;
     this.replicas = replicas;
   }
@@ -22,6 +26,9 @@ public final class OrderTokens {
   public @Nullable OrderResult check(FencingToken token, long partitionId) {
     if (!token.nodeId().isEmpty() && !token.nodeId().equals(nodeId)) {
       return new OrderResult.Refused("The order is for " + token.nodeId() + ", this is " + nodeId);
+    }
+    if (token.term() < leaderTerm.getAsLong()) {
+      return new OrderResult.Refused("The order is from a former leader of the control plane");
     }
     var entry = replicas.catalog().get(partitionId);
     if (entry != null

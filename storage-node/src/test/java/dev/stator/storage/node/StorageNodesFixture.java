@@ -139,6 +139,11 @@ abstract class StorageNodesFixture {
     played.rejectsHeartbeats = true;
   }
 
+  /** The replies to heartbeats now name this term. */
+  void announceFencingTerm(long term) {
+    played.fencingTerm = term;
+  }
+
   void stopNode(String id) {
     java.util.Objects.requireNonNull(nodes.remove(id)).close();
   }
@@ -397,6 +402,7 @@ abstract class StorageNodesFixture {
       extends ControlPlaneServiceGrpc.ControlPlaneServiceImplBase {
     private final List<StreamObserver<MapUpdate>> watchers = new ArrayList<>();
     private volatile boolean rejectsHeartbeats;
+    private volatile long fencingTerm;
     private ClusterImage image = ClusterImage.EMPTY;
 
     synchronized void publish(ClusterImage next) {
@@ -424,7 +430,7 @@ abstract class StorageNodesFixture {
         reply.onError(Status.UNAVAILABLE.asException());
         return;
       }
-      reply.onNext(HeartbeatReply.getDefaultInstance());
+      reply.onNext(HeartbeatReply.newBuilder().setFencingTerm(fencingTerm).build());
       reply.onCompleted();
     }
 

@@ -14,6 +14,7 @@ import dev.stator.runtime.net.Hosts;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.store.Tamper;
 import dev.stator.storage.store.file.ReplicaFolder;
+import dev.stator.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +29,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests one partition on real nodes: orders, failures, and adding and removing replicas. */
 @NullMarked
 class StorageNodesTest extends StorageNodesFixture {
+  @Test
+  void aNodeRejectsALateVoterChangeAlthoughTheNewLeaderHasSentItNoOrder() {
+    createPartition();
+    var deposed = new OrderResult.Refused("The order is from a former leader of the control plane");
+    announceFencingTerm(2);
+    for (String id : nodes.keySet()) {
+      Await.until(
+          id + " rejects the order",
+          () -> client(id).changeVoters(token(id), 1, peers()).equals(deposed));
+      assertEquals(deposed, client(id).changeVoters(token(id), 1, peers().subList(0, 2)));
+      assertEquals(deposed, client(id).removeReplica(token(id), 1));
+    }
+    Await.until(
+        "the new leader's order is accepted",
+        () -> {
+          String id = leader();
+          return client(id).changeVoters(new FencingToken(2, 1, id), 1, peers())
+              instanceof OrderResult.Done;
+        });
+  }
+
   @Test
   void writesSurviveLeadersAndRestartsAndANewReplicaCatchesUp() throws Exception {
     createPartition();

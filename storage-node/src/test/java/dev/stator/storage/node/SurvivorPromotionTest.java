@@ -3,19 +3,30 @@ package dev.stator.storage.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.global.link.DataHistory;
+import dev.stator.model.global.link.MembershipRules;
+import dev.stator.model.global.link.ReplicationState;
+import dev.stator.model.global.link.Watermarks;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.ReplicaState;
+import dev.stator.proto.global.LinkCodec;
 import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.wire.PromoteSurvivorRequest;
 import dev.stator.proto.wire.ReplicaRecoveryServiceGrpc;
 import dev.stator.storage.fixture.Commands;
+import dev.stator.storage.partition.HybridClock;
 import dev.stator.testing.Await;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +97,46 @@ class SurvivorPromotionTest extends StorageNodesFixture {
         "the survivor is promoted",
         () -> NodeCodec.decode(service.promoteSurvivor(order)) instanceof OrderResult.Done);
     assertEquals("na", leader());
+  }
+
+  @Test
+  void aSurvivorWithASlowClockAssignsNoVersionThatOtherRegionsWouldDiscard() {
+    createPartition();
+    publish(partition());
+    propose(new LogCommand.RaiseSemanticsVersion(2));
+    propose(new LogCommand.SetTable(Commands.TABLE));
+    var register =
+        CommandCodec.encode(
+            LogCommand.of(new FeedCommand.AddConsumer(Commands.TABLE.tableId(), "peer", false)));
+    long before = versionOf(register);
+    long delivered =
+        HybridClock.next(0, HybridClock.physicalMillis(before) + Duration.ofHours(1).toMillis());
+    var state =
+        MembershipRules.initial("a", 1, new DataHistory(0, 0), 1)
+            .with(new Watermarks(delivered, 0, 0));
+    var recovery =
+        new PartitionRecovery(
+            1, Phase.PROMOTING, PartitionRecovery.TERM_GAP, "na", 3, List.of("nb", "nc"));
+    publish(
+        ClusterProperties.EMPTY
+            .with(PartitionRecovery.key(1), recovery.encode())
+            .with(ReplicationState.PROPERTY_PREFIX + "orders", LinkCodec.toText(state)),
+        partition().withReplicas(List.of("na")));
+    Await.until(
+        "the survivor is promoted",
+        () ->
+            recoveryClient("na").promoteSurvivor(token("na"), 1, recovery.term())
+                instanceof OrderResult.Done);
+    publish(recovery.withPhase(Phase.REPLICATING));
+
+    assertTrue(versionOf(register) > delivered);
+  }
+
+  private long versionOf(Bytes command) {
+    return await(() -> {
+      var result = client(leader()).proposeForVersion(1, command);
+      return result.order() instanceof OrderResult.Done ? result.version() : null;
+    });
   }
 
   private void publish(PartitionRecovery recovery) {

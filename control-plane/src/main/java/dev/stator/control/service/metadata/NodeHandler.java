@@ -7,6 +7,7 @@ import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.service.Leadership;
 import dev.stator.control.service.Responder;
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.RegistrationCodec;
@@ -63,7 +64,12 @@ final class NodeHandler {
       throw Responder.refused("There is no node " + request.getNodeId() + " in this cluster.");
     }
     long offset = reports.reported(NodeCodec.decode(request));
-    return HeartbeatReply.newBuilder().setClockOffsetMillis(offset).build();
+    var reply = HeartbeatReply.newBuilder().setClockOffsetMillis(offset);
+    var status = leadership.status();
+    if (status.serving()) {
+      reply.setFencingTerm(RestorePoint.of(history.latest()).fencingTerm(status.term()));
+    }
+    return reply.build();
   }
 
   /** Every member answers, but only the leader has the nodes' latest reports. */

@@ -37,6 +37,11 @@ public record RestorePoint(
     return new RestorePoint(values[0], values[1], values[2], values[3], values[4], values[5]);
   }
 
+  /** Returns the term in the fencing tokens of the control plane's leader of a Raft term. */
+  public long fencingTerm(long raftTerm) {
+    return termBase + raftTerm;
+  }
+
   /** Returns the stored form. */
   public String format() {
     return Stream.of(generation, termBase, nextNode, nextPartition, nextJob, nextTrigger)

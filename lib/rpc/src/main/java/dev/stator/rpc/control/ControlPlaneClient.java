@@ -98,13 +98,17 @@ public final class ControlPlaneClient implements AutoCloseable {
   }
 
   /**
-   * Reports to the leader; returns how many milliseconds this node's clock is ahead of the median
-   * of all nodes.
+   * @param clockOffsetMillis how far the node's clock is ahead of the median of all nodes
+   * @param fencingTerm the term in the leader's fencing tokens, or 0 if it is unknown
    */
-  public long heartbeat(NodeReport report) {
+  public record HeartbeatResult(long clockOffsetMillis, long fencingTerm) {}
+
+  /** Sends a node's report to the leader. */
+  public HeartbeatResult heartbeat(NodeReport report) {
     var request = NodeCodec.encode(report).toBuilder();
     long startNanos = System.nanoTime();
-    return leader(
+    var reply =
+        leader(
             HEARTBEAT_TIMEOUT,
             stub -> {
               // A retry with the first attempt's time would skew the median, and nodes with correct
@@ -112,8 +116,8 @@ public final class ControlPlaneClient implements AutoCloseable {
               long elapsedMillis = (System.nanoTime() - startNanos) / 1_000_000;
               return stub.heartbeat(
                   request.setPhysicalMillis(report.physicalMillis() + elapsedMillis).build());
-            })
-        .getClockOffsetMillis();
+            });
+    return new HeartbeatResult(reply.getClockOffsetMillis(), reply.getFencingTerm());
   }
 
   /**
