@@ -2,9 +2,10 @@ package dev.stator.proto.node;
 
 /**
  * Identifies delayed orders from a deposed control plane leader. A node keeps the highest token per
- * partition and refuses lower ones.
+ * partition and refuses lower ones, and those below the term in the last reply to a heartbeat.
  *
- * @param term Raft term of the control plane's leader
+ * @param term the Raft term of the control plane's leader, plus the base of the last metadata
+ *     restore
  * @param step rises with every order of that leader in that term
  * @param nodeId the node that the order is for; another node, at the same address after a wiped
  *     disk, refuses it

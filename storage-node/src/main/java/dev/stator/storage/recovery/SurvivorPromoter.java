@@ -1,14 +1,17 @@
 package dev.stator.storage.recovery;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.global.link.ReplicationState;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.Keyspace;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.ReplicaState.Condition;
 import dev.stator.model.recovery.UnfinishedTransaction;
+import dev.stator.model.table.TableSchema;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.proto.global.LinkCodec;
 import dev.stator.proto.item.StorageCall;
@@ -308,7 +311,7 @@ public final class SurvivorPromoter {
       commands.add(new LogCommand.RaiseSemanticsVersion(skip.minSemanticsVersion()));
     }
     commands.add(skip);
-    long published = highestWatermark(map);
+    long published = highestWatermark(map, recovery.partitionId());
     if (published > 0) {
       // Without a consumer, this only raises the partition's clock.
       commands.add(new FeedCommand.CloseTime(0, "", published + 1));
@@ -320,9 +323,22 @@ public final class SurvivorPromoter {
    * Other regions may discard changes up to this version as duplicates. A survivor that has missed
    * entries and has a slow clock would otherwise assign such versions again.
    */
-  private static long highestWatermark(ClusterImage map) {
-    return map.propertySet().withPrefix(ReplicationState.PROPERTY_PREFIX).values().stream()
-        .map(text -> LinkCodec.fromText(text).watermarks())
+  private static long highestWatermark(ClusterImage map, long partitionId) {
+    var partition = map.partition(partitionId);
+    if (partition == null) {
+      return 0;
+    }
+    // The clocks of other tables' partitions may be far ahead.
+    var tableIds =
+        map.tables().values().stream()
+            .map(TableRecord::schema)
+            .filter(
+                table -> Keyspace.tableRanges(table).stream().anyMatch(partition.range()::overlaps))
+            .map(TableSchema::tableId)
+            .collect(Collectors.toSet());
+    return map.propertySet().withPrefix(ReplicationState.PROPERTY_PREFIX).entrySet().stream()
+        .filter(property -> tableIds.contains(ReplicationState.tableIdOf(property.getKey())))
+        .map(property -> LinkCodec.fromText(property.getValue()).watermarks())
         .mapToLong(marks -> Math.max(marks.delivered(), marks.floor()))
         .max()
         .orElse(0);

@@ -10,6 +10,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.heat.HeatReport;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.cluster.ImageChunks;
@@ -165,6 +166,13 @@ abstract class StorageNodesFixture {
   }
 
   void publish(ClusterProperties properties, PartitionRecord... partitions) {
+    publish(properties, Map.of(), partitions);
+  }
+
+  void publish(
+      ClusterProperties properties,
+      Map<String, TableRecord> tables,
+      PartitionRecord... partitions) {
     var records = new HashMap<String, NodeRecord>();
     nodes.forEach((id, node) ->
         records.put(
@@ -176,7 +184,7 @@ abstract class StorageNodesFixture {
       byStart.put(partition.start(), partition);
     }
     played.publish(
-        new ClusterImage("test", steps.incrementAndGet(), records, byStart, Map.of())
+        new ClusterImage("test", steps.incrementAndGet(), records, byStart, tables)
             .withProperties(properties));
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.global.link.DataHistory;
 import dev.stator.model.global.link.MembershipRules;
 import dev.stator.model.global.link.ReplicationState;
@@ -14,6 +15,7 @@ import dev.stator.model.global.link.Watermarks;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.ReplicaState;
+import dev.stator.proto.cluster.ClusterCodec;
 import dev.stator.proto.global.LinkCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.log.CommandCodec;
@@ -28,6 +30,8 @@ import dev.stator.storage.partition.HybridClock;
 import dev.stator.testing.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class SurvivorPromotionTest extends StorageNodesFixture {
@@ -108,9 +112,12 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     var register =
         CommandCodec.encode(
             LogCommand.of(new FeedCommand.AddConsumer(Commands.TABLE.tableId(), "peer", false)));
-    long before = versionOf(register);
+    long before = versionOf(register, this::leader);
     long delivered =
         HybridClock.next(0, HybridClock.physicalMillis(before) + Duration.ofHours(1).toMillis());
+    long ofAnotherTable = delivered + (delivered - before);
+    var table =
+        new TableRecord("a", "r", Commands.TABLE, TableRecord.Status.ACTIVE, 0, "uuid", "{}");
     var state =
         MembershipRules.initial("a", 1, new DataHistory(0, 0), 1)
             .with(new Watermarks(delivered, 0, 0));
@@ -120,7 +127,11 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     publish(
         ClusterProperties.EMPTY
             .with(PartitionRecovery.key(1), recovery.encode())
-            .with(ReplicationState.PROPERTY_PREFIX + "orders", LinkCodec.toText(state)),
+            .with(stateKey(Commands.TABLE.tableId()), LinkCodec.toText(state))
+            .with(
+                stateKey(Commands.TABLE.tableId() + 1),
+                LinkCodec.toText(state.with(new Watermarks(ofAnotherTable, 0, 0)))),
+        Map.of(ClusterCodec.tableKey(table), table),
         partition().withReplicas(List.of("na")));
     Await.until(
         "the survivor is promoted",
@@ -129,12 +140,18 @@ class SurvivorPromotionTest extends StorageNodesFixture {
                 instanceof OrderResult.Done);
     publish(recovery.withPhase(Phase.REPLICATING));
 
-    assertTrue(versionOf(register) > delivered);
+    long after = versionOf(register, () -> "na");
+    assertTrue(after > delivered);
+    assertTrue(after < ofAnotherTable);
   }
 
-  private long versionOf(Bytes command) {
+  private static String stateKey(int tableId) {
+    return ReplicationState.PROPERTY_PREFIX + "global/1/" + Integer.toUnsignedString(tableId);
+  }
+
+  private long versionOf(Bytes command, Supplier<String> node) {
     return await(() -> {
-      var result = client(leader()).proposeForVersion(1, command);
+      var result = client(node.get()).proposeForVersion(1, command);
       return result.order() instanceof OrderResult.Done ? result.version() : null;
     });
   }

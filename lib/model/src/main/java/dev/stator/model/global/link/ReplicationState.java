@@ -39,6 +39,11 @@ public record ReplicationState(
     retiredConsumers = List.copyOf(retiredConsumers);
   }
 
+  /** Returns the ID of the local table, which ends the key of a state's property. */
+  public static int tableIdOf(String propertyKey) {
+    return Integer.parseUnsignedInt(propertyKey.substring(propertyKey.lastIndexOf('/') + 1));
+  }
+
   /** Returns the members that this replica has adopted, including itself. */
   public Set<Member> membership() {
     return Stream.concat(Stream.of(self), links.stream().map(Link::peer))

@@ -83,7 +83,7 @@ final class LinkCoordinator implements LinkTask.Work {
     var feeds = readFeeds(state);
     limits.applyFenceAndMinimumStamp(table.schema(), state);
     // A copy-back keeps outdated batches from a refilled partition until the fence has reached it.
-    parts.states().advanceCopyBacks(key, table, peers);
+    parts.states().advanceCopyBacks(key, table, state.fence(), peers);
     var next = updateConsumers(table, state, feeds);
     if (next.equals(state)) {
       next = MembershipRules.join(updateCopies(table.schema(), state), peers);

@@ -15,7 +15,7 @@ record ReplicaKey(String globalId, long incarnation, int tableId) {
 
   static ReplicaKey ofProperty(String key) {
     var parts = key.substring(ReplicationState.PROPERTY_PREFIX.length()).split("/", -1);
-    return new ReplicaKey(parts[0], Long.parseLong(parts[1]), Integer.parseUnsignedInt(parts[2]));
+    return new ReplicaKey(parts[0], Long.parseLong(parts[1]), ReplicationState.tableIdOf(key));
   }
 
   String property() {

@@ -75,14 +75,20 @@ final class StateStore {
     });
   }
 
-  /** Stores the progress of a table's {@link CopyBack}s, and removes the complete ones. Blocks. */
-  void advanceCopyBacks(ReplicaKey key, TableRecord table, Map<String, ReplicationState> peers) {
+  /**
+   * Stores the progress of a table's {@link CopyBack}s, and removes the complete ones. Blocks.
+   *
+   * @param appliedFence has reached the partitions. Nothing changes if the stored fence is another
+   */
+  void advanceCopyBacks(
+      ReplicaKey key, TableRecord table, long appliedFence, Map<String, ReplicationState> peers) {
     var _ =
         properties.update(image -> {
           var state = read(image, key);
           var changes = new ArrayList<PropertyChange>();
           for (var copy : CopyBack.ofTable(image.propertySet(), table)) {
-            var next = state == null ? copy : copy.advance(state, peers);
+            var next =
+                state == null || state.fence() != appliedFence ? copy : copy.advance(state, peers);
             if (!copy.equals(next)) {
               String stored = image.properties().get(copy.property());
               changes.add(
