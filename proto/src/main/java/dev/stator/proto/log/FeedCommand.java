@@ -39,7 +39,19 @@ public sealed interface FeedCommand extends LogCommand.Body {
    *
    * @param clockMin the partition's clock is first raised to this
    */
-  record CloseTime(int tableId, String name, long clockMin) implements FeedCommand {}
+  record CloseTime(int tableId, String name, long clockMin) implements FeedCommand {
+    /** From this semantics version, a frozen partition applies a command without a consumer. */
+    private static final int WHILE_FROZEN_SINCE_VERSION = 3;
+
+    /** Returns a command without a consumer. */
+    public static CloseTime raisingClockTo(long clockMin) {
+      return new CloseTime(0, "", clockMin);
+    }
+
+    public boolean appliesWhileFrozen(int semanticsVersion) {
+      return name.isEmpty() && semanticsVersion >= WHILE_FROZEN_SINCE_VERSION;
+    }
+  }
 
   /**
    * Enforces the feed's limits. The leader reads the setting and the time.

@@ -311,10 +311,9 @@ public final class SurvivorPromoter {
       commands.add(new LogCommand.RaiseSemanticsVersion(skip.minSemanticsVersion()));
     }
     commands.add(skip);
-    long published = highestWatermark(map, recovery.partitionId());
-    if (published > 0) {
-      // Without a consumer, this only raises the partition's clock.
-      commands.add(new FeedCommand.CloseTime(0, "", published + 1));
+    long used = usedVersionMax(map, recovery.partitionId());
+    if (used > 0) {
+      commands.add(FeedCommand.CloseTime.raisingClockTo(used + 1));
     }
     return commands.stream().map(SurvivorPromoter::encode).toList();
   }
@@ -323,7 +322,7 @@ public final class SurvivorPromoter {
    * Other regions may discard changes up to this version as duplicates. A survivor that has missed
    * entries and has a slow clock would otherwise assign such versions again.
    */
-  private static long highestWatermark(ClusterImage map, long partitionId) {
+  private static long usedVersionMax(ClusterImage map, long partitionId) {
     var partition = map.partition(partitionId);
     if (partition == null) {
       return 0;
@@ -338,8 +337,7 @@ public final class SurvivorPromoter {
             .collect(Collectors.toSet());
     return map.propertySet().withPrefix(ReplicationState.PROPERTY_PREFIX).entrySet().stream()
         .filter(property -> tableIds.contains(ReplicationState.tableIdOf(property.getKey())))
-        .map(property -> LinkCodec.fromText(property.getValue()).watermarks())
-        .mapToLong(marks -> Math.max(marks.delivered(), marks.floor()))
+        .mapToLong(property -> LinkCodec.fromText(property.getValue()).usedVersionMax())
         .max()
         .orElse(0);
   }

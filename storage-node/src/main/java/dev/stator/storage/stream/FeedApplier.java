@@ -1,5 +1,6 @@
 package dev.stator.storage.stream;
 
+import java.util.function.BooleanSupplier;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
@@ -38,6 +39,7 @@ final class FeedApplier {
 
   private final PartitionTables tables;
   private final ClosedVersions closedVersions;
+  private final BooleanSupplier frozen;
   private final StreamShards shards;
   private final FeedState feed;
   private final LongAdder overflows;
@@ -50,6 +52,7 @@ final class FeedApplier {
   FeedApplier(PartitionCore core, StreamShards shards, FeedState feed, LongAdder overflows) {
     this.tables = core.tables();
     this.closedVersions = core.closedVersions();
+    this.frozen = core.ownership()::frozen;
     this.shards = shards;
     this.feed = feed;
     this.overflows = overflows;
@@ -59,20 +62,25 @@ final class FeedApplier {
     register(commands, FeedCommand.AddConsumer.class, this::add);
     register(commands, FeedCommand.RemoveConsumer.class, this::remove);
     register(commands, FeedCommand.Acknowledge.class, this::acknowledge);
-    register(commands, FeedCommand.CloseTime.class, this::closeTime);
+    commands.add(
+        spec(FeedCommand.CloseTime.class, this::closeTime).allowedWhileFrozen());
     register(commands, FeedCommand.Limit.class, this::limit);
     commands.atEntryEnd(feed::endEntry);
   }
 
   private static <C extends FeedCommand> void register(
       CommandTable commands, Class<C> type, BiFunction<C, ApplyContext, Outcome> handler) {
-    commands.add(
-        CommandSpec.of(
-            type,
-            (command, body, entry) ->
-                command.rangeEpoch() == 0 || entry.hasEpochOf(command)
-                    ? handler.apply(body, entry)
-                    : entry.moved()));
+    commands.add(spec(type, handler));
+  }
+
+  private static <C extends FeedCommand> CommandSpec<C> spec(
+      Class<C> type, BiFunction<C, ApplyContext, Outcome> handler) {
+    return CommandSpec.of(
+        type,
+        (command, body, entry) ->
+            command.rangeEpoch() == 0 || entry.hasEpochOf(command)
+                ? handler.apply(body, entry)
+                : entry.moved());
   }
 
   private Outcome add(FeedCommand.AddConsumer add, ApplyContext entry) {
@@ -143,6 +151,10 @@ final class FeedApplier {
   }
 
   private Outcome closeTime(FeedCommand.CloseTime close, ApplyContext entry) {
+    // A recovery raises the clock of a survivor that may have missed the end of its freeze.
+    if (frozen.getAsBoolean() && !close.appliesWhileFrozen(entry.semanticsVersion())) {
+      return entry.moved();
+    }
     entry.raiseClock(close.clockMin());
     var consumer = feed.consumer(new StoredConsumer.Key(close.tableId(), close.name()));
     if (consumer != null && consumer.active()) {

@@ -162,6 +162,24 @@ class FeedTest {
   }
 
   @Test
+  void fromVersion3AFrozenPartitionRaisesItsClockForARecovery() {
+    partitions.register("pitr", false);
+    var right = partitions.split(row("a"));
+    PartitionHistory.done(right, new LogCommand.Freeze(9, TestReplica.ID, 1));
+    long later = HybridClock.next(0, right.nowMillis + 60_000);
+    var raise = FeedCommand.CloseTime.raisingClockTo(later);
+    assertInstanceOf(Outcome.Moved.class, right.applyOne(Commands.command(raise)));
+
+    PartitionHistory.done(right, new LogCommand.RaiseSemanticsVersion(3));
+    var close = new FeedCommand.CloseTime(TABLE_ID, "pitr", later);
+    assertInstanceOf(Outcome.Moved.class, right.applyOne(Commands.command(close)));
+    assertTrue(right.current().applied().clock() < later);
+
+    PartitionHistory.done(right, raise);
+    assertEquals(later, right.current().applied().clock());
+  }
+
+  @Test
   void theLastChangesOfADroppedTableStayUntilTheirConsumerIsAbandoned() throws Exception {
     var subscription = partitions.register("pitr", false);
     put("a", 1);

@@ -60,7 +60,7 @@ public final class MembershipRules {
         state.history(),
         links,
         retired,
-        state.minimumStamp(),
+        state.usedVersionMax(),
         state.ready(),
         new Watermarks(0, 0, state.watermarks().floor()));
   }
@@ -114,7 +114,7 @@ public final class MembershipRules {
         history,
         state.links().stream().map(link -> Link.starting(link.peer())).toList(),
         state.retiredConsumers(),
-        state.minimumStamp(),
+        state.usedVersionMax(),
         state.ready(),
         Watermarks.NONE);
   }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     admitted under a lower fence
  * @param links one for each other member
  * @param retiredConsumers feed consumers of former members, which are still to be removed
- * @param minimumStamp local writes get higher stamps. It is 0 until the replica has joined
+ * @param minimumStamp local writes get higher stamps. It is 0 until the replica has joined, and
+ *     rises to the watermarks when they are reset
  * @param ready whether the replica has ever had complete copies from all its peers
  */
 public record ReplicationState(
@@ -62,6 +63,11 @@ public record ReplicationState(
   /** Whether all members have adopted this replica, which may then take changes from them. */
   public boolean hasJoined() {
     return minimumStamp != 0;
+  }
+
+  /** Returns the highest version up to which a peer may ignore this replica's changes. */
+  public long usedVersionMax() {
+    return Math.max(minimumStamp, Math.max(watermarks.delivered(), watermarks.floor()));
   }
 
   /** Whether to apply changes that {@code source} has addressed to {@code target}. */

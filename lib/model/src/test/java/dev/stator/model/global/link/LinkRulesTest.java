@@ -84,6 +84,19 @@ class LinkRulesTest {
   }
 
   @Test
+  void aResetOfTheWatermarksKeepsTheVersionThatPeersMayIgnore() {
+    var a = following(A, B, new Watermarks(100, 80, 30));
+
+    var adopted = MembershipRules.adopt(a, Map.of("a", 1L, "b", 1L, "c", 1L), Map.of(), 1_000);
+    var recovered = MembershipRules.startGeneration(a, HISTORY, 0, 1_000);
+    var recoveredAgain = MembershipRules.startGeneration(recovered, HISTORY, 1_000, 2_000);
+
+    assertEquals(100, adopted.usedVersionMax());
+    assertEquals(100, recovered.usedVersionMax());
+    assertEquals(100, recoveredAgain.usedVersionMax());
+  }
+
+  @Test
   void aSplitOfARecoveredPartitionStartsNoGeneration() {
     var a = following(A, B, Watermarks.NONE);
 
