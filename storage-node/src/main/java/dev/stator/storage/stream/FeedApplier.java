@@ -1,6 +1,5 @@
 package dev.stator.storage.stream;
 
-import java.util.function.BooleanSupplier;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /**
  * Applies the commands of the change feed, and its part of a split, a merge and a recovery. Used by
@@ -62,8 +62,7 @@ final class FeedApplier {
     register(commands, FeedCommand.AddConsumer.class, this::add);
     register(commands, FeedCommand.RemoveConsumer.class, this::remove);
     register(commands, FeedCommand.Acknowledge.class, this::acknowledge);
-    commands.add(
-        spec(FeedCommand.CloseTime.class, this::closeTime).allowedWhileFrozen());
+    commands.add(spec(FeedCommand.CloseTime.class, this::closeTime).allowedWhileFrozen());
     register(commands, FeedCommand.Limit.class, this::limit);
     commands.atEntryEnd(feed::endEntry);
   }

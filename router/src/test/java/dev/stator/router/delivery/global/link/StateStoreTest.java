@@ -1,11 +1,5 @@
 package dev.stator.router.delivery.global.link;
 
-import dev.stator.model.table.KeyType;
-import dev.stator.model.table.KeyAttribute;
-import dev.stator.model.table.TableSchema;
-import dev.stator.model.version.ClusterVersion;
-import dev.stator.model.recovery.Refill;
-import dev.stator.router.support.property.PropertyStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +9,13 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.global.link.DataHistory;
 import dev.stator.model.global.link.MembershipRules;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.recovery.Refill;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeyType;
+import dev.stator.model.table.TableSchema;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.recovery.CopyBack;
+import dev.stator.router.support.property.PropertyStore;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
