@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.stator.chaos.ChaosRun;
 import dev.stator.chaos.shell.Shell;
 import dev.stator.testing.Prerequisites;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each fault is felt by real processes, and healed; nothing is left behind, even after a kill. */
-@Slow
+@Soak
 class NetnsDriverTest {
   @Test
   void everyFaultIsFeltAndHealed(@TempDir Path folder) throws IOException {

@@ -9,7 +9,6 @@ import dev.stator.api.harness.RawClient;
 import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client commands against a secure server, with the standard AWS variables. */
-@Slow
+@Soak
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecureCommandsTest {
   private static final String TOKEN = "s3cret-t0ken";
@@ -95,7 +94,6 @@ class SecureCommandsTest {
     expect(1, wrong, "InvalidSignatureException");
   }
 
-  @Soak
   @Test
   void filesAreImportedAndExported(@TempDir Path folder) throws IOException {
     var file = Files.writeString(folder.resolve("in.csv"), "id,name\n1,Ann\n");
@@ -116,7 +114,6 @@ class SecureCommandsTest {
         "needs the admin certificate");
   }
 
-  @Soak
   @Test
   void aTriggerSendsItsHeaderAndNeverShowsIt(@TempDir Path folder) throws IOException {
     var received = ConcurrentHashMap.<String>newKeySet();

@@ -10,6 +10,7 @@ import com.microsoft.playwright.options.AriaRole;
 import dev.stator.admin.advisor.cost.PriceFile;
 import dev.stator.api.harness.Tables;
 import dev.stator.testing.Await;
+import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,6 +33,7 @@ import software.amazon.awssdk.services.dynamodb.model.Tag;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /** Provokes every kind of finding, and reads them with {@code stator advise} and in the console. */
+@Soak
 @InBrowser
 class AdvisorConsoleTest {
   private static final String HOT_KEY = "<img src=x onerror=alert(1)>\u001b[2J\u009b";

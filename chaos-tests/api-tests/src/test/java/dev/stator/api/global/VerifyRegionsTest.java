@@ -10,7 +10,7 @@ import dev.stator.api.region.UnreplicatedWrites;
 import dev.stator.client.HostPort;
 import dev.stator.client.operate.admin.ClusterCommand;
 import dev.stator.client.support.discovery.Routers;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import picocli.CommandLine;
 
 /** {@code stator cluster verify --regions}. */
-@Slow
+@Soak
 @ExtendWith(RegionPair.class)
 class VerifyRegionsTest {
   private final LocalRegions regions;

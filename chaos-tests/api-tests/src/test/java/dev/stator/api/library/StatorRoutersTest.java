@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.sdk.StatorRouters;
 import dev.stator.testing.Await;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
  * Routers a1 and a2 in zone A, and b in zone B, of a secure cluster. Every successful request
  * therefore has a valid signature. The later tests stop routers.
  */
-@Slow
+@Soak
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StatorRoutersTest {
   private static final Duration NEVER = Duration.ofDays(1);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.api.compatibility.ContinuousWriter;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.testing.Await;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Readiness, liveness, failed starts and SIGTERM, as a supervisor sees them. */
-@Slow
+@Soak
 class LifecycleTest {
   @TempDir Path directory;
   private final Closing servers = new Closing();
@@ -121,7 +120,6 @@ class LifecycleTest {
   }
 
   @Test
-  @Soak
   void theHealthCommandChecksBothPortsOfASecureServer() throws Exception {
     int apiPort = TestPorts.reserve();
     var local = server("local", "local --secure --port=" + apiPort);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Prerequisites;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks a Debian package that is built without the slow steps: AOT training and compression. */
-@Slow
+@Soak
 class PackagingTest {
   private static Path deb;
   private static Path root;
@@ -58,7 +57,6 @@ class PackagingTest {
     assertEquals("", user.run("grep -l librocksdbjni- " + lib + "/rocksdbjni-*.jar || true"));
   }
 
-  @Soak
   @Test
   void servesSecurelyWithItsOwnRuntimeAndNoTemporaryDirectory() {
     String start =

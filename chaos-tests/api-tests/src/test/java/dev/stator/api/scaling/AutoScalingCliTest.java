@@ -11,7 +11,6 @@ import dev.stator.api.harness.Json;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
 import dev.stator.testing.Prerequisites;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.util.List;
@@ -19,8 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Runs the unmodified AWS CLI. Each command takes about a second, so CI runs only two. */
-@Slow
+/** Runs the unmodified AWS CLI. */
+@Soak
 @Conformance
 class AutoScalingCliTest {
   private static final String PUT_POLICY =
@@ -46,7 +45,6 @@ class AutoScalingCliTest {
     assertEquals("minimum capacity was set to 8", at(scaling.awaitActivity(target, 1), "Cause"));
   }
 
-  @Soak
   @Test
   void everyOtherCommand() {
     var resource = createTable();

@@ -15,14 +15,13 @@ import dev.stator.api.harness.Json;
 import dev.stator.api.harness.RawClient;
 import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
-import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Load raises the capacity of a table and an index, and idleness lowers it. */
-@Slow
+@Soak
 class TargetTrackingLoadTest {
   private static final String TABLE = "Music";
   private static final String ITEM =
@@ -40,7 +39,6 @@ class TargetTrackingLoadTest {
     }
   }
 
-  @Soak
   @Test
   void idlenessLowersItAgain() {
     try (var stator = start()) {

@@ -13,6 +13,7 @@ import dev.stator.api.console.InBrowser;
 import dev.stator.api.harness.Tables;
 import dev.stator.api.scaling.ScalingClient;
 import dev.stator.testing.Await;
+import dev.stator.testing.Soak;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,7 @@ class TablesConsoleTest {
         () -> describe(dynamo, name).provisionedThroughput().readCapacityUnits() == 12);
   }
 
+  @Soak
   @Test
   void restoresTheBackupOfADeletedTable(ConsolePage console, Tables tables, DynamoDbClient dynamo) {
     String name = tables.create("pk:S");
