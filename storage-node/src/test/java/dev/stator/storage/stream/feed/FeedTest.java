@@ -162,7 +162,7 @@ class FeedTest {
   }
 
   @Test
-  void fromVersion3AFrozenPartitionRaisesItsClockForARecovery() {
+  void fromVersion3AFrozenPartitionRaisesItsClockForARecovery() throws Exception {
     partitions.register("pitr", false);
     var right = partitions.split(row("a"));
     PartitionHistory.done(right, new LogCommand.Freeze(9, TestReplica.ID, 1));
