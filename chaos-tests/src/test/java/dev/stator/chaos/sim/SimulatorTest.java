@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs a few seeds of the simulator. {@code ./build sim} runs thousands. */
 @Slow
 class SimulatorTest {
-  private static final int SEEDS = Tier.choose(20, 1_000);
+  private static final int SEEDS = Tier.choose(40, 1_000);
   private static final int SEEDS_FOR_A_DEFECT_MAX = 2_000;
 
   private static final List<String> EXPECTED_BACKGROUND_COMMANDS =
