@@ -52,7 +52,7 @@ final class FeedApplier {
   FeedApplier(PartitionCore core, StreamShards shards, FeedState feed, LongAdder overflows) {
     this.tables = core.tables();
     this.closedVersions = core.closedVersions();
-    this.frozen = core.ownership()::frozen;
+    this.frozen = () -> core.ownership().frozen();
     this.shards = shards;
     this.feed = feed;
     this.overflows = overflows;

@@ -42,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The change feed's limits and its behaviour in rare events. {@link RandomFeedTest} covers
@@ -161,22 +163,21 @@ class FeedTest {
     assertLost(subscription, "recovered");
   }
 
-  @Test
-  void fromVersion3AFrozenPartitionRaisesItsClockForARecovery() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void fromVersion3AFrozenPartitionRaisesItsClockForARecovery(int version) throws Exception {
+    partitions.applyToAll(new LogCommand.RaiseSemanticsVersion(version));
     partitions.register("pitr", false);
     var right = partitions.split(row("a"));
     PartitionHistory.done(right, new LogCommand.Freeze(9, TestReplica.ID, 1));
     long later = HybridClock.next(0, right.nowMillis + 60_000);
-    var raise = FeedCommand.CloseTime.raisingClockTo(later);
-    assertInstanceOf(Outcome.Moved.class, right.applyOne(Commands.command(raise)));
 
-    PartitionHistory.done(right, new LogCommand.RaiseSemanticsVersion(3));
     var close = new FeedCommand.CloseTime(TABLE_ID, "pitr", later);
     assertInstanceOf(Outcome.Moved.class, right.applyOne(Commands.command(close)));
     assertTrue(right.current().applied().clock() < later);
 
-    PartitionHistory.done(right, raise);
-    assertEquals(later, right.current().applied().clock());
+    right.applyOne(Commands.command(FeedCommand.CloseTime.raisingClockTo(later)));
+    assertEquals(version == 3, right.current().applied().clock() >= later);
   }
 
   @Test
