@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SurvivorPromotionTest extends StorageNodesFixture {
   @Test
@@ -103,8 +105,9 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     assertEquals("na", leader());
   }
 
-  @Test
-  void aSurvivorWithASlowClockAssignsNoVersionThatOtherRegionsWouldDiscard() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSurvivorWithASlowClockAssignsNoVersionThatOtherRegionsWouldDiscard(boolean wasReset) {
     createPartition();
     publish(partition());
     propose(new LogCommand.RaiseSemanticsVersion(2));
@@ -121,6 +124,9 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     var state =
         MembershipRules.initial("a", 1, new DataHistory(0, 0), 1)
             .with(new Watermarks(delivered, 0, 0));
+    if (wasReset) {
+      state = MembershipRules.startGeneration(state, state.history(), 0, 2);
+    }
     var recovery =
         new PartitionRecovery(
             1, Phase.PROMOTING, PartitionRecovery.TERM_GAP, "na", 3, List.of("nb", "nc"));
