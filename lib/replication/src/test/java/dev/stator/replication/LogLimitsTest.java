@@ -147,6 +147,35 @@ class LogLimitsTest {
     }
   }
 
+  @Soak
+  @Test
+  void theLogIsHeldBeforeAReturningFollowerAnswersItsNotification() throws IOException {
+    var notified = new CompletableFuture<Boolean>();
+    var resume = new CompletableFuture<Boolean>();
+    try (var cluster = cluster(1);
+        var hooks = new RpcHooks()) {
+      try {
+        cluster.stop("n3");
+        write(cluster);
+        awaitPurged("n1");
+        hooks.onInstall(
+            cluster,
+            () -> {
+              notified.complete(true);
+              Futures.get(resume);
+            });
+        restart(cluster, "n3");
+        Futures.get(notified);
+        write(cluster);
+        Await.until(
+            "n2 holds the log", () -> cluster.server("n2").logUsage().heldBytes() > SEGMENT_BYTES);
+      } finally {
+        resume.complete(true);
+      }
+      awaitEqual(cluster, "n3");
+    }
+  }
+
   @Test
   void aRestartDeletesOldSegmentsBeforeItReadsThem() throws IOException {
     try (var cluster = cluster(Long.MAX_VALUE)) {

@@ -5,7 +5,9 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -30,6 +32,14 @@ public final class RpcHooks implements AutoCloseable {
           return true;
         });
     CodeInjectionForTesting.put(
+        "RaftServerImpl.installSnapshot",
+        (follower, leader, arguments) -> {
+          for (var hooks : OPEN) {
+            hooks.install.accept((InstallSnapshotRequestProto) arguments[0]);
+          }
+          return true;
+        });
+    CodeInjectionForTesting.put(
         "RaftServerImpl.requestVote",
         (voter, candidate, arguments) -> {
           for (var hooks : OPEN) {
@@ -48,6 +58,7 @@ public final class RpcHooks implements AutoCloseable {
 
   private final AtomicInteger voteRequests = new AtomicInteger();
   private volatile BiConsumer<String, AppendEntriesRequestProto> append = (_, _) -> {};
+  private volatile Consumer<InstallSnapshotRequestProto> install = _ -> {};
   private volatile VoteFilter countedVotes = (_, _, _) -> false;
 
   public RpcHooks() {
@@ -66,6 +77,17 @@ public final class RpcHooks implements AutoCloseable {
         (follower, request) -> {
           if (request.getServerRequest().getRaftGroupId().getId().equals(group)) {
             hook.accept(follower, request);
+          }
+        };
+  }
+
+  /** Runs the hook before a replica of the cluster handles a notification to install a snapshot. */
+  void onInstall(LoopbackCluster cluster, Runnable hook) {
+    var group = RaftGroupId.valueOf(cluster.groupId()).toByteString();
+    install =
+        request -> {
+          if (request.getServerRequest().getRaftGroupId().getId().equals(group)) {
+            hook.run();
           }
         };
   }

@@ -258,13 +258,14 @@ final class Appender extends LogAppenderBase {
     resetHeartbeatTrigger();
     try {
       boolean hasRoom = !waitsForDiskSpace();
-      var firstInLog = hasRoom ? shouldNotifyToInstallSnapshot() : null;
+      // A notification holds the log, so a follower that may be down must first answer a heartbeat.
+      boolean probe = !answers;
+      var firstInLog = hasRoom && !probe ? shouldNotifyToInstallSnapshot() : null;
       if (firstInLog != null) {
         askToInstall(firstInLog);
         heartbeat();
         return false;
       }
-      boolean probe = !answers;
       boolean withEntries = !probe && hasRoom && hasAppendEntries() && !waitsForRemainingVoters();
       boolean taken = withEntries ? append() : heartbeat();
       if (withEntries && taken) {
@@ -606,9 +607,7 @@ final class Appender extends LogAppenderBase {
     if (!isRunning()) {
       return; // the request may carry the term of another leader
     }
-    if (answers) {
-      holds.notifying(follower.getId().toString());
-    }
+    holds.notifying(follower.getId().toString());
     follower.updateLastRpcSendTime(false);
     var reply = calls.installSnapshot(request);
     follower.updateLastRpcResponseTime();
