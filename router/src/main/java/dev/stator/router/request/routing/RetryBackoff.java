@@ -63,6 +63,12 @@ final class RetryBackoff {
     return sleep(between(millis / 2, millis));
   }
 
+  /** Whether less than half of a request's time is left until the deadline. */
+  boolean isInSecondHalf() {
+    long halfNanos = TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()) / 2;
+    return deadlineNanos - System.nanoTime() < halfNanos;
+  }
+
   /** Counts an overloaded reply, and returns whether the caller should now be throttled. */
   boolean countOverload() {
     return ++overloaded >= limits.overloadedAttemptsMax();

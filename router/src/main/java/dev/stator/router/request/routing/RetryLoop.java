@@ -181,6 +181,7 @@ final class RetryLoop {
       }
       node = next(partition, node, reply);
       overdue.drainLateReplies(this::recordLateRejection);
+      throttleLateWrite();
     }
   }
 
@@ -441,6 +442,16 @@ final class RetryLoop {
     }
     if (!backoff.pauseAfterOverload()) {
       throw deadlineExceeded();
+    }
+  }
+
+  /**
+   * Throttles a write that overloaded nodes have rejected for half its time. They may not answer
+   * another attempt before the deadline, and its outcome would then be unknown.
+   */
+  private void throttleLateWrite() {
+    if (write && lastOverload != null && backoff.isInSecondHalf() && !mayHaveBeenApplied()) {
+      throw throttled(lastOverload);
     }
   }
 

@@ -12,8 +12,10 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.testing.Await;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Overloaded partitions and capacity limits. */
@@ -54,6 +56,43 @@ class StorageClientThrottlingTest extends StorageClientFixture {
           return CompletableFuture.completedFuture(new StorageReply.Overloaded());
         });
     assertEquals(ErrorCode.THROTTLING, assertThrows(RequestException.class, this::write).code());
+  }
+
+  @Test
+  void anOverloadedNodeGetsNoWriteAgainLateInItsTime() {
+    var error =
+        assertThrows(RequestException.class, () -> runLate(true, new StorageReply.Overloaded()));
+    assertEquals(ErrorCode.THROTTLING, error.code());
+    assertEquals(List.of("n1"), nodes.asked);
+  }
+
+  @Test
+  void aReadIsSentAgainLateInItsTime() {
+    assertEquals(WRITTEN, runLate(false, new StorageReply.Overloaded()));
+  }
+
+  @Test
+  void aWriteFollowsANewLeaderLateInItsTime() {
+    assertEquals(WRITTEN, runLate(true, new StorageReply.NotLeader("n2")));
+  }
+
+  @Test
+  void aWriteThatMayHaveBeenAppliedIsSentAgainLateInItsTime() {
+    assertEquals(
+        WRITTEN, runLate(true, new StorageReply.Unknown("n2"), new StorageReply.Overloaded()));
+  }
+
+  /** Sends a call that has a tenth of its time left. The nodes answer it after the rejections. */
+  private StorageReply runLate(boolean write, StorageReply... rejections) {
+    var replies = new ArrayDeque<>(List.of(rejections));
+    replies.add(WRITTEN);
+    for (var node : List.of("n1", "n2")) {
+      nodes.when(node, _ -> CompletableFuture.completedFuture(replies.remove()));
+    }
+    long deadlineNanos =
+        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMITS.deadlineMillis()) / 10;
+    return new RetryLoop(client, image -> image.partitionOf(KEY), write, deadlineNanos)
+        .run(partitionId -> new StorageCall.Write(partitionId, COMMAND), true);
   }
 
   private Outcome limitedWrite() {
