@@ -12,6 +12,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import dev.stator.testing.Tier;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ class MaximumSizeLoadTest {
           var node = cluster.processes(ServerRole.STORAGE_NODE).getFirst();
           node.kill();
           node.start();
+          awaitMetrics(node);
         });
     failures.removeIf(failure -> failure.contains(": 50")); // a failover may exceed the deadline
     assertEquals(Set.of(), failures);
@@ -118,21 +120,39 @@ class MaximumSizeLoadTest {
     Await.until(
         "every operation succeeds",
         () -> {
-          for (var process : cluster.processes()) {
-            assertTrue(process.isAlive(), () -> process.name() + " died: " + process.logTail(20));
-          }
+          cluster.processes().forEach(MaximumSizeLoadTest::assertAlive);
           return succeeded.size() == operations;
         });
+  }
+
+  private static void awaitMetrics(ServerProcess process) {
+    Await.until(
+        process.name() + " serves its metrics",
+        () -> {
+          try {
+            return residentBytes(process) > 0;
+          } catch (ConnectException e) {
+            return false;
+          }
+        });
+  }
+
+  private static void assertAlive(ServerProcess process) {
+    assertTrue(process.isAlive(), () -> process.name() + " died: " + process.logTail(20));
   }
 
   private void report(ThrowawayCluster cluster) throws IOException {
     var line = new StringBuilder("resident MB:");
     for (var process : cluster.processes()) {
-      long bytes = sum(process, "process_resident_memory_bytes");
-      line.append(" " + process.name() + "=" + (bytes >> 20));
+      line.append(" " + process.name() + "=" + (residentBytes(process) >> 20));
     }
     System.out.println(
         line + "; throttled " + throttled + "; succeeded " + succeeded + "; failures " + failures);
+  }
+
+  private static long residentBytes(ServerProcess process) throws IOException {
+    assertAlive(process);
+    return sum(process, "process_resident_memory_bytes");
   }
 
   private static long requestBytes(ServerProcess process) throws IOException {
