@@ -238,12 +238,15 @@ public final class TransactionClient implements Partitioner {
       RequestMemory memory) {
     var backoff = new RetryBackoff(client.limits, untilNanos);
     var reply = first;
-    for (boolean repeated = false; ; repeated = true) {
+    var loops = new ArrayList<>(List.of(firstLoop));
+    while (true) {
       try {
         var outcome = outcome(reply.get());
         if (outcome instanceof Outcome.Expired) {
           boolean learned = client.learnClock(request.routingKey(), outcome);
-          return learned && !repeated && !firstLoop.mayHaveBeenApplied() ? outcome : null;
+          return learned && loops.stream().noneMatch(RetryLoop::mayHaveBeenApplied)
+              ? outcome
+              : null;
         }
         // Stale means that the leader has not raised its partition to the cluster version yet. A
         // Claim need not wait for that, because two-phase commit can replace it.
@@ -257,10 +260,9 @@ public final class TransactionClient implements Partitioner {
           return null;
         }
       }
-      reply =
-          () ->
-              loop(request.routingKey(), true, untilNanos, memory)
-                  .run(write(request.encode()), true);
+      var next = loop(request.routingKey(), true, untilNanos, memory);
+      loops.add(next);
+      reply = () -> next.run(write(request.encode()), true);
     }
   }
 
