@@ -71,6 +71,12 @@ class SimulatorTest {
     assertNoViolation(620_833_080, 3);
   }
 
+  /** One entry repeats the oldest verification that a replica knows, and then starts another. */
+  @Test
+  void anEvictedVerificationIsNoViolation() throws IOException {
+    assertNoViolation(584_154_874, 3);
+  }
+
   /** Fixed seeds, because a few others reach version 1's known error in closing a trimmed shard. */
   @Test
   void indexesAndTtlMatchTheModelAtVersion1() throws IOException {

@@ -78,16 +78,29 @@ public final class CheckedStateMachine implements ReplicatedState<Outcome> {
     }
     var outcomes = state.apply(position, stamp, commands);
     history.applied(node, position, physicalMillis, bytes, outcomes, state.applied());
+    var verifyIds = new ArrayList<Long>();
     for (var command : bytes) {
       switch (cluster.invocation(command).operation()) {
-        case ModelOperation.Verify(var verifyId) ->
-            history.verified(node, verifyId, state.verified(verifyId));
+        case ModelOperation.Verify(var verifyId) -> verifyIds.add(verifyId);
         case ModelOperation.Background(LogCommand.Expire _) -> checkItems("after TTL deletions");
         default -> {}
       }
     }
+    checkVerifications(verifyIds);
     history.checkClock(node, position.index(), state.applied().clock());
     return outcomes;
+  }
+
+  /** A replica keeps only a few results, so a later command of the entry can evict any other. */
+  private void checkVerifications(List<Long> verifyIds) {
+    for (long verifyId : verifyIds) {
+      var result = state.verified(verifyId);
+      if (result != null) {
+        history.verified(node, verifyId, result);
+      } else if (verifyId == verifyIds.getLast()) {
+        violations.report(node + " has no result of verification " + verifyId);
+      }
+    }
   }
 
   private void redeliver() {

@@ -307,11 +307,7 @@ public final class PartitionHistory {
         true);
   }
 
-  void verified(String node, long verifyId, @Nullable Verified result) {
-    if (result == null) {
-      violations.report(node + " has no result of verification " + verifyId);
-      return;
-    }
+  void verified(String node, long verifyId, Verified result) {
     var known = verified.putIfAbsent(verifyId * 1_000_003 + result.index(), result);
     violations.check(
         result.broken().isEmpty() && (known == null || known.equals(result)),
