@@ -529,6 +529,18 @@ groups:
           description: A vector index on node {{ $labels.node }} has been incomplete or over 10 seconds behind for 30 minutes.
           runbook_url: docs/operate/runbook.md#statorvectorindexbehind
 
+      - alert: StatorVectorIndexFailing
+        expr: |-
+          sum by (cluster, namespace, node) (increase(stator_vector_index_failures_total{job=~".*stator.*"}[3h])) > 2.5
+          and
+          sum by (cluster, namespace, node) (increase(stator_vector_index_failures_total{job=~".*stator.*"}[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A vector index fails repeatedly
+          description: The vector indexes of node {{ $labels.node }} have failed at least three times in three hours, most recently within the last hour.
+          runbook_url: docs/operate/runbook.md#statorvectorindexfailing
+
       - alert: StatorExpiryLag
         expr: max by (cluster, namespace, partition) (stator_partition_expiry_lag_seconds{job=~".*stator.*"}) > 3600
         for: 15m

@@ -820,6 +820,26 @@ tests:
           - labels: ALERTS{alertname="StatorVectorIndexBehind", alertstate="firing", severity="warning", node="n2"}
             value: 1
 
+  - name: StatorVectorIndexFailing
+    interval: 1m
+    input_series:
+      - series: stator_vector_index_failures_total{job="stator", instance="db1:7202", node="n1"}
+        values: 0x9 1x9 2x9 3x70
+      - series: stator_vector_index_failures_total{job="stator", instance="db2:7202", node="n2"}
+        values: 0x9 1x9 2x80
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorVectorIndexFailing"}
+        eval_time: 20m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorVectorIndexFailing"}
+        eval_time: 30m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorVectorIndexFailing", alertstate="firing", severity="warning", node="n1"}
+            value: 1
+      - expr: ALERTS{alertname="StatorVectorIndexFailing"}
+        eval_time: 100m
+        exp_samples: []
+
   - name: StatorExpiryLag
     interval: 1m
     input_series:

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one index, and its files while they are open. The caller serializes all calls,
- * except those of {@link #files} and {@link #oldestKeyUse}.
+ * except those of {@link #files}, {@link #needsVerification} and {@link #oldestKeyUse}.
  */
 final class IndexFolder {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFolder.class);
@@ -39,7 +39,7 @@ final class IndexFolder {
   private volatile @Nullable IndexFiles files;
 
   /** The entries in the closed files, if this process has written or verified them. */
-  private int expectedItems = UNKNOWN;
+  private volatile int expectedItems = UNKNOWN;
 
   /** If known, every file durably has this data key or a later one. */
   private volatile int rotatedKeyId = ValueCodec.NO_KEY;
@@ -89,6 +89,11 @@ final class IndexFolder {
   /** Returns null while the files are closed. */
   @Nullable IndexFiles files() {
     return files;
+  }
+
+  /** Whether {@link #open} has yet to verify the checksums, or is doing so. */
+  boolean needsVerification() {
+    return files == null && expectedItems == UNKNOWN;
   }
 
   /**

@@ -47,6 +47,7 @@ final class LocalIndex {
   private final MergePlanner planner;
   private final GraphBuilder builder;
   private final ReentrantLock lock = new ReentrantLock(true);
+  private final RecentFailures failures = new RecentFailures(System::nanoTime);
   private final AtomicBoolean updateScheduled = new AtomicBoolean();
   private final List<SplitHandoff> handoffs = new CopyOnWriteArrayList<>();
 
@@ -59,6 +60,10 @@ final class LocalIndex {
   private volatile boolean closed;
   private boolean deleted;
   private volatile @Nullable CachedStatus cachedStatus;
+
+  private interface Step {
+    void run() throws IOException;
+  }
 
   private record CachedStatus(VectorIndexStatus status, long backlogVersion) {}
 
@@ -138,6 +143,10 @@ final class LocalIndex {
 
   boolean lacksDiskSpace() {
     return resources.diskExhausted();
+  }
+
+  boolean keepsFailing() {
+    return failures.areRepeated();
   }
 
   GraphBuilder builder() {
@@ -269,13 +278,27 @@ final class LocalIndex {
     return !isStopped() && !resources.diskExhausted();
   }
 
+  /** Verifying the files can take minutes, which must not delay the updates of other indexes. */
   private void update() {
+    if (folder.needsVerification()) {
+      resources.open(() -> runScheduled(this::open));
+    } else {
+      runScheduled(this::updateAndBuild);
+    }
+  }
+
+  private void updateAndBuild() throws IOException {
+    long startNanos = System.nanoTime();
+    nextUpdateNanos = startNanos + (updateOnce() ? 0 : UPDATE_PERIOD_NANOS);
+    builder.schedule();
+  }
+
+  /** Runs a step under the lock, and schedules the next update if work remains. */
+  private void runScheduled(Step step) {
     lock.lock();
     try {
       if (hasWork() && mayUpdate()) {
-        long startNanos = System.nanoTime();
-        nextUpdateNanos = startNanos + (updateOnce() ? 0 : UPDATE_PERIOD_NANOS);
-        builder.schedule();
+        step.run();
       }
     } catch (IOException | RuntimeException | Error e) {
       fail(e);
@@ -342,9 +365,25 @@ final class LocalIndex {
       onStoreDamage.accept(failure);
     } else if (!isStopped()) {
       LOG.warn("The vector index in {} has failed, and is checked and repaired", path(), failure);
-      resources.failures.increment();
+      countFailure();
     }
     folder.abandon();
+  }
+
+  /** Reports a failed search or status call, and requests a verification of the files. */
+  void readFailed(Throwable failure) {
+    if (!isStopped()) {
+      LOG.warn("The vector index in {} cannot be read, and is verified", path(), failure);
+      if (failures.countsFailedRead()) {
+        countFailure();
+      }
+      builder.suspectDamage();
+    }
+  }
+
+  private void countFailure() {
+    failures.add();
+    resources.failures.increment();
   }
 
   /** Reports a failure of work that does not hold the lock. Closing the files causes one too. */

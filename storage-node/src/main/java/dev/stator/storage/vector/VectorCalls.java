@@ -24,16 +24,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers the searches and status calls of one replica, on the node's search threads, and applies
  * backpressure to its writes while indexing lags.
  */
 public final class VectorCalls implements CallHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(VectorCalls.class);
-
   static final String LAG_MESSAGE =
       "A vector index of the table is not keeping up with its writes. Try again later, or reduce the write rate.";
 
@@ -168,14 +164,9 @@ public final class VectorCalls implements CallHandler {
     } catch (StoreException | StoreClosedException | KeyUnavailableException e) {
       throw e;
     } catch (IOException | RuntimeException | InternalError e) {
-      suspectDamage(index, e);
+      index.readFailed(e);
       return null;
     }
-  }
-
-  private static void suspectDamage(LocalIndex index, Throwable failure) {
-    LOG.warn("The vector index in {} cannot be read, and is verified", index.path(), failure);
-    index.builder().suspectDamage();
   }
 
   private StorageReply status(StorageCall.VectorStatus call) {
@@ -196,7 +187,7 @@ public final class VectorCalls implements CallHandler {
     try {
       return index.status(range);
     } catch (IOException | RuntimeException | InternalError e) {
-      suspectDamage(index, e);
+      index.readFailed(e);
       return null;
     }
   }

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,19 +55,35 @@ public final class VectorHealth {
     return true;
   }
 
-  /** Reports the indexes that lag too far to answer, or that cannot become complete. */
+  /** Reports the indexes that lag too far to answer, cannot become complete, or keep failing. */
   static List<Finding> findings(String nodeId, Collection<LocalIndex> indexes) {
+    var behind =
+        subjects(nodeId, indexes, VectorHealth::isBehind)
+            .map(subject ->
+                Finding.Check.TABLES.warning(
+                    List.of(subject),
+                    "A vector index is not keeping up with its table, so searches need another replica.",
+                    "Check the node's log and free disk space, or reduce writes. See docs/operate/runbook.md#statorvectorindexbehind."));
+    var failing =
+        subjects(nodeId, indexes, LocalIndex::keepsFailing)
+            .map(subject ->
+                Finding.Check.TABLES.warning(
+                    List.of(subject),
+                    "A vector index has failed repeatedly, most recently within the last hour.",
+                    "Repair the cause that the node's log gives. See docs/operate/runbook.md#statorvectorindexfailing."));
+    return Stream.concat(behind, failing).toList();
+  }
+
+  private static boolean isBehind(LocalIndex index) {
+    return (isIncomplete(index) && isBlocked(index))
+        || index.backlog().lagNanos() > Backlog.LAG_NANOS_MAX;
+  }
+
+  private static Stream<String> subjects(
+      String nodeId, Collection<LocalIndex> indexes, Predicate<LocalIndex> affected) {
     return indexes.stream()
-        .filter(index ->
-            (isIncomplete(index) && isBlocked(index))
-                || index.backlog().lagNanos() > Backlog.LAG_NANOS_MAX)
+        .filter(affected)
         .map(index -> "table " + index.source().table().name() + " on " + nodeId)
-        .distinct()
-        .map(subject ->
-            Finding.Check.TABLES.warning(
-                List.of(subject),
-                "A vector index is not keeping up with its table, so searches need another replica.",
-                "Check the node's log and free disk space, or reduce writes. See docs/operate/runbook.md#statorvectorindexbehind."))
-        .toList();
+        .distinct();
   }
 }

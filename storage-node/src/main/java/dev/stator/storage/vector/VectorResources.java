@@ -58,6 +58,7 @@ final class VectorResources implements AutoCloseable {
   private final Set<LocalIndex> indexes = ConcurrentHashMap.newKeySet();
   private final AtomicInteger openIndexes = new AtomicInteger();
   private final int openIndexesMax;
+  private final ScheduledThreadPoolExecutor openers;
   private final ScheduledThreadPoolExecutor updaters;
   private final ScheduledThreadPoolExecutor builders;
   private final ExecutorService searchers;
@@ -76,6 +77,7 @@ final class VectorResources implements AutoCloseable {
     this.diskExhausted = diskExhausted;
     this.openIndexesMax =
         Math.clamp(memory.limitBytes() / 8 / OPEN_INDEX_BYTES, 1, OPEN_INDEXES_MAX);
+    this.openers = pool("vector-open-", Math.clamp(cores / 4, 2, 8));
     this.updaters = pool("vector-update-", Math.clamp(cores / 4, 2, 8));
     this.builders = pool("vector-build-", Math.clamp(cores / 2, 1, 16));
     this.searchers =
@@ -116,6 +118,10 @@ final class VectorResources implements AutoCloseable {
   @SuppressWarnings("FutureReturnValueIgnored") // The task logs its failure.
   void update(Runnable task, long delayNanos) {
     updaters.schedule(logged(task), delayNanos, TimeUnit.NANOSECONDS);
+  }
+
+  void open(Runnable task) {
+    openers.execute(logged(task));
   }
 
   void build(Runnable task) {
@@ -206,6 +212,7 @@ final class VectorResources implements AutoCloseable {
     }
     indexes.forEach(LocalIndex::close);
     maintenance.close();
+    openers.shutdown();
     updaters.shutdown();
     builders.shutdown();
     searchers.shutdown();

@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -62,6 +63,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IndexLifecycleTest {
   private static final int DIMENSIONS = 8;
   private static final int ITEMS = 300;
+
+  /** No pool of background threads is larger. */
+  private static final int THREADS_MAX = 16;
+
   private static final Bytes MIDDLE = Bytes.ofHex("020000001080");
   private static final String SECRET = "a-filter-value-that-must-stay-secret";
 
@@ -285,6 +290,67 @@ class IndexLifecycleTest {
   }
 
   @Test
+  void aFailedSearchIsCounted() throws IOException {
+    try (var node = node()) {
+      node.paused = true; // so that there is one segment, which no merge replaces
+      var replica = node.replica();
+      write(node, replica, 0, ITEMS);
+      node.paused = false;
+      assertComplete(node, replica);
+      var index = VectorNode.index(replica);
+      Objects.requireNonNull(index.files()).commit();
+
+      // A verification would count a failure too, so the build threads are kept busy.
+      var searched = new CompletableFuture<Void>();
+      try {
+        for (int i = 0; i < THREADS_MAX; i++) {
+          node.resources.build(searched::join);
+        }
+        for (var file : files(index.path())) {
+          if (file.toString().endsWith(".cfs")) {
+            var content = new byte[(int) Files.size(file)];
+            Arrays.fill(content, (byte) 0x7f);
+            Files.write(file, content, StandardOpenOption.WRITE);
+          }
+        }
+        var search = node.request(replica, vectors.next(), 10, null);
+        assertEquals(
+            new StorageReply.IndexIncomplete(),
+            node.call(replica, new StorageCall.SearchVectors(TestReplica.ID, search)));
+        assertTrue(node.resources.failures.sum() > 0);
+      } finally {
+        searched.complete(null);
+      }
+    }
+  }
+
+  @Test
+  void indexesThatAreBeingOpenedDoNotDelayTheUpdatesOfOthers() throws IOException {
+    try (var node = node()) {
+      var replica = filled(node);
+      var index = VectorNode.index(replica);
+      var opened = new CompletableFuture<Boolean>();
+      try {
+        for (int i = 0; i < THREADS_MAX; i++) {
+          // Each blocks at its first check of the table's key.
+          new LocalIndex(
+                  root.resolve("slow" + i),
+                  index.source(),
+                  index.backlog().range(),
+                  node.resources,
+                  opened::join,
+                  _ -> {})
+              .start(null);
+        }
+        write(node, replica, ITEMS, ITEMS + 1);
+        Await.until("the write is indexed", () -> index.backlog().keys() == 0);
+      } finally {
+        opened.complete(false);
+      }
+    }
+  }
+
+  @Test
   void closingCancelsTheVerificationOfChecksums() throws Exception {
     try (var node = node()) {
       var replica = filled(node);
@@ -295,7 +361,7 @@ class IndexLifecycleTest {
       var updating = new CountDownLatch(1);
       node.beforeUpdate =
           () -> {
-            if (Thread.currentThread().getName().startsWith("vector-update")) {
+            if (Thread.currentThread().getName().startsWith("vector-open")) {
               var index = node.resources.indexes().iterator().next();
               updating.countDown();
               Await.until("the index is being closed", index::isClosed);

@@ -17,13 +17,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which incomplete indexes a rollout waits for. */
+/** Which indexes a rollout waits for, and which ones the health checks report. */
 @NullMarked
 class VectorHealthTest {
   @TempDir Path root;
@@ -65,6 +66,54 @@ class VectorHealthTest {
       node.awaitIndexed(replica);
       assertFalse(isAwaited(node, replica, Status.ACTIVE, false));
     }
+  }
+
+  @Test
+  void anIndexThatFailsAgainAfterEachRepairIsReported() throws IOException {
+    try (var node = new VectorNode(root, 2, DistanceFunction.EUCLIDEAN)) {
+      var replica = node.replica();
+      node.awaitIndexed(replica);
+      var index = VectorNode.index(replica);
+      for (int i = 0; i < 3; i++) {
+        assertEquals(List.of(), VectorHealth.findings("n1", node.resources.indexes()));
+        index.failed(Objects.requireNonNull(index.files()), new IOException("File too large"));
+        while (!index.backlog().unverified().isEmpty()) { // sooner than the background retry
+          node.put("k", new float[] {i, 1}, Map.of());
+          node.apply(replica);
+          assertTrue(index.catchUp());
+        }
+      }
+      var findings = VectorHealth.findings("n1", node.resources.indexes());
+      assertEquals(1, findings.size());
+      assertEquals(
+          List.of("table " + node.table.name() + " on n1"), findings.getFirst().subjects());
+    }
+  }
+
+  @Test
+  void failuresAreForgottenAfterAnHourWithoutOne() {
+    var minutes = new AtomicLong();
+    var failures = new RecentFailures(() -> Duration.ofMinutes(minutes.get()).toNanos());
+    for (int minute : new int[] {0, 59, 119, 178, 237}) {
+      assertFalse(failures.areRepeated());
+      minutes.set(minute);
+      failures.add();
+    }
+    minutes.addAndGet(59);
+    assertTrue(failures.areRepeated());
+    minutes.incrementAndGet();
+    assertFalse(failures.areRepeated());
+  }
+
+  @Test
+  void oneFailedReadCountsEachMinute() {
+    var seconds = new AtomicLong();
+    var failures = new RecentFailures(() -> Duration.ofSeconds(seconds.get()).toNanos());
+    assertTrue(failures.countsFailedRead());
+    seconds.set(59);
+    assertFalse(failures.countsFailedRead());
+    seconds.set(60);
+    assertTrue(failures.countsFailedRead());
   }
 
   @Test

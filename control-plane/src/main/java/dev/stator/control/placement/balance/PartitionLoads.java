@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Converts measured heat to the policy's input, for one round.
  *
  * <p>Vector searches are left out. A split adds to their cost, because both halves are searched,
- * and a leader transfer does not move them, because all replicas answer.
+ * and a leader transfer does not move them, because routers keep asking the same replica.
  */
 final class PartitionLoads {
   private final ClusterImage image;
