@@ -14,6 +14,7 @@ import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ public final class TextInput extends Reader {
           "BZh91AY", "compressed with bzip2. Use gzip or zstd",
           "\3757zXZ", "compressed with xz. Use gzip or zstd",
           "PAR1\25", "in Parquet format. Convert it to JSON Lines or CSV");
+
+  /** The end of a key's column in an exported header. UTF-16 text hardly ever has these bytes. */
+  private static final Pattern EXPORTED_KEY = Pattern.compile(" \\([SNB]\\)[\",\t\n]");
 
   private final FileInput input;
   private final @Nullable Charset declared;
@@ -125,6 +129,9 @@ public final class TextInput extends Reader {
 
   /** In UTF-16, each ASCII character has a zero byte. A header or the first names have some. */
   private static Charset withoutMark(String start) throws MalformedFileException {
+    if (EXPORTED_KEY.matcher(start).find()) {
+      return UTF_8; // Exported names and values can contain zero bytes.
+    }
     if (start.startsWith("\0\0") || start.startsWith("\0\0\0", 1)) {
       throw new MalformedFileException(
           "The file is not text, or is UTF-32 without a byte order mark. Save it as UTF-8");

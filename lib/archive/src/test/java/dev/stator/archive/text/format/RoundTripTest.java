@@ -196,6 +196,15 @@ class RoundTripTest {
     assertItems(items, new FileReading().open(file(FileFormat.CSV, items)));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void zeroBytesInNamesAndValuesAreNotTakenForUtf16(FileFormat format) throws IOException {
+    var writer = new ItemWriter().beginItem().name("id").string("a");
+    var items = List.of(writer.name("a\0b\0").string("c\0").endItem().take());
+
+    assertItems(items, new FileReading().open(file(format, items)));
+  }
+
   @Test
   void csvHasNoColumnForAKeyThatAProjectionOmits() throws IOException {
     var empty = new ItemWriter().beginItem().endItem().take();
