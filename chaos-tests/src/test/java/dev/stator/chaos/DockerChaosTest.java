@@ -3,34 +3,57 @@ package dev.stator.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.stator.chaos.fault.DockerTrial;
 import dev.stator.testing.DockerEngine;
 import dev.stator.testing.Soak;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** A chaos run in containers. The system property chaos.seconds sets the duration of the faults. */
+/** The container driver. The system property chaos.seconds sets the duration of its chaos run. */
 @Soak
 class DockerChaosTest {
+  private static final Duration BUILD_AND_START_TIMEOUT = Duration.ofMinutes(15);
+
+  @AutoClose private static DockerEngine engine;
+
+  @BeforeAll
+  static void startEngine() throws IOException {
+    engine = DockerEngine.start();
+    engine.importDebian("local/stator-base", "iptables", "iproute2", "libfaketime");
+  }
+
   @Test
-  void everyFaultOfTheContainerDriverViolatesNothing() throws IOException {
+  void everyFaultOfTheContainerDriverViolatesNothing() {
     int seconds = Integer.getInteger("chaos.seconds", 120);
     var arguments =
         "--driver docker --faults kill,kill-all,pause,isolate,partition,one-way,slow-link,skew "
             + "--load low --seconds "
             + seconds;
-    try (var engine = DockerEngine.start()) {
-      engine.importDebian("local/stator-base", "iptables", "iproute2", "libfaketime");
-      var result =
-          ToolProcess.run(
-              ChaosRun.class,
-              Duration.ofMinutes(15).plusSeconds(seconds),
-              List.of(arguments.split(" ")),
-              java -> engine.enter(withPrebuiltTree(java)));
-      assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
-      assertFalse(result.output().contains("SKIPPED fault"), result.output());
-    }
+    var result =
+        ToolProcess.run(
+            ChaosRun.class,
+            BUILD_AND_START_TIMEOUT.plusSeconds(seconds),
+            List.of(arguments.split(" ")),
+            java -> engine.enter(withPrebuiltTree(java)));
+    assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
+    assertFalse(result.output().contains("SKIPPED fault"), result.output());
+  }
+
+  @Test
+  void aMemberThatIsIsolatedWhileItStartsKeepsRunning(@TempDir Path folder) {
+    var result =
+        ToolProcess.run(
+            DockerTrial.class,
+            BUILD_AND_START_TIMEOUT,
+            List.of(folder.toString()),
+            java -> engine.enter(withPrebuiltTree(java)));
+    assertEquals(0, result.exitCode(), result.output());
   }
 
   private static ProcessBuilder withPrebuiltTree(ProcessBuilder java) {

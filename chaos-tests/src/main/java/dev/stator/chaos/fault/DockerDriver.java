@@ -3,7 +3,6 @@ package dev.stator.chaos.fault;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import com.github.dockerjava.api.model.Capability;
-import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Network.Ipam;
 import dev.stator.chaos.fault.disk.FileDamage;
 import dev.stator.chaos.fault.disk.IoMode;
@@ -33,8 +32,9 @@ import org.testcontainers.utility.MountableFile;
  * address; this process reaches them through the network's bridge, so it must run on the daemon's
  * machine (Linux).
  *
- * <p>A member that nobody shall hear is disconnected from the network. Finer cuts are rules within
- * the containers, set with the tools of {@link DockerImage}; they end when the container is killed.
+ * <p>Network faults are rules within the containers, set with the tools of {@link DockerImage}.
+ * They end when the container is killed. No container is disconnected from the network, because a
+ * starting server would exit if it lost its address.
  */
 public final class DockerDriver implements Driver {
   private static final String DATA = "/data/stator";
@@ -50,9 +50,8 @@ public final class DockerDriver implements Driver {
   private final Set<String> tools;
   private final Map<String, MemberSpec> specs = new LinkedHashMap<>();
   private final Map<String, GenericContainer<?>> containers = new LinkedHashMap<>();
-  private final Set<String> disconnected = new TreeSet<>();
   private final Set<String> killed = new TreeSet<>();
-  private final Set<String> deaf = new TreeSet<>();
+  private final Set<String> filtered = new TreeSet<>();
   private final Set<String> slow = new TreeSet<>();
 
   /**
@@ -189,7 +188,7 @@ public final class DockerDriver implements Driver {
 
   /** Rules within a container end with its process. */
   private void forget(String member) {
-    deaf.remove(member);
+    filtered.remove(member);
     slow.remove(member);
   }
 
@@ -215,14 +214,10 @@ public final class DockerDriver implements Driver {
   }
 
   @Override
-  public void isolate(String member) {
-    docker
-        .disconnectFromNetworkCmd()
-        .withContainerId(id(member))
-        .withNetworkId(network.getId())
-        .withForce(true)
-        .exec();
-    disconnected.add(member);
+  public void isolate(String member) throws IOException {
+    filtered.add(member);
+    within(member, "iptables", "-w", "-A", "INPUT", "!", "-i", "lo", "-j", "DROP");
+    within(member, "iptables", "-w", "-A", "OUTPUT", "!", "-o", "lo", "-j", "DROP");
   }
 
   @Override
@@ -237,7 +232,7 @@ public final class DockerDriver implements Driver {
 
   @Override
   public void oneWay(String from, String to) throws IOException {
-    deaf.add(to);
+    filtered.add(to);
     within(to, "iptables", "-w", "-A", "INPUT", "-s", spec(from).address(), "-j", "DROP");
   }
 
@@ -248,9 +243,7 @@ public final class DockerDriver implements Driver {
     onLink(member, "tc qdisc replace dev $link root tbf rate " + rate + " burst 16kb latency 2s");
   }
 
-  /**
-   * Runs a script in which $link is the member's device, whose name changes when it is reconnected.
-   */
+  /** Runs a script in which $link is the member's network device. */
   private void onLink(String member, String script) throws IOException {
     var find = "link=$(ip -o -4 addr | grep -F '" + spec(member).address() + "/' | cut -d' ' -f2)";
     within(member, "sh", "-c", find + " && " + script);
@@ -258,22 +251,10 @@ public final class DockerDriver implements Driver {
 
   @Override
   public void heal() throws IOException {
-    for (var member : disconnected) {
-      docker
-          .connectToNetworkCmd()
-          .withContainerId(id(member))
-          .withNetworkId(network.getId())
-          .withContainerNetwork(
-              new ContainerNetwork()
-                  .withIpamConfig(
-                      new ContainerNetwork.Ipam().withIpv4Address(spec(member).address())))
-          .exec();
+    for (var member : filtered) {
+      within(member, "iptables", "-w", "-F");
     }
-    disconnected.clear();
-    for (var member : deaf) {
-      within(member, "iptables", "-w", "-F", "INPUT");
-    }
-    deaf.clear();
+    filtered.clear();
     for (var member : slow) {
       onLink(member, "tc qdisc del dev $link root");
     }
@@ -351,8 +332,8 @@ public final class DockerDriver implements Driver {
   @Override
   public String unable(FaultKind kind) {
     return switch (kind) {
-      case KILL, KILL_ALL, PAUSE, ISOLATE -> "";
-      case PARTITION, ONE_WAY -> needs("iptables");
+      case KILL, KILL_ALL, PAUSE -> "";
+      case ISOLATE, PARTITION, ONE_WAY -> needs("iptables");
       case SLOW_LINK -> needs("tc");
       case SKEW -> skewable ? "" : needs(FAKETIME);
       case FULL_DISK -> "a container's disk has no size of its own";
