@@ -10,7 +10,6 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.Derived;
-import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
@@ -18,106 +17,30 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Peer;
-import dev.stator.storage.encryption.EncryptingCodec;
 import dev.stator.storage.fixture.Commands;
-import dev.stator.storage.fixture.TestKeys;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.merge.MergeFeature;
 import dev.stator.storage.merge.MergeSource;
 import dev.stator.storage.merge.PartDigest;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.row.ValueCodec;
-import dev.stator.storage.store.KeyUse;
 import dev.stator.testing.Await;
-import dev.stator.testing.Seeds;
-import dev.stator.testing.Soak;
-import dev.stator.testing.Tier;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An index follows its store through everything that can happen to a replica. */
+/** An index follows its store through restarts, snapshots, splits, merges and memory pressure. */
 @NullMarked
-class IndexLifecycleTest {
-  private static final int DIMENSIONS = 8;
-  private static final int ITEMS = 300;
-
-  /** No pool of background threads is larger. */
-  private static final int THREADS_MAX = 16;
-
+class IndexLifecycleTest extends SmallIndexFixture {
   private static final Bytes MIDDLE = Bytes.ofHex("020000001080");
-  private static final String SECRET = "a-filter-value-that-must-stay-secret";
-
-  private final Clusters vectors = new Clusters(DIMENSIONS, Seeds.get());
-  @TempDir Path root;
-
-  private VectorNode node(ValueCodec codec, long memoryBytes) {
-    return new VectorNode(root, DIMENSIONS, DistanceFunction.EUCLIDEAN, codec, memoryBytes);
-  }
-
-  private VectorNode node() {
-    return node(ValueCodec.PLAIN, 64 << 20);
-  }
-
-  /** Writes the items of an ID range that the replica holds. */
-  private void write(VectorNode node, TestReplica replica, int from, int to) {
-    for (int i = from; i < to; i++) {
-      if (Objects.requireNonNull(replica.current().range()).contains(VectorNode.key("k" + i))) {
-        node.put("k" + i, vectors.next(), Map.of("s", VectorNode.string(SECRET)));
-      }
-    }
-    node.apply(replica);
-  }
-
-  private TestReplica filled(VectorNode node) throws IOException {
-    var replica = node.replica();
-    write(node, replica, 0, ITEMS);
-    assertComplete(node, replica);
-    return replica;
-  }
-
-  private void assertSearchable(VectorNode node, TestReplica replica) {
-    for (int i = 0; i < 3; i++) {
-      node.assertExact(replica, node.request(replica, vectors.next(), 100, null));
-    }
-  }
-
-  private void assertComplete(VectorNode node, TestReplica replica) {
-    node.awaitIndexed(replica);
-    var status = node.status(replica);
-    assertTrue(status.complete());
-    assertEquals(node.items(replica), status.items());
-    assertEquals(node.entryBytes(replica), status.bytes());
-    assertSearchable(node, replica);
-  }
-
-  private static List<Path> files(Path folder) throws IOException {
-    try (var files = Files.list(folder)) {
-      return files.sorted().toList();
-    }
-  }
 
   @Test
   void aRestartIndexesOnlyWhatHasChanged() throws IOException {
@@ -263,67 +186,6 @@ class IndexLifecycleTest {
     }
   }
 
-  /** Changes the last byte of a segment in place. Only a verification reads that byte. */
-  private static void damageChecksum(Path folder) throws IOException {
-    var segment = files(folder).stream().filter(f -> f.toString().endsWith(".cfs")).findFirst();
-    byte[] content = Files.readAllBytes(segment.orElseThrow());
-    content[content.length - 1] ^= 1;
-    Files.write(segment.orElseThrow(), content, StandardOpenOption.WRITE);
-  }
-
-  @Soak // The repair starts after 5 seconds.
-  @Test
-  void damageToAnOpenIndexIsFoundAndRepaired() throws IOException {
-    try (var node = node()) {
-      node.paused = true; // so that there is one segment, which no merge replaces
-      var replica = node.replica();
-      write(node, replica, 0, ITEMS);
-      node.paused = false;
-      assertComplete(node, replica);
-      var index = VectorNode.index(replica);
-      Objects.requireNonNull(index.files()).commit();
-      damageChecksum(index.path());
-      index.builder().suspectDamage();
-      Await.until("the index is rebuilt", () -> node.resources.rebuilds.sum() == 1);
-      assertComplete(node, replica);
-    }
-  }
-
-  @Test
-  void aFailedSearchIsCounted() throws IOException {
-    try (var node = node()) {
-      node.paused = true; // so that there is one segment, which no merge replaces
-      var replica = node.replica();
-      write(node, replica, 0, ITEMS);
-      node.paused = false;
-      assertComplete(node, replica);
-      var index = VectorNode.index(replica);
-      Objects.requireNonNull(index.files()).commit();
-
-      // A verification would count a failure too, so the build threads are kept busy.
-      var searched = new CompletableFuture<Void>();
-      try {
-        for (int i = 0; i < THREADS_MAX; i++) {
-          node.resources.build(searched::join);
-        }
-        for (var file : files(index.path())) {
-          if (file.toString().endsWith(".cfs")) {
-            var content = new byte[(int) Files.size(file)];
-            Arrays.fill(content, (byte) 0x7f);
-            Files.write(file, content, StandardOpenOption.WRITE);
-          }
-        }
-        var search = node.request(replica, vectors.next(), 10, null);
-        assertEquals(
-            new StorageReply.IndexIncomplete(),
-            node.call(replica, new StorageCall.SearchVectors(TestReplica.ID, search)));
-        assertTrue(node.resources.failures.sum() > 0);
-      } finally {
-        searched.complete(null);
-      }
-    }
-  }
-
   @Test
   void indexesThatAreBeingOpenedDoNotDelayTheUpdatesOfOthers() throws IOException {
     try (var node = node()) {
@@ -347,35 +209,6 @@ class IndexLifecycleTest {
       } finally {
         opened.complete(false);
       }
-    }
-  }
-
-  @Test
-  void closingCancelsTheVerificationOfChecksums() throws Exception {
-    try (var node = node()) {
-      var replica = filled(node);
-      var folder = VectorNode.index(replica).path();
-      replica.reopen();
-      damageChecksum(folder);
-
-      var updating = new CountDownLatch(1);
-      node.beforeUpdate =
-          () -> {
-            if (Thread.currentThread().getName().startsWith("vector-open")) {
-              var index = node.resources.indexes().iterator().next();
-              updating.countDown();
-              Await.until("the index is being closed", index::isClosed);
-            }
-          };
-      node.attach(replica);
-      assertTrue(updating.await(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-      replica.reopen();
-      assertEquals(0, node.resources.rebuilds.sum() + node.resources.failures.sum());
-
-      node.beforeUpdate = () -> {};
-      node.attach(replica);
-      assertComplete(node, replica);
-      assertEquals(1, node.resources.rebuilds.sum());
     }
   }
 
@@ -506,123 +339,6 @@ class IndexLifecycleTest {
       node.awaitIndexed(replica);
       Await.until("the backfill ends", () -> node.status(replica).complete());
       assertComplete(node, replica);
-    }
-  }
-
-  @Test
-  void damagedFilesAreRebuilt() throws IOException {
-    var random = new Random(Seeds.get());
-    try (var node = node()) {
-      var replica = filled(node);
-      for (int round = 1; round <= Tier.choose(3, 60); round++) {
-        var folder = VectorNode.index(replica).path();
-        replica.reopen();
-        var files = files(folder);
-        var file = files.get(random.nextInt(files.size()));
-        byte[] content = Files.readAllBytes(file);
-        int at = random.nextInt(content.length);
-        content[at] ^= 1;
-        Files.write(file, round % 3 == 0 ? Arrays.copyOf(content, at) : content);
-        node.attach(replica);
-        assertComplete(node, replica);
-      }
-      assertTrue(node.resources.rebuilds.sum() > 0);
-    }
-  }
-
-  @Test
-  void filesAreEncryptedAndFollowRotationAndRevocation() throws IOException {
-    var keys = new TestKeys(VectorNode.TABLE_ID);
-    int firstKey = Objects.requireNonNull(keys.tableKey(VectorNode.TABLE_ID)).id();
-    try (var node = node(new EncryptingCodec(keys), 64 << 20)) {
-      var replica = filled(node);
-      var index = VectorNode.index(replica);
-      Objects.requireNonNull(index.files()).commit();
-      for (var file : files(index.path())) {
-        String content = new String(content(file), StandardCharsets.ISO_8859_1);
-        assertFalse(content.contains(SECRET) || content.contains("Lucene"), file.toString());
-      }
-
-      int secondKey = keys.rotate(VectorNode.TABLE_ID);
-      Await.until(
-          "the files have the new key",
-          () -> {
-            index.maintain();
-            return files(index.path()).stream().allMatch(file -> keyId(file) == secondKey);
-          });
-      write(node, replica, 0, ITEMS); // so that the store no longer needs the first key
-      keys.withhold(firstKey);
-      assertComplete(node, replica);
-      Objects.requireNonNull(index.files()).commit();
-
-      keys.withhold(secondKey);
-      Await.until(
-          "the files are closed",
-          () -> {
-            index.maintain();
-            return index.files() == null;
-          });
-      var search = node.request(replica, vectors.next(), 1, null);
-      assertInstanceOf(
-          StorageReply.Unavailable.class,
-          node.call(replica, new StorageCall.SearchVectors(TestReplica.ID, search)));
-      keys.restore(secondKey);
-      assertComplete(node, replica);
-      assertEquals(2 * ITEMS, node.resources.written.sum());
-      assertEquals(0, node.resources.rebuilds.sum());
-    }
-  }
-
-  private static Set<Integer> neededKeys(TestReplica replica, int currentKey) {
-    return VectorNode.feature(replica).keyUses(use -> use.keyId() != currentKey).stream()
-        .map(KeyUse::keyId)
-        .collect(Collectors.toSet());
-  }
-
-  @Test
-  void aClosedIndexFollowsRotationsAndARevokedOneIsDeletedWithItsTable() throws IOException {
-    var keys = new TestKeys(VectorNode.TABLE_ID);
-    try (var node = node(new EncryptingCodec(keys), 64 << 20)) {
-      var replica = filled(node);
-      var index = VectorNode.index(replica);
-      Await.until(
-          "the files are closed",
-          () -> {
-            index.evict();
-            return index.files() == null;
-          });
-      int secondKey = keys.rotate(VectorNode.TABLE_ID);
-      Await.until(
-          "only the new key is needed",
-          () -> {
-            index.maintain();
-            return neededKeys(replica, secondKey).equals(Set.of(secondKey));
-          });
-      assertTrue(files(index.path()).stream().allMatch(file -> keyId(file) == secondKey));
-
-      int thirdKey = secondKey + 1;
-      keys.withhold(thirdKey);
-      keys.rotate(VectorNode.TABLE_ID);
-      assertEquals(Set.of(secondKey), neededKeys(replica, thirdKey));
-      replica.apply(Commands.command(new LogCommand.DropTable(VectorNode.TABLE_ID)));
-      Await.until("the files are deleted", () -> !Files.exists(index.path()));
-      assertEquals(Set.of(), neededKeys(replica, thirdKey));
-    }
-  }
-
-  /** Reads the key ID of the envelope in a file's header. */
-  private static int keyId(Path file) {
-    return ByteBuffer.wrap(Arrays.copyOf(content(file), 7)).getInt(3);
-  }
-
-  /** Returns nothing for a file that a merge has just deleted. */
-  private static byte[] content(Path file) {
-    try {
-      return Files.readAllBytes(file);
-    } catch (NoSuchFileException merged) {
-      return new byte[0];
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }
