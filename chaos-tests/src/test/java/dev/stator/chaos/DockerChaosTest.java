@@ -46,12 +46,21 @@ class DockerChaosTest {
   }
 
   @Test
-  void aMemberThatIsIsolatedWhileItStartsKeepsRunning(@TempDir Path folder) {
+  void anIsolatedMemberStartsButNeitherSendsNorReceives(@TempDir Path folder) {
+    assertPasses(DockerTrial.Case.ISOLATION, folder);
+  }
+
+  @Test
+  void anUnexplainedExitIsStillReportedAfterLaterFaults(@TempDir Path folder) {
+    assertPasses(DockerTrial.Case.UNEXPLAINED_EXIT, folder);
+  }
+
+  private static void assertPasses(DockerTrial.Case trial, Path folder) {
     var result =
         ToolProcess.run(
             DockerTrial.class,
             BUILD_AND_START_TIMEOUT,
-            List.of(folder.toString()),
+            List.of(folder.toString(), trial.name()),
             java -> engine.enter(withPrebuiltTree(java)));
     assertEquals(0, result.exitCode(), result.output());
   }

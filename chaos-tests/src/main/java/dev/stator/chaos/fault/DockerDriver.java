@@ -2,6 +2,7 @@ package dev.stator.chaos.fault;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.Network.Ipam;
 import dev.stator.chaos.fault.disk.FileDamage;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +37,9 @@ import org.testcontainers.utility.MountableFile;
  * <p>Network faults are rules within the containers, set with the tools of {@link DockerImage}.
  * They end when the container is killed. No container is disconnected from the network, because a
  * starting server would exit if it lost its address.
+ *
+ * <p>Only {@link #kill} explains an exit. Any other exit is recorded, and later faults have no
+ * effect on that member until it is restarted.
  */
 public final class DockerDriver implements Driver {
   private static final String DATA = "/data/stator";
@@ -51,6 +56,8 @@ public final class DockerDriver implements Driver {
   private final Map<String, MemberSpec> specs = new LinkedHashMap<>();
   private final Map<String, GenericContainer<?>> containers = new LinkedHashMap<>();
   private final Set<String> killed = new TreeSet<>();
+  private final Set<String> exited = new TreeSet<>();
+  private final List<String> unexplainedExits = new ArrayList<>();
   private final Set<String> filtered = new TreeSet<>();
   private final Set<String> slow = new TreeSet<>();
 
@@ -142,7 +149,27 @@ public final class DockerDriver implements Driver {
 
   @Override
   public boolean alive(String member) {
-    return Boolean.TRUE.equals(state(member).getRunning());
+    var state = state(member);
+    boolean running = Boolean.TRUE.equals(state.getRunning());
+    if (!running && !killed.contains(member) && exited.add(member)) {
+      unexplainedExits.add(member + " exited with code " + state.getExitCodeLong());
+    }
+    return running;
+  }
+
+  private interface ContainerAction {
+    void run() throws IOException;
+  }
+
+  /** Runs an action that needs a running container, and ignores its failure after an exit. */
+  private void unlessExited(String member, ContainerAction action) throws IOException {
+    try {
+      action.run();
+    } catch (IOException | DockerException e) {
+      if (alive(member) || !exited.contains(member)) {
+        throw e;
+      }
+    }
   }
 
   private ContainerState state(String member) {
@@ -181,7 +208,7 @@ public final class DockerDriver implements Driver {
   @Override
   public void kill(String member) throws IOException {
     resume(member);
-    docker.killContainerCmd(id(member)).withSignal("SIGKILL").exec();
+    unlessExited(member, () -> docker.killContainerCmd(id(member)).withSignal("SIGKILL").exec());
     killed.add(member);
     forget(member);
   }
@@ -198,12 +225,14 @@ public final class DockerDriver implements Driver {
       kill(member);
     }
     killed.remove(member);
+    exited.remove(member);
+    forget(member);
     docker.startContainerCmd(id(member)).exec();
   }
 
   @Override
-  public void pause(String member) {
-    docker.pauseContainerCmd(id(member)).exec();
+  public void pause(String member) throws IOException {
+    unlessExited(member, () -> docker.pauseContainerCmd(id(member)).exec());
   }
 
   @Override
@@ -263,9 +292,9 @@ public final class DockerDriver implements Driver {
 
   /** Runs a fault tool as root. The server runs as the image's own user. */
   private void within(String member, String... command) throws IOException {
-    var whole = new java.util.ArrayList<>(List.of("docker", "exec", "--user", "0", id(member)));
+    var whole = new ArrayList<>(List.of("docker", "exec", "--user", "0", id(member)));
     whole.addAll(List.of(command));
-    Shell.run(whole, "");
+    unlessExited(member, () -> Shell.run(whole, ""));
   }
 
   @Override
@@ -314,9 +343,8 @@ public final class DockerDriver implements Driver {
 
   @Override
   public List<String> unexplainedExits() {
-    return containers.keySet().stream()
-        .filter(member -> !killed.contains(member) && !alive(member))
-        .toList();
+    containers.keySet().forEach(this::alive); // records new exits
+    return List.copyOf(unexplainedExits);
   }
 
   @Override
