@@ -212,6 +212,10 @@ public final class ChaosRun {
     var bug = options.plantedBug();
     if (bug != null) {
       boolean caught = new BugHunt(bug, options.seed(), cluster, driver, runLog).hunt();
+      var processes = processes(driver);
+      if (!processes.passed()) {
+        return conclude(options, Map.of(PROCESSES, processes));
+      }
       return caught ? FINE : VIOLATED;
     }
     try (var scenario = new Scenario(options, cluster, driver, runLog)) {
@@ -227,7 +231,6 @@ public final class ChaosRun {
       Options options, Driver driver, ClusterUnderTest cluster, RunLog runLog, Scenario scenario)
       throws IOException, InterruptedException {
     scenario.play();
-    var exitsBeforeHealing = processes(driver);
     cluster.heal();
     cluster.awaitServing();
     cluster.awaitFollowed();
@@ -236,7 +239,7 @@ public final class ChaosRun {
     verdicts.putAll(scenario.judge());
     verdicts.put(ReplicaCheck.CHECKER, ReplicaCheck.compare(cluster, driver.logs(), false));
     verdicts.put(IndexCheck.CHECKER, IndexCheck.compare(cluster, IndexCheck.LONG_TIMEOUT_SECONDS));
-    verdicts.put(PROCESSES, exitsBeforeHealing.passed() ? processes(driver) : exitsBeforeHealing);
+    verdicts.put(PROCESSES, processes(driver));
     verdicts.forEach((name, verdict) -> System.out.println(name + ": " + verdict));
     return conclude(options, verdicts);
   }
@@ -257,7 +260,8 @@ public final class ChaosRun {
     return switch (options.driver()) {
       case NETNS -> new NetnsDriver(Program.stator(), folder, options.faults(), runLog::say);
       case DOCKER ->
-          new DockerDriver(Program.stator(), folder, options.faults().contains(FaultKind.SKEW));
+          new DockerDriver(
+              Program.stator(), folder, options.faults().contains(FaultKind.SKEW), runLog::say);
     };
   }
 

@@ -1,14 +1,18 @@
 package dev.stator.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.chaos.Options.PlantedBug;
+import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
+import dev.stator.testing.TestProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +53,35 @@ class ChaosRunTest {
   @Test
   void aSkippedFsyncIsCaught() {
     run(0, "--planted-bug", "skipped-fsync", "--storage-nodes", "3");
+  }
+
+  @Soak
+  @Test
+  void anUnexplainedExitFailsARunWithAPlantedBug() {
+    var killer = Thread.startVirtualThread(ChaosRunTest::killARouterAtThePowerCut);
+    try {
+      var result = attempt(0, "--planted-bug", "skipped-fsync", "--storage-nodes", "3");
+      assertEquals(ChaosRun.VIOLATED, result.exitCode(), result.output());
+      assertTrue(result.output().contains("VIOLATED: unexplained exits"), result.output());
+    } finally {
+      killer.interrupt();
+    }
+  }
+
+  private static void killARouterAtThePowerCut() {
+    Await.until("a router starts", () -> member("router").isPresent());
+    var node = member("storage-node").orElseThrow();
+    Await.until("the power is cut", () -> !node.isAlive());
+    member("router").orElseThrow().destroyForcibly();
+  }
+
+  /** Returns a server with the given role that this test has started. */
+  private static Optional<ProcessHandle> member(String role) {
+    return ProcessHandle.current()
+        .descendants()
+        .filter(process -> process.info().command().orElse("").endsWith("/java"))
+        .filter(process -> process.info().commandLine().orElse("").contains(role + " --data "))
+        .findAny();
   }
 
   /** The seconds only extend the timeout. */
@@ -127,6 +160,11 @@ class ChaosRunTest {
   }
 
   private static void run(int defaultSeconds, String... flags) {
+    var result = attempt(defaultSeconds, flags);
+    assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
+  }
+
+  private static TestProcess.Result attempt(int defaultSeconds, String... flags) {
     int seconds = Integer.getInteger("chaos.seconds", defaultSeconds);
     var arguments = new ArrayList<>(List.of(flags));
     arguments.addAll(List.of("--seconds", Integer.toString(seconds)));
@@ -134,6 +172,6 @@ class ChaosRunTest {
     var result =
         ToolProcess.run(ChaosRun.class, START_AND_CHECK_TIMEOUT.plusSeconds(seconds), arguments);
     Prerequisites.require(result.exitCode() != ChaosRun.UNABLE, result.output());
-    assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
+    return result;
   }
 }

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
@@ -50,6 +51,7 @@ public final class DockerDriver implements Driver {
   private final Program program;
   private final Path folder;
   private final boolean skewable;
+  private final Consumer<String> runLog;
   private final DockerClient docker;
   private final Network network;
   private final Set<String> tools;
@@ -65,9 +67,11 @@ public final class DockerDriver implements Driver {
    * @param program what {@link #run} runs, on this machine
    * @param skewable loads the library that moves wall clocks, where the image has it
    */
-  public DockerDriver(Program program, Path folder, boolean skewable) throws IOException {
+  public DockerDriver(Program program, Path folder, boolean skewable, Consumer<String> runLog)
+      throws IOException {
     this.program = program;
     this.folder = folder;
+    this.runLog = runLog;
     DockerImage.build();
     docker = DockerClientFactory.instance().client();
     network =
@@ -150,11 +154,16 @@ public final class DockerDriver implements Driver {
   @Override
   public boolean alive(String member) {
     var state = state(member);
-    boolean running = Boolean.TRUE.equals(state.getRunning());
-    if (!running && !killed.contains(member) && exited.add(member)) {
-      unexplainedExits.add(member + " exited with code " + state.getExitCodeLong());
+    if (Boolean.TRUE.equals(state.getRunning())) {
+      return true;
     }
-    return running;
+    long code = Objects.requireNonNull(state.getExitCodeLong());
+    boolean explained = killed.contains(member) && code == SupervisedProcess.KILLED_CODE;
+    if (!explained && exited.add(member)) {
+      unexplainedExits.add(member + " exited with code " + code);
+      runLog.accept("unexplained: " + unexplainedExits.getLast());
+    }
+    return false;
   }
 
   private interface ContainerAction {

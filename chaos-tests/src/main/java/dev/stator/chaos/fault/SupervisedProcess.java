@@ -24,12 +24,16 @@ final class SupervisedProcess {
 
   private static final int FIRST_SIGNAL_CODE = 128;
 
+  /** The exit code of a process that SIGKILL has ended. */
+  static final int KILLED_CODE = FIRST_SIGNAL_CODE + 9;
+
   private final String name;
   private final ProcessBuilder builder;
   private final Supplier<BooleanSupplier> faultWatch;
   private final Consumer<String> runLog;
   private final List<String> unexplainedExits = new ArrayList<>();
   private @Nullable Process process;
+  private BooleanSupplier affected = () -> false;
 
   /**
    * @param faultWatch called before each start; its result tells whether a fault has affected the
@@ -47,16 +51,16 @@ final class SupervisedProcess {
   }
 
   synchronized void start() throws IOException {
-    var affected = faultWatch.get();
+    affected = faultWatch.get();
     var started = builder.start();
     process = started;
-    Thread.startVirtualThread(() -> supervise(started, affected));
+    Thread.startVirtualThread(() -> supervise(started));
   }
 
-  private void supervise(Process started, BooleanSupplier affected) {
+  private void supervise(Process started) {
     try {
       started.waitFor();
-      if (needsRestart(started, affected)) {
+      if (needsRestart(started)) {
         Thread.sleep(RESTART_DELAY);
         synchronized (this) {
           if (started.equals(process)) {
@@ -69,17 +73,21 @@ final class SupervisedProcess {
     }
   }
 
-  private synchronized boolean needsRestart(Process exited, BooleanSupplier affected) {
+  private synchronized boolean needsRestart(Process exited) {
     if (!exited.equals(process)) {
       return false;
     }
     int code = exited.exitValue();
-    if (NEVER_EXPLAINED.contains(code) || code >= FIRST_SIGNAL_CODE || !affected.getAsBoolean()) {
+    if (!isExplained(code)) {
       recordUnexplained(name + " exited with code " + code);
       return false;
     }
     runLog.accept(name + " exited with code " + code + " after a fault, and will be restarted");
     return true;
+  }
+
+  private boolean isExplained(int code) {
+    return !NEVER_EXPLAINED.contains(code) && code < FIRST_SIGNAL_CODE && affected.getAsBoolean();
   }
 
   private synchronized void recordUnexplained(String exit) {
@@ -96,11 +104,14 @@ final class SupervisedProcess {
     return List.copyOf(unexplainedExits);
   }
 
-  /** Sends SIGKILL and waits for the exit. */
+  /** Sends SIGKILL and waits for the exit. Another exit code shows that it had already exited. */
   synchronized void kill() {
     if (process != null) {
-      process.destroyForcibly().onExit().join();
+      int code = process.destroyForcibly().onExit().join().exitValue();
       process = null;
+      if (code != KILLED_CODE && !isExplained(code)) {
+        recordUnexplained(name + " exited with code " + code);
+      }
     }
   }
 

@@ -34,7 +34,8 @@ public final class DockerTrial {
   private DockerTrial() {}
 
   public static void main(String[] arguments) throws IOException {
-    try (var driver = new DockerDriver(Program.stator(), Path.of(arguments[0]), false)) {
+    try (var driver =
+        new DockerDriver(Program.stator(), Path.of(arguments[0]), false, System.out::println)) {
       var member = TOPOLOGY.members(driver::data).getFirst();
       driver.start(member);
       switch (Case.valueOf(arguments[1])) {
@@ -82,6 +83,10 @@ public final class DockerTrial {
     driver.restart(member);
     expect("it runs again", driver.alive(member));
     expect("each exit is reported once", driver.unexplainedExits().equals(List.of(exit, exit)));
+
+    Shell.run("docker", "kill", container());
+    driver.kill(member);
+    expect("a kill does not explain an earlier exit", driver.unexplainedExits().size() == 3);
   }
 
   private static String container() throws IOException {
