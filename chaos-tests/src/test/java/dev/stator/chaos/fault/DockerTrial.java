@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,13 +35,14 @@ public final class DockerTrial {
   private DockerTrial() {}
 
   public static void main(String[] arguments) throws IOException {
+    var runLog = new ArrayList<String>();
     try (var driver =
-        new DockerDriver(Program.stator(), Path.of(arguments[0]), false, System.out::println)) {
+        new DockerDriver(Program.stator(), Path.of(arguments[0]), false, runLog::add)) {
       var member = TOPOLOGY.members(driver::data).getFirst();
       driver.start(member);
       switch (Case.valueOf(arguments[1])) {
         case ISOLATION -> isolation(driver, member);
-        case UNEXPLAINED_EXIT -> unexplainedExit(driver, member.name());
+        case UNEXPLAINED_EXIT -> unexplainedExit(driver, member.name(), runLog);
       }
     }
   }
@@ -62,7 +64,8 @@ public final class DockerTrial {
     soon("it is reachable after healing", () -> acceptsConnection(member));
   }
 
-  private static void unexplainedExit(Driver driver, String member) throws IOException {
+  private static void unexplainedExit(Driver driver, String member, List<String> runLog)
+      throws IOException {
     driver.kill(member);
     expect("a kill is not reported", driver.unexplainedExits().isEmpty());
     driver.restart(member);
@@ -71,6 +74,7 @@ public final class DockerTrial {
     Shell.run("docker", "kill", container());
     driver.restart(member);
     expect("an exit is reported after a restart", driver.unexplainedExits().equals(List.of(exit)));
+    expect("it is logged", runLog.equals(List.of("unexplained: " + exit)));
 
     driver.isolate(member);
     driver.slowLink(member, 100);
