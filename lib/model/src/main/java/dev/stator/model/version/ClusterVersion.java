@@ -10,7 +10,7 @@ public final class ClusterVersion {
   public static final int OLDEST = 1;
 
   /** The newest version that this build reads and writes. */
-  public static final int LATEST = 3;
+  public static final int LATEST = 4;
 
   /** Tests lower the newest version with this property, to run a cluster of mixed releases. */
   private static final String NEWEST_PROPERTY = "stator.test.newestVersion";
