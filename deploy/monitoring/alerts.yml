@@ -79,6 +79,18 @@ groups:
           description: '{{ $labels.instance }} has an internal failure and needs a restart.'
           runbook_url: docs/operate/runbook.md#statorprocessunhealthy
 
+      # The second term covers an exception between the start of a process and its first scrape.
+      - alert: StatorUnexpectedExceptions
+        expr: |
+          increase(stator_unexpected_exceptions_total{job=~".*stator.*"}[1h]) > 0
+            or (stator_unexpected_exceptions_total{job=~".*stator.*"} > 0 and time() - process_start_time_seconds{job=~".*stator.*"} < 3600)
+        labels:
+          severity: warning
+        annotations:
+          summary: A Stator process has had an unexpected exception
+          description: A task of {{ $labels.instance }} has failed in the last hour, probably because of a defect.
+          runbook_url: docs/operate/runbook.md#statorunexpectedexceptions
+
       - alert: StatorProcessRestarting
         expr: changes(process_start_time_seconds{job=~".*stator.*"}[30m]) > 3
         labels:

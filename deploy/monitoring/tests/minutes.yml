@@ -191,6 +191,28 @@ tests:
           - labels: ALERTS{alertname="StatorProcessUnhealthy", alertstate="firing", severity="warning", instance="db1:7202", job="stator"}
             value: 1
 
+  - name: StatorUnexpectedExceptions
+    interval: 1m
+    input_series:
+      - series: stator_unexpected_exceptions_total{job="stator", instance="db1:7202"}
+        values: 1x67 2x9
+      - series: process_start_time_seconds{job="stator", instance="db1:7202"}
+        values: 0x77
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorUnexpectedExceptions"}
+        eval_time: 30m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorUnexpectedExceptions", alertstate="firing", severity="warning", instance="db1:7202", job="stator"}
+            value: 1
+      - expr: ALERTS{alertname="StatorUnexpectedExceptions"}
+        eval_time: 65m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorUnexpectedExceptions"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorUnexpectedExceptions", alertstate="firing", severity="warning", instance="db1:7202", job="stator"}
+            value: 1
+
   - name: StatorProcessRestarting
     interval: 1m
     input_series:

@@ -14,6 +14,7 @@ import dev.stator.chaos.fault.NamespaceSandbox;
 import dev.stator.chaos.fault.NetnsDriver;
 import dev.stator.chaos.fault.Program;
 import dev.stator.chaos.fault.Topology;
+import dev.stator.runtime.health.LoggedExceptions;
 import dev.stator.runtime.pki.IssueOptions;
 import dev.stator.runtime.pki.SecurityDirectory;
 import java.io.IOException;
@@ -244,11 +245,24 @@ public final class ChaosRun {
     return conclude(options, verdicts);
   }
 
-  private static Verdict processes(Driver driver) {
+  private static Verdict processes(Driver driver) throws IOException {
     var exits = driver.unexplainedExits();
     return exits.isEmpty()
-        ? new Verdict.Pass("no unexplained exit")
+        ? checkLogs(driver.logs())
         : new Verdict.Violation("unexplained exits: " + exits);
+  }
+
+  /** A log covers all starts of its process. */
+  static Verdict checkLogs(Path directory) throws IOException {
+    var exceptions = new ArrayList<String>();
+    try (var logs = Files.newDirectoryStream(directory, "*.log")) {
+      for (var log : logs) {
+        LoggedExceptions.first(log, 0).ifPresent(exceptions::add);
+      }
+    }
+    return exceptions.isEmpty()
+        ? new Verdict.Pass("no unexplained exit or unexpected exception")
+        : new Verdict.Violation("unexpected exceptions:\n" + String.join("\n", exceptions));
   }
 
   private static Path createSecurityDirectory(Path folder) throws IOException {

@@ -5,6 +5,7 @@ import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.LeaderTrailer;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -51,6 +52,7 @@ public final class Responder {
       observer.onError(
           Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
     } catch (Exception e) {
+      UnexpectedExceptions.check("control-call", e);
       observer.onError(
           Status.INTERNAL.withDescription(e.toString()).withCause(e).asRuntimeException());
     }

@@ -3,6 +3,7 @@ package dev.stator.control.service;
 import com.google.protobuf.ByteString;
 import dev.stator.proto.wire.StateChunk;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.BufferedOutputStream;
@@ -36,6 +37,7 @@ final class StateSender extends OutputStream {
       out.flush();
       call.onCompleted();
     } catch (IOException | RuntimeException e) {
+      UnexpectedExceptions.check("state-sender", e);
       call.onError(Status.ABORTED.withDescription(e.getMessage()).asRuntimeException());
     }
   }

@@ -12,6 +12,7 @@ import dev.stator.model.version.ClusterVersion;
 import dev.stator.runtime.diagnostics.ProcessFiles;
 import dev.stator.runtime.diagnostics.ProcessFiles.Source;
 import dev.stator.runtime.diagnostics.ProcessSummary;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.Watchdog;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -48,6 +49,8 @@ final class RoleProcess implements AutoCloseable {
   /** Local mode replaces it once it knows its number of nodes. */
   ProcessSizing sizing;
 
+  private final UnexpectedExceptions exceptions =
+      new UnexpectedExceptions(System::nanoTime).register(registry);
   private final Settings settings;
   private final Environment environment;
   private @Nullable Path securityDirectory;
@@ -179,8 +182,9 @@ final class RoleProcess implements AutoCloseable {
         Source.ofText(() -> String.join("\n", settings.describeShareable()) + "\n"));
   }
 
-  /** Makes dead and deadlocked threads fail the liveness check. */
+  /** Makes dead and deadlocked threads fail the liveness check, and reports defects. */
   void startWatchdog() {
+    exceptions.install();
     var watchdog = closing.add(new Watchdog());
     health.requireToBeAlive("threads", watchdog::notAliveBecause);
     watchdog.start();
@@ -188,6 +192,7 @@ final class RoleProcess implements AutoCloseable {
 
   @Override
   public void close() {
+    exceptions.uninstall();
     lifecycle.close(closing::close);
   }
 }

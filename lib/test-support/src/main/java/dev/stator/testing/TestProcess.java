@@ -9,17 +9,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** A child process with captured output. It ends on close, or when the test JVM exits. */
+/**
+ * A child process with captured output. It ends on close, or when the test JVM exits. Closing it
+ * fails the test if it has logged an unexpected exception.
+ */
 public final class TestProcess implements AutoCloseable {
   private static final Path FAKETIME =
       Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
 
+  /** A report of {@code UnexpectedExceptions}, and the start of its stack trace. */
+  private static final Pattern UNEXPECTED_EXCEPTION =
+      Pattern.compile("Unexpected exception in the task .*(\n\t.*){0,30}");
+
+  private static final Set<TestProcess> OPEN = ConcurrentHashMap.newKeySet();
+
   private final Process process;
   private final Path outputFile;
   private final Thread killAtExit = new Thread(this::kill);
+  private int reportedExceptions;
 
   /** The exit code of a finished process, and its standard output and error in one text. */
   public record Result(int exitCode, String output) {}
@@ -79,6 +91,7 @@ public final class TestProcess implements AutoCloseable {
       var process = builder.redirectErrorStream(true).redirectOutput(outputFile.toFile()).start();
       var started = new TestProcess(process, outputFile);
       Runtime.getRuntime().addShutdownHook(started.killAtExit);
+      OPEN.add(started);
       return started;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -154,6 +167,37 @@ public final class TestProcess implements AutoCloseable {
     }
     descendants.forEach(ProcessHandle::destroyForcibly);
     Runtime.getRuntime().removeShutdownHook(killAtExit);
+    try {
+      failOnUnexpectedExceptions();
+    } finally {
+      deleteOutput();
+    }
+  }
+
+  /** Fails if a process that is not closed yet has logged a new unexpected exception. */
+  public static void checkOpenProcesses() {
+    OPEN.forEach(TestProcess::failOnUnexpectedExceptions);
+  }
+
+  private synchronized void failOnUnexpectedExceptions() {
+    if (!OPEN.contains(this)) {
+      return;
+    }
+    var reports =
+        UNEXPECTED_EXCEPTION
+            .matcher(output())
+            .results()
+            .skip(reportedExceptions)
+            .map(MatchResult::group)
+            .toList();
+    reportedExceptions += reports.size();
+    if (!reports.isEmpty()) {
+      throw new AssertionError("Process " + pid() + " logged:\n" + String.join("\n", reports));
+    }
+  }
+
+  private synchronized void deleteOutput() {
+    OPEN.remove(this);
     try {
       Files.deleteIfExists(outputFile);
     } catch (IOException e) {

@@ -1,5 +1,7 @@
 package dev.stator.testing;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +50,6 @@ public final class TestServers implements AutoCloseable {
 
   @Override
   public void close() {
-    List.copyOf(running.keySet()).forEach(this::kill);
+    assertAll(List.copyOf(running.keySet()).stream().map(name -> () -> kill(name)));
   }
 }

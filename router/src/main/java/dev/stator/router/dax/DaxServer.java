@@ -3,6 +3,7 @@ package dev.stator.router.dax;
 import dev.stator.router.dax.discovery.DaxNode;
 import dev.stator.router.request.http.ClientConnection;
 import dev.stator.router.request.http.ClientConnections;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.tls.ProcessTls;
@@ -124,6 +125,7 @@ public final class DaxServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("A DAX connection ended: {}", e.toString());
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("dax-connection", e);
       LOG.error("A DAX connection failed", e);
     } finally {
       closed(client);

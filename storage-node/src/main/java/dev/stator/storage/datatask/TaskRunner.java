@@ -11,6 +11,7 @@ import dev.stator.archive.task.TaskType;
 import dev.stator.model.Bytes;
 import dev.stator.rpc.node.DataTaskClient.Outcome;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -142,6 +143,7 @@ public final class TaskRunner implements AutoCloseable {
       if (TaskFailures.isTransient(e) || Thread.currentThread().isInterrupted()) {
         return new Outcome.Retry(TaskFailures.describe(e));
       }
+      UnexpectedExceptions.check(handler.type().name(), e);
       LOG.error("The task {} failed", handler.type().name(), e);
       return new Outcome.Failed(DataJobException.INTERNAL, e.toString());
     } finally {

@@ -14,6 +14,7 @@ import dev.stator.rpc.control.RefusedException;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
@@ -132,6 +133,7 @@ final class ControlPlaneLink implements AutoCloseable {
     } catch (ControlPlaneUnavailableException e) {
       LOG.debug("no heartbeat: {}", e.getMessage());
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("heartbeat", e);
       LOG.warn("a heartbeat failed", e);
     }
     return HEARTBEAT;

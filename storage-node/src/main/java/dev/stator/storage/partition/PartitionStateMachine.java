@@ -33,7 +33,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
@@ -436,7 +435,11 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   }
 
   private EntryApplier applier() {
-    return Objects.requireNonNull(applier, "the replica is not open");
+    var current = applier;
+    if (current == null) {
+      throw new ReplicaEmptyException();
+    }
+    return current;
   }
 
   private StoredRange requireRange() {

@@ -7,6 +7,7 @@ import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.RecoveryClient;
 import dev.stator.rpc.control.RefusedException;
 import dev.stator.rpc.node.ReplicaRecoveryClient;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.storage.replica.ReplicaStoppedException;
 import dev.stator.storage.replica.Replicas;
 import io.grpc.Channel;
@@ -170,6 +171,7 @@ public final class ReplicaFence {
             }
             return answer != null;
           } catch (RuntimeException e) {
+            UnexpectedExceptions.check("replica-fence", e);
             LOG.warn("Asking for abandoned replicas failed", e);
             return false;
           }

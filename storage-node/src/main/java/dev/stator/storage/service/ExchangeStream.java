@@ -12,6 +12,7 @@ import dev.stator.proto.wire.ReplyBatch;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.rpc.node.NodeTimer;
 import dev.stator.runtime.concurrent.FlushScope;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.memory.SmallFirstQueue;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -159,7 +160,10 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     long number = admitted.number;
     long bytes = admitted.bytes;
     long receivedNanos = admitted.receivedNanos;
-    answer.whenComplete((reply, _) -> {
+    answer.whenComplete((reply, failure) -> {
+      if (failure != null) {
+        UnexpectedExceptions.check("partition-call", failure);
+      }
       if (bytes > 0) {
         memory.release(bytes);
       }
@@ -263,6 +267,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
       // For example, direct memory is exhausted. gRPC has ended the call, so the router retries.
       // This can be a partition's apply thread, where the error would stop the replica.
       sendFailed = true;
+      UnexpectedExceptions.check("partition-reply", e);
       LOG.error("A router's stream was closed because replies could not be sent", e);
     }
     queuedBytes.addAndGet(-bytes);

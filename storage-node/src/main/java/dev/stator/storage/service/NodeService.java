@@ -38,6 +38,7 @@ import dev.stator.proto.wire.TransferLeadershipRequest;
 import dev.stator.proto.wire.TrimStreamRequest;
 import dev.stator.proto.wire.VerifyReply;
 import dev.stator.proto.wire.VerifyRequest;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.storage.gsi.propagation.BackfillQuestion;
 import dev.stator.storage.merge.leader.FreezeOrder;
 import dev.stator.storage.merge.leader.MergeOrder;
@@ -343,6 +344,7 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
       reply.onError(e);
       return;
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("node-order", e);
       LOG.warn("an order failed", e);
       reply.onError(Status.INTERNAL.withDescription(String.valueOf(e)).asRuntimeException());
       return;

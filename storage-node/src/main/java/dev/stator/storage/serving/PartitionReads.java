@@ -9,6 +9,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.RangeReader;
 import dev.stator.storage.read.ReplicaEmptyException;
@@ -181,6 +182,7 @@ public final class PartitionReads {
       state.damaged(e);
       return new StorageReply.Unavailable(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("partition-read", e);
       return new StorageReply.Unavailable("the read failed: " + e);
     }
   }

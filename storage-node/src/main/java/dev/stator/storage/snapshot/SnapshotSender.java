@@ -3,6 +3,7 @@ package dev.stator.storage.snapshot;
 import dev.stator.model.version.Format;
 import dev.stator.proto.wire.FetchSnapshotRequest;
 import dev.stator.proto.wire.SnapshotChunk;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.text.Figures;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.row.StoreException;
@@ -109,6 +110,7 @@ public final class SnapshotSender {
           replaceSnapshot(null);
         }
       } catch (IOException | InterruptedException | RuntimeException e) {
+        UnexpectedExceptions.check("snapshot-sender", e);
         LOG.warn("a checkpoint of partition {} could not be removed", key.partitionId, e);
       } finally {
         attempts.remove(key, this);
@@ -137,6 +139,7 @@ public final class SnapshotSender {
         stream.complete();
         return true;
       } catch (IOException | RuntimeException e) {
+        UnexpectedExceptions.check("snapshot-sender", e);
         LOG.warn(
             "sending partition {} to {} failed: {}", key.partitionId, key.fetcher, e.toString());
         if (StoreFiles.isDamage(e)) {

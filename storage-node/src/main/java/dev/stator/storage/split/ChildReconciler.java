@@ -3,6 +3,7 @@ package dev.stator.storage.split;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.PeerAddress;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.feature.NodeContext;
@@ -101,6 +102,7 @@ final class ChildReconciler {
         children.deleteBase(parent, child.childId());
       }
     } catch (IOException | RuntimeException e) {
+      UnexpectedExceptions.check("child-reconciler", e);
       LOG.error(
           "Bootstrapping partition {} from its base failed and will be retried",
           child.childId(),

@@ -9,6 +9,7 @@ import dev.stator.replication.Proposal;
 import dev.stator.replication.Reading;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeClient.Cut;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.failpoint.Failpoints;
@@ -166,6 +167,7 @@ public final class SplitCoordinator implements FeatureService {
     try {
       return split(order, replica, work);
     } catch (InterruptedException | ExecutionException | RuntimeException e) {
+      UnexpectedExceptions.check("split", e);
       LOG.warn("Splitting partition {} failed", order.partitionId(), e);
       return new OrderResult.Refused("The split failed: " + e);
     } catch (TimeoutException e) {

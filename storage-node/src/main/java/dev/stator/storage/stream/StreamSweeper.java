@@ -3,6 +3,7 @@ package dev.stator.storage.stream;
 import dev.stator.model.settings.StreamShardSettings;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
@@ -104,7 +105,8 @@ public final class StreamSweeper implements FeatureService {
       }
     } catch (StoreClosedException | ReplicaEmptyException e) {
       // The replica is being opened or closed.
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException e) {
+      UnexpectedExceptions.check("stream-sweeper", e);
       LOG.warn(
           "The streams of partition {} could not be trimmed or rolled over",
           replica.partition().partitionId(),

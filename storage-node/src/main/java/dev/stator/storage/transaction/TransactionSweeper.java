@@ -7,6 +7,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCommand;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
@@ -129,6 +130,7 @@ public final class TransactionSweeper implements FeatureService {
     try {
       caller.send(new Recovery(open, caller).run(caller::send).followUp());
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("transaction-recovery", e);
       LOG.warn(
           "The recovery of a transaction in partition {} failed and will be retried",
           sighting.partitionId,

@@ -4,6 +4,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Proposal;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
@@ -90,6 +91,7 @@ public final class TtlSweeper implements FeatureService {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("ttl-sweeper", e);
       LOG.warn(
           "Scanning partition {} for expired items failed", replica.partition().partitionId(), e);
     } finally {

@@ -1,6 +1,7 @@
 package dev.stator.storage.vector;
 
 import dev.stator.proto.item.StorageReply;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.vector.index.BlockCache;
@@ -133,6 +134,7 @@ final class VectorResources implements AutoCloseable {
       try {
         task.run();
       } catch (RuntimeException | Error e) {
+        UnexpectedExceptions.check("vector-index", e);
         LOG.error("A task of a vector index has failed", e);
       }
     };

@@ -2,6 +2,7 @@ package dev.stator.client.support.cluster;
 
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.file.MirroredFile;
+import dev.stator.runtime.health.LoggedExceptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ public final class ServerProcess {
   private final @Nullable String zone;
   private final List<String> command;
   private final Path log;
+  private final long earlierLogBytes;
   private final Path data;
   private final Ports ports;
   private final String host;
@@ -51,6 +53,7 @@ public final class ServerProcess {
     this.ports = ports;
     this.data = data;
     this.log = log;
+    this.earlierLogBytes = log.toFile().length();
     this.command = List.copyOf(command);
     this.guard = guard;
   }
@@ -244,6 +247,15 @@ public final class ServerProcess {
       throw new IllegalStateException(name() + " is not running.");
     }
     return process;
+  }
+
+  /** Returns the first unexpected exception that it has logged since this object was created. */
+  Optional<String> unexpectedException() {
+    try {
+      return LoggedExceptions.first(log, earlierLogBytes);
+    } catch (IOException | UncheckedIOException e) {
+      return Optional.empty(); // The process never started, or its log was removed.
+    }
   }
 
   /** The last lines of its log, for error messages. */

@@ -84,6 +84,7 @@ public final class SingleNodeServer implements AutoCloseable {
   private synchronized void stop() {
     guard.close();
     process.kill();
+    process.unexpectedException().ifPresent(System.err::println);
     if (Files.exists(folder.path())) {
       folder.delete();
     }

@@ -365,7 +365,12 @@ public final class ThrowawayCluster implements AutoCloseable {
     processes.forEach(ServerProcess::kill);
   }
 
-  /** Stops every process, and removes the folder unless it is to be kept. */
+  /**
+   * Stops every process, and removes the folder unless it is to be kept. Prints the unexpected
+   * exceptions that servers have logged.
+   *
+   * @throws AssertionError if there are any and assertions are enabled, as in tests
+   */
   @Override
   public void close() {
     synchronized (this) {
@@ -382,9 +387,13 @@ public final class ThrowawayCluster implements AutoCloseable {
       guard.close();
       removeHook();
     }
+    var exceptions =
+        processes.stream().flatMap(each -> each.unexpectedException().stream()).toList();
+    exceptions.forEach(System.err::println);
     if (!keepFolder) {
       folder.delete();
     }
+    assert exceptions.isEmpty() : String.join("\n", exceptions);
   }
 
   /** Stops the processes gracefully if their data is kept, and otherwise kills them. */

@@ -7,6 +7,7 @@ import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.proto.membership.MemberDigest;
+import dev.stator.rpc.control.RefusedException;
 import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.runtime.retry.Backoff;
 import java.io.IOException;
@@ -78,7 +79,7 @@ public final class MemberComparison {
   private void change(PropertyChange change) throws InterruptedException {
     if (group.propose(Bytes.EMPTY, new MetadataCommand.ChangeProperties(List.of(change)))
         instanceof MetadataResult.Refused(var why)) {
-      throw new IllegalStateException("The members cannot be compared: " + why);
+      throw new RefusedException("The members cannot be compared: " + why);
     }
   }
 

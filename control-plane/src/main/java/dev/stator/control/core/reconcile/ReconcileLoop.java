@@ -1,6 +1,7 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.control.core.metadata.Metadata;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +80,7 @@ public final class ReconcileLoop implements AutoCloseable {
     } catch (ReconcileContext.DeposedException e) {
       LOG.info("{} stops: {}", work.name(), e.getMessage());
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("reconciler", e);
       LOG.error("{} failed and will be retried", work.name(), e);
     } finally {
       queue.finish(work, done);

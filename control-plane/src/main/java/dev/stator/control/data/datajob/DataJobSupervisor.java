@@ -4,6 +4,7 @@ import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import java.io.IOException;
 import java.time.Duration;
@@ -87,6 +88,7 @@ public final class DataJobSupervisor implements AutoCloseable {
         } catch (IOException | ReconcileContext.DeposedException e) {
           LOG.info("The progress of jobs was not saved: {}", e.getMessage());
         } catch (RuntimeException e) {
+          UnexpectedExceptions.check("data-jobs", e);
           LOG.error("Failed to start jobs", e);
         }
         awaitChange(version);

@@ -4,6 +4,7 @@ import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.retry.Backoff;
 import java.io.IOException;
 import java.util.List;
@@ -89,6 +90,7 @@ final class JobExecution {
     if (failure == null
         && !TaskFailures.isTransient(error)
         && !(error instanceof ReconcileContext.DeposedException)) {
+      UnexpectedExceptions.check("data-job", error);
       LOG.error("Unexpected error in job {}", id, error);
       if (++unexpectedErrors >= UNEXPECTED_ERRORS_MAX) {
         failure = new DataJob.Failure(DataJobException.INTERNAL, error.toString());

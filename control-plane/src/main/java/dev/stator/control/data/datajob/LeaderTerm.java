@@ -5,6 +5,7 @@ import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.datajob.ObjectStoreProperty;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
 import java.io.IOException;
@@ -90,6 +91,7 @@ final class LeaderTerm implements AutoCloseable {
           if (Thread.interrupted()) {
             return;
           }
+          UnexpectedExceptions.check(loop.getClass().getSimpleName(), e);
           LOG.warn(
               "{} will be retried: {}", loop.getClass().getSimpleName(), TaskFailures.describe(e));
           LOG.debug("Cause", e);

@@ -22,6 +22,7 @@ import dev.stator.model.pitr.Damage;
 import dev.stator.model.pitr.PitrArchive;
 import dev.stator.model.pitr.Window;
 import dev.stator.proto.pitr.PitrProperties;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -436,6 +437,7 @@ final class ArchiveWriter {
             step.run();
           } catch (IOException | RuntimeException e) {
             retryAtMillis = cluster.monotonicMillis() + RETRY_MILLIS;
+            UnexpectedExceptions.check("pitr-base", e);
             LOG.warn("The base of table {} will be retried: {}", table.name(), e.toString());
           }
         });

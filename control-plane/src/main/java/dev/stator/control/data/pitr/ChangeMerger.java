@@ -8,6 +8,7 @@ import dev.stator.control.data.pitr.chain.ManifestChain.Tip;
 import dev.stator.control.data.pitr.chain.Segment;
 import dev.stator.control.data.pitr.chain.SegmentDraft;
 import dev.stator.model.settings.BackupSettings;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,6 +129,7 @@ final class ChangeMerger {
       retryAtMillis = 0;
     } catch (IOException | RuntimeException e) {
       retryAtMillis = cluster.monotonicMillis() + RETRY_MILLIS;
+      UnexpectedExceptions.check("pitr-merge", e);
       LOG.warn(
           "Merging the change files of table {} will be retried: {}",
           tip.state().table().name(),

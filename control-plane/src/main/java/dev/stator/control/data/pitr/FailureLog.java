@@ -1,6 +1,7 @@
 package dev.stator.control.data.pitr;
 
 import dev.stator.archive.task.TaskFailures;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ final class FailureLog {
   private int warnings;
 
   void add(String what, Exception cause) {
+    UnexpectedExceptions.check("pitr", cause);
     add(what, TaskFailures.describe(cause));
     LOG.debug("Cause", cause);
   }

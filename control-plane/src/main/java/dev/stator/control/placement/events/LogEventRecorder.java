@@ -6,6 +6,7 @@ import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.history.ClusterEvent;
 import dev.stator.model.history.ClusterEvent.Category;
 import dev.stator.model.history.ClusterEvent.Level;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -42,6 +43,7 @@ public final class LogEventRecorder {
         }
       }
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("timeline", e);
       // A malformed property, for example, must not stop the member.
       LOG.warn("The timeline omits the events of log entry {}", entry.index(), e);
     }

@@ -10,6 +10,7 @@ import dev.stator.proto.upgrade.VersionCodec;
 import dev.stator.proto.wire.MapUpdate;
 import dev.stator.proto.wire.WatchRequest;
 import dev.stator.rpc.map.MapWatch;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
@@ -136,6 +137,7 @@ final class MapStreams implements AutoCloseable {
                   .asRuntimeException());
         }
       } catch (InterruptedException | RuntimeException e) {
+        UnexpectedExceptions.check("map-stream", e);
         LOG.debug("A watcher's stream ended: {}", e.toString());
       } finally {
         feeds.remove(this);

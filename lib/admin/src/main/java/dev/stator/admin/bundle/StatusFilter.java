@@ -56,7 +56,8 @@ final class StatusFilter {
               TABLES,
               REGIONS,
               CONSUMERS,
-              LOAD ->
+              LOAD,
+              EXCEPTIONS ->
               finding.message().startsWith(FindingSources.CHECK_FAILED);
         };
     return new Finding(

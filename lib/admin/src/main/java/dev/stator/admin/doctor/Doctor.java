@@ -34,7 +34,8 @@ public final class Doctor {
           Finding.Check.BACKUPS,
           Finding.Check.REGIONS,
           Finding.Check.CONSUMERS,
-          Finding.Check.LOAD);
+          Finding.Check.LOAD,
+          Finding.Check.EXCEPTIONS);
 
   private Doctor() {}
 

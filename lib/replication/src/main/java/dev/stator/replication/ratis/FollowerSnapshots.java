@@ -3,6 +3,7 @@ package dev.stator.replication.ratis;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.replication.replica.Replica;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -90,6 +91,7 @@ final class FollowerSnapshots {
       }
     } catch (IOException | RuntimeException e) {
       installing = false;
+      UnexpectedExceptions.check("snapshot-fetch", e);
       answerAfterDelay(() -> result.completeExceptionally(e));
     }
   }

@@ -20,6 +20,7 @@ import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.replication.replica.SharedLinger;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.runtime.file.DamagedFileException;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -129,7 +130,10 @@ public final class RatisProcess implements AutoCloseable {
 
   private void after(long delayNanos, Runnable task) {
     if (!timers.isShutdown()) {
-      timers.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+      timers.schedule(
+          UnexpectedExceptions.checking("replication-timer", task),
+          delayNanos,
+          TimeUnit.NANOSECONDS);
     }
   }
 
@@ -261,6 +265,9 @@ public final class RatisProcess implements AutoCloseable {
         var _ = group.lag(); // on a leader, this takes the sample that followers get from requests
         watchPeers(group);
       } catch (RuntimeException failed) {
+        if (group.alive()) {
+          UnexpectedExceptions.check("replication-check", failed);
+        }
         LOG.warn("group {}: {}", group.groupId(), failed.toString());
       }
     }
@@ -279,7 +286,10 @@ public final class RatisProcess implements AutoCloseable {
             .toList();
     running.forEach(storage -> storage.votes().check());
     if (markSync.isDone()) {
-      markSync = blocking.submit(() -> running.forEach(GroupStorage::syncMark));
+      markSync =
+          blocking.submit(
+              UnexpectedExceptions.checking(
+                  "log-mark-sync", () -> running.forEach(GroupStorage::syncMark)));
     }
   }
 

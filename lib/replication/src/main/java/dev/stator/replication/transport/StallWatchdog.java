@@ -1,5 +1,6 @@
 package dev.stator.replication.transport;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.time.Duration;
 import java.util.Set;
@@ -96,6 +97,7 @@ final class StallWatchdog implements AutoCloseable {
         try {
           step.run();
         } catch (RuntimeException e) {
+          UnexpectedExceptions.check(name, e);
           LOG.warn("A task of {} failed", name, e);
         }
         if (!progress.compareAndSet(begun, begun + 1)) {

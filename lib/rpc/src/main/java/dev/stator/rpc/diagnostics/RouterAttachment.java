@@ -6,6 +6,7 @@ import dev.stator.proto.wire.DiagnoseRequest;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.ProcessFactsMessage;
 import dev.stator.proto.wire.RouterFactsMessage;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -79,6 +80,7 @@ public final class RouterAttachment implements AutoCloseable {
       requests.send(greeting);
       requests.ended.get();
     } catch (ExecutionException | RuntimeException e) {
+      UnexpectedExceptions.check("diagnostics", e);
       LOG.debug("The diagnostics stream to {} ended: {}", address, e.toString());
     }
   }

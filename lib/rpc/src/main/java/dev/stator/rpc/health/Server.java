@@ -46,13 +46,16 @@ public record Server(
   /** Returns what the features of the process report. */
   List<Finding> findings() {
     var facts = facts();
-    boolean aboutItself = role != ProcessRole.CONTROL_PLANE;
     return facts == null
         ? List.of()
         : facts.findings().stream()
-            .map(each ->
-                aboutItself && each.subjects().isEmpty() ? each.withSubjects(List.of(name)) : each)
+            .map(each -> isAboutItself(each) ? each.withSubjects(List.of(name)) : each)
             .toList();
+  }
+
+  private boolean isAboutItself(Finding finding) {
+    return finding.subjects().isEmpty()
+        && (role != ProcessRole.CONTROL_PLANE || finding.check() == Finding.Check.EXCEPTIONS);
   }
 
   /** Returns the ID of its machine, or an empty string if that is unknown. */

@@ -1,6 +1,7 @@
 package dev.stator.runtime.audit;
 
 import dev.stator.runtime.audit.AuditEvent.Category;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
@@ -94,6 +95,7 @@ public final class AuditWriter extends Collector implements AuditLog, AutoClosea
       }
       failing = false;
     } catch (IOException | RuntimeException e) {
+      UnexpectedExceptions.check("audit-log", e);
       writeErrors.increment();
       if (!failing) {
         LOG.error(

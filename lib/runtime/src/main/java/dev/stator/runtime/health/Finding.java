@@ -45,7 +45,9 @@ public record Finding(
     /** The change feed, triggers and Kinesis destinations. */
     CONSUMERS,
     /** Storage nodes that have no capacity for more load or replicas. */
-    LOAD;
+    LOAD,
+    /** See {@link UnexpectedExceptions}. */
+    EXCEPTIONS;
 
     public Finding ok(String message) {
       return new Finding(this, Level.OK, List.of(), message, "");

@@ -35,6 +35,7 @@ public final class FindingSources {
       try {
         findings.addAll(source.findings().get());
       } catch (RuntimeException e) {
+        UnexpectedExceptions.check("health-check", e);
         LOG.debug("The health check {} failed", source.check(), e);
         findings.add(
             source
@@ -43,6 +44,7 @@ public final class FindingSources {
                     List.of(), CHECK_FAILED + e + ".", "If this persists, report it as a defect."));
       }
     }
+    findings.addAll(UnexpectedExceptions.processFindings());
     return FindingLimits.apply(findings);
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.runtime.lifecycle;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -7,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a task on its own thread until it is closed. An exception is logged, and the task runs
- * again. An {@link Error} ends the loop and fails the liveness check. Thread-safe.
+ * Repeats a task on its own thread until it is closed. An exception is logged and passed to {@link
+ * UnexpectedExceptions}, and the task runs again. An {@link Error} ends the loop and fails the
+ * liveness check. Thread-safe.
  */
 public final class BackgroundLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundLoop.class);
@@ -93,6 +95,7 @@ public final class BackgroundLoop implements AutoCloseable {
         if (!retries) {
           throw e;
         }
+        UnexpectedExceptions.check(name, e);
         LOG.warn("The background task {} failed and will run again", name, e);
       }
       return DELAY_AFTER_FAILURE;

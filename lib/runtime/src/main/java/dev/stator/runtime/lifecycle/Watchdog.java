@@ -1,5 +1,6 @@
 package dev.stator.runtime.lifecycle;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.time.Duration;
@@ -46,10 +47,17 @@ public final class Watchdog implements Thread.UncaughtExceptionHandler, AutoClos
       // The reason is public, so it omits the message, which could contain user data.
       failure.compareAndSet(
           null, "the thread " + thread.getName() + " died of " + cause.getClass().getName());
+      UnexpectedExceptions.check(taskName(thread), cause);
       LOG.error("The essential thread {} died", thread.getName(), cause);
     } else {
+      UnexpectedExceptions.check(taskName(thread), thrown);
       LOG.error("Uncaught exception in the thread {}", thread.getName(), thrown);
     }
+  }
+
+  /** Removes the number from the name of a pool's thread, so that equal failures are grouped. */
+  private static String taskName(Thread thread) {
+    return thread.getName().isEmpty() ? "unnamed" : thread.getName().replaceFirst("-\\d+$", "");
   }
 
   /** A cycle must be seen twice, because the JVM also reports waits that have a timeout. */

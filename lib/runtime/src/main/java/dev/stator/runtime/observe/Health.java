@@ -1,5 +1,6 @@
 package dev.stator.runtime.observe;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -82,6 +83,7 @@ public final class Health {
       try {
         reason = check.getValue().get();
       } catch (RuntimeException e) {
+        UnexpectedExceptions.check("health-check", e);
         reason = "the check failed with " + e;
       }
       if (reason != null) {

@@ -55,7 +55,8 @@ record Problem(
           OBJECT_STORE,
           BACKUPS,
           REGIONS,
-          CONSUMERS ->
+          CONSUMERS,
+          EXCEPTIONS ->
           null;
     };
   }

@@ -5,6 +5,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.router.support.property.PropertyStore;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.security.KeyException;
 import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.StoredSecret;
@@ -185,6 +186,7 @@ final class StoredLists implements AutoCloseable {
       properties.update(image -> new PropertyStore.Edit<>(changes(image, batch), true));
       written(batch);
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("dax-attribute-lists", e);
       failed(e);
     }
   }

@@ -3,6 +3,7 @@ package dev.stator.router.dax.discovery;
 import dev.stator.model.dax.DaxRouter;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -75,6 +76,7 @@ public final class RouterDiscovery implements AutoCloseable {
       current.remove(self);
       routers = current;
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("dax-discovery", e);
       LOG.debug("Cannot announce the DAX port: {}", e.toString());
     }
     others = routers.stream().flatMap(router -> resolve(router).stream()).toList();

@@ -3,6 +3,7 @@ package dev.stator.router.delivery.feed;
 import dev.stator.model.feed.FeedCursor;
 import dev.stator.model.feed.FeedSubscription;
 import dev.stator.rpc.feed.FeedClient;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,7 @@ final class Acknowledger {
         acknowledged = cursors;
       }
     } catch (IOException | RuntimeException e) {
+      UnexpectedExceptions.check("feed-acknowledge", e);
       LOG.debug("Partition {} did not take an acknowledgement", partitionId, e);
     } finally {
       running.set(false);

@@ -6,6 +6,7 @@ import dev.stator.model.feed.FeedPage;
 import dev.stator.model.feed.FeedRecord;
 import dev.stator.proto.feed.FeedRead;
 import dev.stator.router.support.memory.FairMemory;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
 import java.io.IOException;
@@ -76,6 +77,7 @@ final class PartitionFollower implements AutoCloseable {
           LOG.debug("The change feed of partition {} will be read again", partitionId, e);
           Thread.sleep(readBackoff.nextWithJitter());
         } catch (RuntimeException e) {
+          UnexpectedExceptions.check("feed-follower", e);
           LOG.warn("Following the change feed of partition {} failed", partitionId, e);
           Thread.sleep(readBackoff.nextWithJitter());
         }
@@ -194,6 +196,7 @@ final class PartitionFollower implements AutoCloseable {
       parts.metrics().delivered.inc(batch.records().size());
     } catch (IOException | InterruptedException | RuntimeException e) {
       if (!closed) {
+        UnexpectedExceptions.check("feed-delivery", e);
         parts.health().failed(e);
         parts.metrics().failures.inc();
       }

@@ -9,6 +9,7 @@ import dev.stator.model.stream.ItemChange;
 import dev.stator.router.delivery.feed.FeedFollower;
 import dev.stator.router.delivery.feed.FeedOptions;
 import dev.stator.router.support.property.PropertyStore;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.runtime.text.Figures;
 import java.io.IOException;
@@ -62,6 +63,7 @@ final class DestinationRun implements Runnable {
           }
           backoff.reset();
         } catch (IOException | RuntimeException e) {
+          UnexpectedExceptions.check("kinesis-destination", e);
           LOG.warn("Retrying the Kinesis destination of {}: {}", table.name(), e.toString());
           Thread.sleep(backoff.nextWithJitter());
         }

@@ -7,6 +7,7 @@ import dev.stator.model.stream.ShardId;
 import dev.stator.model.trigger.ShardCheckpoint;
 import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.router.delivery.trigger.TriggerLease.LeaseEndedException;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -216,6 +217,7 @@ final class TriggerRun {
 
   /** Handles an unexpected exception. The work is retried after a delay. */
   private void failed(String where, Throwable defect) {
+    UnexpectedExceptions.check("trigger", defect);
     LOG.error("Trigger {} failed {}", parts.trigger().name(), where, defect);
     parts.tracker().failed("it failed " + where + ": " + defect);
     try {

@@ -13,6 +13,7 @@ import dev.stator.router.support.memory.FairMemory;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.RefusedException;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.security.tls.Authorities;
@@ -166,6 +167,7 @@ public final class Triggers implements AutoCloseable {
         try {
           begin(taken, leases, polledNanos);
         } catch (RuntimeException | Error e) {
+          UnexpectedExceptions.check("triggers", e);
           LOG.error("Failed to start trigger {}", taken.name(), e);
         }
       }
@@ -173,6 +175,7 @@ public final class Triggers implements AutoCloseable {
     } catch (ControlPlaneUnavailableException | RefusedException e) {
       LOG.debug("Cannot get trigger assignments from the control plane: {}", e.getMessage());
     } catch (RuntimeException | Error e) {
+      UnexpectedExceptions.check("triggers", e);
       LOG.error("Failed to poll trigger assignments", e);
     }
     return false;

@@ -9,6 +9,7 @@ import dev.stator.model.throughput.ShareBucket;
 import dev.stator.model.throughput.ThrottledKey;
 import dev.stator.model.throughput.ThroughputLimit;
 import dev.stator.model.throughput.UsageReport;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryBudget;
 import java.time.Duration;
@@ -205,6 +206,7 @@ public final class RouterShares implements AutoCloseable {
       answeredNanos = nowNanos;
       reachable = true;
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("capacity-reports", e);
       if (reachable && !due.isEmpty() && !Thread.currentThread().isInterrupted()) {
         LOG.warn("Cannot report capacity usage; keeping the last shares: {}", e.toString());
       }

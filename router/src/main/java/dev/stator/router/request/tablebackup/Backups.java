@@ -9,6 +9,7 @@ import dev.stator.proto.tablebackup.BackupRecords;
 import dev.stator.router.request.table.TableArn;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.support.property.PropertyStore;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -133,6 +134,7 @@ public final class Backups {
                 true);
           });
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("backup-unpin", e);
       LOG.warn("Backup {} cannot be deleted until its pin expires: {}", arn, e.toString());
     }
   }

@@ -5,6 +5,7 @@ import dev.stator.proto.fault.StoredFaults;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Proposal;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.storage.gsi.GsiFeature;
 import dev.stator.storage.gsi.GsiProgress;
@@ -150,6 +151,7 @@ final class GsiPropagator implements AutoCloseable {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (RuntimeException | Error e) {
+        UnexpectedExceptions.check("gsi-propagator", e);
         LOG.warn("Propagating the index changes of partition {} failed", partitionId(), e);
       } finally {
         // A replica that is not propagating applies no backpressure.

@@ -7,6 +7,7 @@ import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Shipment;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.memory.MemoryUse;
@@ -134,6 +135,7 @@ public final class GsiScheduler implements FeatureService {
           propagator(replica).poll();
         }
       } catch (RuntimeException e) {
+        UnexpectedExceptions.check("gsi-scheduler", e);
         LOG.warn(
             "Polling the index propagation of partition {} failed",
             replica.partition().partitionId(),

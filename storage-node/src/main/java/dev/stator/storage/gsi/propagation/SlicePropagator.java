@@ -1,5 +1,6 @@
 package dev.stator.storage.gsi.propagation;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.storage.gsi.DeferredQueue;
 import dev.stator.storage.gsi.GsiChange;
@@ -99,6 +100,7 @@ final class SlicePropagator {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
+      UnexpectedExceptions.check("gsi-slice-propagator", e);
       LOG.warn("Propagating deferred index changes of partition {} failed", partitionId(), e);
     } finally {
       memory.release();

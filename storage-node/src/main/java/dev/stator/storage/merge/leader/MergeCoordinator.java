@@ -10,6 +10,7 @@ import dev.stator.proto.node.OrderResult;
 import dev.stator.replication.Proposal;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeUnreachableException;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.failpoint.Failpoints;
@@ -218,6 +219,7 @@ public final class MergeCoordinator implements FeatureService {
     } catch (NodeUnreachableException | ReplicaEmptyException | StoreClosedException e) {
       return pause(new OrderResult.Working(String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("merge", e);
       LOG.warn("An attempt at merge {} failed and will be retried", order.jobId(), e);
       return pause(new OrderResult.Working("failed and will be retried: " + e));
     } catch (InterruptedException e) {

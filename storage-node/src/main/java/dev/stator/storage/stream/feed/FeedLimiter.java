@@ -9,6 +9,7 @@ import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.text.Figures;
 import dev.stator.storage.feature.FeatureService;
@@ -87,6 +88,7 @@ public final class FeedLimiter implements FeatureService {
       } catch (StoreClosedException | ReplicaEmptyException e) {
         // The replica is being opened or closed.
       } catch (RuntimeException e) {
+        UnexpectedExceptions.check("feed-limiter", e);
         LOG.warn(
             "The change feed of partition {} could not be checked",
             replica.partition().partitionId(),

@@ -6,6 +6,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
@@ -188,6 +189,7 @@ public final class StreamSpace implements FeatureService {
       } catch (StoreClosedException | ReplicaEmptyException e) {
         // The replica is being opened or closed.
       } catch (RuntimeException e) {
+        UnexpectedExceptions.check("stream-space", e);
         LOG.warn(
             "The streams of partition {} could not be checked",
             replica.partition().partitionId(),

@@ -1,5 +1,6 @@
 package dev.stator.runtime.security.tls;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.security.ProcessRole;
 import io.prometheus.client.Collector;
@@ -89,6 +90,7 @@ public final class ProcessTls {
     try {
       tls.refresh();
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("tls-refresh", e);
       LOG.warn("Checking the TLS certificates failed and will be retried", e);
     }
     return true;

@@ -10,6 +10,7 @@ import dev.stator.proto.wire.InspectTableRequest;
 import dev.stator.router.delivery.global.GlobalTables;
 import dev.stator.router.delivery.region.RegionCaller;
 import dev.stator.router.support.property.PropertyStore;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -97,6 +98,7 @@ public final class GlobalTableService extends GlobalTableServiceGrpc.GlobalTable
       observer.onError(e);
       return;
     } catch (RuntimeException e) {
+      UnexpectedExceptions.check("global-table-call", e);
       observer.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException());
       return;
     }

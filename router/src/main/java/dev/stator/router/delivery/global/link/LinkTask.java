@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.global.link;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.runtime.security.connection.ThrottledWarning;
@@ -65,6 +66,7 @@ final class LinkTask implements BackgroundLoop.Task {
       }
     } catch (IOException | RuntimeException e) {
       if (!loop.isClosed()) {
+        UnexpectedExceptions.check("global-link", e);
         LOG.debug("Cannot {}", name, e);
         warning.warn("Cannot " + name + ", retrying: " + e);
       }

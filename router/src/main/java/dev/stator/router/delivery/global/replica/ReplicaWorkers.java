@@ -12,6 +12,7 @@ import dev.stator.router.delivery.global.exchange.RecordExchange;
 import dev.stator.router.delivery.global.link.Links;
 import dev.stator.router.delivery.region.Regions;
 import dev.stator.router.support.property.PropertyStore;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.retry.Backoff;
 import java.time.Duration;
@@ -165,6 +166,7 @@ public final class ReplicaWorkers implements AutoCloseable {
         if (!loop.isClosed() && !Objects.equals(lastFailure, e.toString())) {
           LOG.warn("Cannot update the replica of table {}; retrying.", global.name(), e);
         }
+        UnexpectedExceptions.check("global-table", e);
         lastFailure = e.toString();
       }
     }

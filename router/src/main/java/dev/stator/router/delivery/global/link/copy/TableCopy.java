@@ -6,6 +6,7 @@ import dev.stator.model.global.link.Link;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.RelativeKeys;
 import dev.stator.router.delivery.global.storage.ReplicaStorage;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.runtime.security.connection.ThrottledWarning;
@@ -113,6 +114,7 @@ public final class TableCopy implements AutoCloseable {
         backoff.reset();
       } catch (IOException | RuntimeException e) {
         if (!closed) {
+          UnexpectedExceptions.check("global-copy", e);
           boolean expected = e instanceof IOException || e instanceof RequestException;
           warning.warn("The copy of " + name + " is retrying: " + (expected ? e.getMessage() : e));
           Thread.sleep(backoff.nextWithJitter());
