@@ -10,6 +10,7 @@ import dev.stator.chaos.fault.DockerDriver;
 import dev.stator.chaos.fault.DockerImage;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.FaultKind;
+import dev.stator.chaos.fault.LargeServerJvm;
 import dev.stator.chaos.fault.NamespaceSandbox;
 import dev.stator.chaos.fault.NetnsDriver;
 import dev.stator.chaos.fault.Program;
@@ -210,6 +211,9 @@ public final class ChaosRun {
       throws IOException, InterruptedException {
     cluster.start();
     runLog.say("the cluster serves");
+    if (options.largeJvm()) {
+      runLog.say(LargeServerJvm.verify(cluster.topology(), driver.logs()));
+    }
     var bug = options.plantedBug();
     if (bug != null) {
       boolean caught = new BugHunt(bug, options.seed(), cluster, driver, runLog).hunt();
@@ -272,7 +276,12 @@ public final class ChaosRun {
 
   private static Driver driver(Options options, Path folder, RunLog runLog) throws IOException {
     return switch (options.driver()) {
-      case NETNS -> new NetnsDriver(Program.stator(), folder, options.faults(), runLog::say);
+      case NETNS ->
+          new NetnsDriver(
+              options.largeJvm() ? LargeServerJvm.program() : Program.stator(),
+              folder,
+              options.faults(),
+              runLog::say);
       case DOCKER ->
           new DockerDriver(
               Program.stator(), folder, options.faults().contains(FaultKind.SKEW), runLog::say);

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param restores backups and point-in-time restores are checked against a history of transfers
  * @param cache reads of a cached table are checked against the staleness bound
  * @param vectors vector searches are compared with exact search
+ * @param largeJvm storage nodes and routers have the JVM options of a large machine
  * @param folder where logs and the history are kept, or null for a temporary one that is kept only
  *     when the run fails
  */
@@ -53,6 +54,7 @@ public record Options(
     boolean restores,
     boolean cache,
     boolean vectors,
+    boolean largeJvm,
     @Nullable Path folder) {
 
   static final String USAGE =
@@ -77,6 +79,8 @@ public record Options(
                                    seconds, and check every restore against bank transfers (netns driver only)
         --cache                    also read a cached table through every router, and check how stale the reads are
         --vectors                  also write and search a vector index, and compare the results with exact search
+        --jvm small|large          large: storage nodes and routers use the collector and the optimizing compiler
+                                   of a large server (default: small; netns driver only)
         --planted-bug NAME         enable a bug that the checkers must find: %s
         --reads lease|quorum       how the cluster serves strongly consistent reads (default: lease)
         --control-planes 1|3       number of control-plane members (default: 1)
@@ -162,6 +166,7 @@ public record Options(
     boolean restores = false;
     boolean cache = false;
     boolean vectors = false;
+    boolean largeJvm = false;
     Path folder = null;
     for (int i = 0; i < arguments.length; i++) {
       var flag = arguments[i];
@@ -201,6 +206,7 @@ public record Options(
         case "--election-timeout-ms" -> electionTimeout = Duration.ofMillis(positive(flag, value));
         case "--reshape" -> reshapings = choices(Reshaping.class, value);
         case "--planted-bug" -> bug = choice(PlantedBug.class, value);
+        case "--jvm" -> largeJvm = oneOf(flag, value, "small", "large") == 1;
         case "--reads" -> quorumReads = oneOf(flag, value, "lease", "quorum") == 1;
         case "--control-planes" -> controlPlanes = 1 + 2 * oneOf(flag, value, "1", "3");
         case "--storage-nodes" -> storageNodes = 3 + oneOf(flag, value, "3", "4", "5");
@@ -216,6 +222,9 @@ public record Options(
     }
     if (secure && driver == DriverKind.DOCKER) {
       throw new IllegalArgumentException("--secure needs --driver netns");
+    }
+    if (largeJvm && driver == DriverKind.DOCKER) {
+      throw new IllegalArgumentException("--jvm large needs --driver netns");
     }
     if (restores && (driver == DriverKind.DOCKER || bug != null)) {
       throw new IllegalArgumentException("--restores needs --driver netns and no --planted-bug");
@@ -252,6 +261,7 @@ public record Options(
             restores,
             cache,
             vectors,
+            largeJvm,
             folder);
     options.checkFaults();
     return options;

@@ -28,9 +28,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ChaosRunTest {
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
 
+  /** Uses a large server's JVM options, which the other tests of CI replace with cheaper ones. */
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
-    run(60, "--split-new-tables", "4", "--secure");
+    var result = attempt(60, words("--split-new-tables 4 --secure --jvm large"));
+    assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
+    assertTrue(result.output().contains("optimizing compiler on"), result.output());
   }
 
   /** The first torn write cuts the power of all processes. */

@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,6 +44,8 @@ public final class Main implements Runnable {
   private Main() {}
 
   public static void main(String[] arguments) {
+    // Some locales have their own digits and case rules, which must not reach files or replies.
+    Locale.setDefault(Locale.ROOT);
     System.setProperty("java.util.logging.manager", ServerLogManager.class.getName());
     TemplateLogProvider.select();
     JvmDnsCache.shorten();

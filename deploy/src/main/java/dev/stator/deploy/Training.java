@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ final class Training {
   private Training() {}
 
   public static void main(String[] arguments) {
+    Locale.setDefault(Locale.ROOT);
     System.setProperty("java.util.logging.manager", ServerLogManager.class.getName());
     int exitCode = 0;
     try (var parts = new Closing()) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the launcher in a package whose {@code java} only prints its arguments. */
+/** Checks the JVM that the launcher starts. */
 class LauncherJdkTest {
   @ParameterizedTest
   @CsvSource({"25.0.2, false", "26, true", "29.0.1, true"})
@@ -33,6 +33,31 @@ class LauncherJdkTest {
 
     assertTrue(result.output().contains("dev.stator.deploy.Main help"), result.output());
     assertEquals(enabled, result.output().contains(" --enable-final-field-mutation=ALL-UNNAMED "));
+  }
+
+  /** The JDK is this test's own, with another version in its release file. */
+  @Slow
+  @ParameterizedTest
+  @CsvSource({"25.0.2, Parallel", "25.0.3, G1"})
+  void aLargeServerIgnoresUnsafeDefaultsOfItsMachine(
+      String version, String collector, @TempDir Path jdk) throws IOException {
+    Files.createSymbolicLink(jdk.resolve("bin"), Path.of(System.getProperty("java.home"), "bin"));
+    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    var launcher =
+        TestProcess.stator(
+            "router", "--control-plane=127.0.0.1:1", "--memory=16g", "--check-config");
+    launcher.environment().put("JAVA_HOME", jdk.toString());
+    launcher
+        .environment()
+        .put(
+            "JAVA_TOOL_OPTIONS",
+            "-XX:+UseG1GC -XX:+UseCompactObjectHeaders -Duser.language=ar -Duser.country=SA");
+
+    String output = TestProcess.run(launcher).output();
+
+    assertTrue(output.contains("process: memory 16384 MiB"), output);
+    assertTrue(output.contains("collector " + collector), output);
+    assertTrue(output.contains("compact object headers off"), output);
   }
 
   @Slow

@@ -4,18 +4,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * How a process is started: the command up to the arguments of its role.
  *
  * @param prefix the command without the arguments
+ * @param rolePrefixes replaces the prefix for some roles
  * @param diskBytes size of each member's disk
  */
-public record Program(List<String> prefix, long diskBytes) {
+public record Program(List<String> prefix, Map<String, List<String>> rolePrefixes, long diskBytes) {
   private static final long DISK_BYTES = 256L << 20;
 
   public Program {
     prefix = List.copyOf(prefix);
+    rolePrefixes = Map.copyOf(rolePrefixes);
+  }
+
+  public Program(List<String> prefix, long diskBytes) {
+    this(prefix, Map.of(), diskBytes);
   }
 
   /**
@@ -23,19 +30,27 @@ public record Program(List<String> prefix, long diskBytes) {
    * quick to start: a run has six of them on few cores.
    */
   public static Program stator() {
+    // Compiling the trained methods in advance would slow a restart.
+    return new Program(
+        prefixWith(
+            List.of(
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-AOTReplayTraining")),
+        DISK_BYTES);
+  }
+
+  /** Returns the command of the built distribution, with these heap and compiler options. */
+  static List<String> prefixWith(List<String> options) {
     var command =
         new ArrayList<>(
             List.of(
                 ProcessHandle.current().info().command().orElse("java"),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseCompactObjectHeaders", // as who made the cache
+                "-XX:-UseCompactObjectHeaders", // as the launcher does
                 "-XX:AOTCache=" + distribution().resolve("stator.aot"),
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-AOTAdapterCaching", // as the launcher does
-                "-XX:-AOTReplayTraining", // Compiling the trained methods in advance slows a
-                // restart.
                 "-XX:ArchiveRelocationMode=0", // as ./build does for the tests
                 "-Xlog:aot*=off",
                 "-Xlog:cds*=off",
@@ -51,8 +66,9 @@ public record Program(List<String> prefix, long diskBytes) {
     if (Runtime.version().feature() >= 26) {
       command.add("--enable-final-field-mutation=ALL-UNNAMED"); // as the launcher does
     }
+    command.addAll(options);
     command.addAll(List.of("-cp", distribution().resolve("lib") + "/*", "dev.stator.deploy.Main"));
-    return new Program(command, DISK_BYTES);
+    return command;
   }
 
   /** The folder of the built distribution: of system property stator.home, or of this checkout. */
@@ -77,7 +93,9 @@ public record Program(List<String> prefix, long diskBytes) {
   }
 
   List<String> command(List<String> arguments) {
-    var whole = new ArrayList<>(prefix);
+    var whole =
+        new ArrayList<>(
+            arguments.isEmpty() ? prefix : rolePrefixes.getOrDefault(arguments.getFirst(), prefix));
     whole.addAll(arguments);
     return whole;
   }

@@ -48,6 +48,7 @@ class NetnsDriverTest {
     return NamespaceSandbox.enter(
         List.of(
             java,
+            "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -71,7 +72,7 @@ final class InspectCommand implements Callable<Integer> {
   }
 
   private static void appendList(StringBuilder text, String name, List<String> lines) {
-    text.append("%-17s%d%n".formatted(name, lines.size()));
+    text.append(String.format(Locale.ROOT, "%-17s%d%n", name, lines.size()));
     lines.forEach(line -> text.append("  ").append(line).append('\n'));
   }
 

@@ -6,6 +6,7 @@ import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsException;
 import dev.stator.deploy.settings.SettingsSchema;
+import dev.stator.deploy.sizing.JvmModes;
 import dev.stator.deploy.sizing.ProcessSizing;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.runtime.cpu.CpuShare;
@@ -94,6 +95,8 @@ public final class RoleCommand {
     var cpu = settings.find(ProcessSizing.CPU);
     sizing = cpu.map(sizing::withCpu).orElse(sizing);
     sizing.validate(warnings::add);
+    var jvm = JvmModes.detect();
+    jvm.validate(warnings::add);
     try (var process = new RoleProcess(settings, environment, sizing)) {
       var startup = role.prepare(settings, process, warnings::add);
       var listeners = new Listeners(settings, role);
@@ -104,6 +107,7 @@ public final class RoleCommand {
       if (settings.checkOnly()) {
         warnings.forEach(warning -> err.println("WARNING: " + warning));
         settings.describe().forEach(out::println);
+        out.println("# " + jvm.describe());
         process.sizing.describe().forEach(line -> out.println("# " + line));
         return;
       }
@@ -112,6 +116,7 @@ public final class RoleCommand {
       // The log level does not apply to this logger, so it cannot hide a warning about the data.
       warnings.forEach(LoggerFactory.getLogger("settings")::warn);
       BuildInfo.current().announce(schema().command(), process.registry);
+      LoggerFactory.getLogger(ProcessSizing.class).info(jvm.describe());
       process.sizing.describe().forEach(LoggerFactory.getLogger(ProcessSizing.class)::info);
       listeners.awaitAvailable(
           process.security(), process.isSecure(), LoggerFactory.getLogger("settings")::warn);

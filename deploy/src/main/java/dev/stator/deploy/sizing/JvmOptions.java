@@ -14,7 +14,16 @@ final class JvmOptions {
   private static final Pattern INITIAL_HEAP =
       Pattern.compile("(?:-Xms|-XX:InitialHeapSize=)(\\w+)");
   private static final Pattern COLLECTOR =
-      Pattern.compile("-XX:(\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)|-UseSerial)GC");
+      Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC");
+
+  private static final List<String> G1 = List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50");
+
+  /**
+   * Replaces a defective G1, even if JAVA_TOOL_OPTIONS selects that. ZGC would pause less, but it
+   * lacks the compressed pointers that the AOT cache and the memory estimates assume.
+   */
+  private static final List<String> PARALLEL =
+      List.of("-XX:-UseG1GC", "-XX:+UseParallelGC", "-XX:MetaspaceSize=128m");
 
   private static final long INITIAL_YOUNG_MIB = 24;
 
@@ -27,7 +36,12 @@ final class JvmOptions {
    * @param overrides the value of STATOR_JAVA_OPTS
    */
   static List<String> of(
-      ServerKind kind, boolean singleNode, MemoryPlan plan, int cores, String overrides) {
+      ServerKind kind,
+      boolean singleNode,
+      MemoryPlan plan,
+      int cores,
+      String jdkVersion,
+      String overrides) {
     long heapMib =
         lastSizeMib(HEAP, overrides)
             .orElse(Math.max(plan.heapMib(), lastSizeMib(INITIAL_HEAP, overrides).orElse(0L)));
@@ -41,8 +55,8 @@ final class JvmOptions {
     long initialMib = kind == ServerKind.CONTROL_PLANE ? 32 : 128;
     if (COLLECTOR.matcher(overrides).find()) {
       // The user's collector sizes its own generations.
-    } else if (needsConcurrentCollector(heapMib, cores)) {
-      options.addAll(List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"));
+    } else if (needsConcurrentCollector(heapMib, cores) || overrides.contains("-XX:-UseSerialGC")) {
+      options.addAll(JvmModes.hasG1Defect(jdkVersion) ? PARALLEL : G1);
     } else {
       options.add("-XX:+UseSerialGC");
       if (kind == ServerKind.STORAGE_NODE || kind == ServerKind.ROUTER) {

@@ -46,7 +46,10 @@ final class LauncherOptions {
     String overrides = environment.variables().getOrDefault("STATOR_JAVA_OPTS", "");
     boolean singleNode =
         kind == ServerKind.LOCAL && isOn(ProcessSizing.SINGLE_NODE.name(), arguments, environment);
-    var words = new ArrayList<>(JvmOptions.of(kind, singleNode, plan, machine.cores(), overrides));
+    var words =
+        new ArrayList<>(
+            JvmOptions.of(
+                kind, singleNode, plan, machine.cores(), jdkVersion(environment), overrides));
     if (singleNode) {
       words.addAll(SpeedOptions.ofSingleNode(machine.cores(), isSecure(arguments, environment)));
     } else if (kind != ServerKind.CONTROL_PLANE) {
@@ -61,6 +64,12 @@ final class LauncherOptions {
     }
     words.addFirst(Long.toString(mallocArenas(plan, machine)));
     return words;
+  }
+
+  /** The launcher passes the version in the JDK's release file, if there is one. */
+  private static String jdkVersion(Environment environment) {
+    String version = environment.variables().getOrDefault("STATOR_JDK_VERSION", "");
+    return version.isEmpty() ? System.getProperty("java.version") : version;
   }
 
   /**

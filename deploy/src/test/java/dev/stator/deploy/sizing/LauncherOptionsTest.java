@@ -22,7 +22,8 @@ class LauncherOptionsTest {
   private static final Machine MACHINE = new Machine(32_768, false, 8, 65_536);
 
   @TempDir Path directory;
-  private final Map<String, String> variables = new HashMap<>();
+  private final Map<String, String> variables =
+      new HashMap<>(Map.of("STATOR_JDK_VERSION", "25.0.3"));
 
   @Test
   void theFlagOverridesTheVariableWhichOverridesTheFile() throws IOException {
@@ -62,6 +63,29 @@ class LauncherOptionsTest {
     assertEquals(
         List.of(expected.split(" ")),
         options.stream().filter(option -> option.matches("-Xm.*|.*(GC|NewSize).*")).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "25, 32g, '', Parallel",
+    "25-ea, 32g, '', Parallel",
+    "25.0.1, 32g, '', Parallel",
+    "25.0.2.1, 32g, '', Parallel",
+    "25.0.2, 2g, '', Serial",
+    "25.0.2, 2g, -Xmx4g, Parallel",
+    "25.0.2, 2g, -XX:-UseSerialGC, Parallel",
+    "25.0.3, 2g, -XX:-UseSerialGC, G1",
+    "25.0.3, 32g, '', G1",
+    "25.0.10, 32g, '', G1",
+    "26, 32g, '', G1"
+  })
+  void g1NeedsAJdkWithTheFix(String jdk, String memory, String overrides, String collector) {
+    variables.put("STATOR_JDK_VERSION", jdk);
+    variables.put("STATOR_JAVA_OPTS", overrides);
+    var options = options("storage-node --memory " + memory);
+    assertEquals(
+        List.of("-XX:+Use" + collector + "GC"),
+        options.stream().filter(option -> option.matches("-XX:\\+Use.*GC")).toList());
   }
 
   @Test

@@ -37,6 +37,7 @@ class StatorContainerTest {
     var java =
         engine.command(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "--enable-native-access=ALL-UNNAMED",
             "-Duser.home=" + home, // Testcontainers reads and writes its settings there.

@@ -71,6 +71,8 @@ class TarballTest {
     assertContains(
         user.run(
             REQUIRE_AOT + "stator router --control-plane 127.0.0.1:1 --memory 16g --check-config"),
-        "collector G1");
+        Runtime.version().compareTo(Runtime.Version.parse("25.0.3")) < 0
+            ? "collector Parallel"
+            : "collector G1");
   }
 }

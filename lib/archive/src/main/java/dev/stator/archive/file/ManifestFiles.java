@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,11 @@ public final class ManifestFiles {
   private static final int HEADER_BYTES_MAX = 200;
   private static final String END = "}\n";
   private static final Pattern START = Pattern.compile("\\{\"format\":(\\d{1,9}),");
+
+  /** Releases up to cluster version 3 wrote the format number in the digits of their locale. */
   private static final Pattern HEADER =
       Pattern.compile(
-          "\\{\"format\":1,\"encrypted\":(true|false),\"sha256\":\"([0-9a-f]{64})\",\"document\":\n");
+          "\\{\"format\":(\\p{Nd}),\"encrypted\":(true|false),\"sha256\":\"([0-9a-f]{64})\",\"document\":\n");
 
   private ManifestFiles() {}
 
@@ -135,8 +138,12 @@ public final class ManifestFiles {
     }
     var file = new ByteArrayOutputStream(body.length + HEADER_BYTES_MAX);
     file.writeBytes(
-        "{\"format\":%d,\"encrypted\":%b,\"sha256\":\"%s\",\"document\":\n"
-            .formatted(FORMAT, key.encrypted(), checksum(name, body))
+        String.format(
+                Locale.ROOT,
+                "{\"format\":%d,\"encrypted\":%b,\"sha256\":\"%s\",\"document\":\n",
+                FORMAT,
+                key.encrypted(),
+                checksum(name, body))
             .getBytes(UTF_8));
     file.writeBytes(body);
     file.writeBytes(END.getBytes(UTF_8));
@@ -145,7 +152,7 @@ public final class ManifestFiles {
 
   private static byte[] verifiedBody(String object, String name, byte[] file, boolean encrypted)
       throws ObjectStoreException {
-    String text = new String(file, 0, Math.min(file.length, HEADER_BYTES_MAX), ISO_8859_1);
+    String text = new String(file, 0, Math.min(file.length, HEADER_BYTES_MAX), UTF_8);
     var start = START.matcher(text);
     if (start.lookingAt() && Integer.parseInt(start.group(1)) > FORMAT) {
       throw new ObjectStoreException(
@@ -154,17 +161,19 @@ public final class ManifestFiles {
               .formatted(object, start.group(1)));
     }
     var header = HEADER.matcher(text);
+    int bodyStart = header.lookingAt() ? header.group().getBytes(UTF_8).length : -1;
     int end = file.length - END.length();
-    if (!header.lookingAt()
-        || end < header.end()
+    if (bodyStart < 0
+        || Character.digit(header.group(1).codePointAt(0), 10) != FORMAT
+        || end < bodyStart
         || !new String(file, end, END.length(), ISO_8859_1).equals(END)) {
       throw new CorruptObjectException(object, "it is truncated or is not a manifest");
     }
-    byte[] body = Arrays.copyOfRange(file, header.end(), end);
-    if (!checksum(name, body).equals(header.group(2))) {
+    byte[] body = Arrays.copyOfRange(file, bodyStart, end);
+    if (!checksum(name, body).equals(header.group(3))) {
       throw new CorruptObjectException(object, "its checksum does not match");
     }
-    if (Boolean.parseBoolean(header.group(1)) != encrypted) {
+    if (Boolean.parseBoolean(header.group(2)) != encrypted) {
       throw new CorruptObjectException(
           object, encrypted ? "it should be encrypted" : "it should not be encrypted");
     }

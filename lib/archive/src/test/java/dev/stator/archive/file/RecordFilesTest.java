@@ -40,6 +40,21 @@ class RecordFilesTest {
     store = new DirectoryStore(directory);
   }
 
+  /** Releases up to cluster version 3 wrote the format number in the digits of the locale. */
+  @ParameterizedTest
+  @ValueSource(chars = {'\u0661', '\u06f1', '\u0967', '\u1041'})
+  void aManifestWithTheDigitsOfAnotherScriptIsRead(char one) throws IOException {
+    ManifestFiles.write(store, "m.json", "é".repeat(200));
+    String text = new String(store.read("m.json", 1 << 20), UTF_8);
+
+    store.put("m.json", text.replaceFirst("1", Character.toString(one)).getBytes(UTF_8));
+    assertEquals("é".repeat(200), ManifestFiles.read(store, "m.json", String.class));
+
+    store.put("m.json", text.replaceFirst("1", Character.toString(one + 1)).getBytes(UTF_8));
+    assertThrows(
+        CorruptObjectException.class, () -> ManifestFiles.read(store, "m.json", String.class));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void rowsAndChangesOfAnySizeReadBack(boolean encrypted) throws IOException {

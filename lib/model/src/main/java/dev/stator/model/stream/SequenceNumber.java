@@ -1,6 +1,7 @@
 package dev.stator.model.stream;
 
 import java.math.BigInteger;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ public record SequenceNumber(long index, int ordinal) implements Comparable<Sequ
 
   /** A decimal number: the entry's index, and six digits of the ordinal. */
   public String text() {
-    return "%019d%06d".formatted(index, ordinal);
+    return String.format(Locale.ROOT, "%019d%06d", index, ordinal);
   }
 
   /** Parses a number of any length that DynamoDB allows. Returns null if the text is invalid. */

@@ -1,5 +1,6 @@
 package dev.stator.model.stream;
 
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ public record ShardId(long number, long partitionId) implements Comparable<Shard
 
   @Override
   public String toString() {
-    return "shardId-%020d-%08x".formatted(number, partitionId);
+    return String.format(Locale.ROOT, "shardId-%020d-%08x", number, partitionId);
   }
 
   /** Returns null if the text is not a valid shard ID. */

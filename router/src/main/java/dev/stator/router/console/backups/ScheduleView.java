@@ -6,6 +6,7 @@ import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.router.console.backups.ScheduleRuns.Run;
 import dev.stator.router.console.backups.ScheduleRuns.State;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A schedule in the console's list.
@@ -47,12 +48,13 @@ record ScheduleView(
 
   /** Is the same on every router, unlike the hash code of a record. */
   static String revision(BackupSchedule schedule) {
-    return "%d-%d-%d-%d-%x"
-        .formatted(
-            schedule.firstMillis(),
-            schedule.periodMillis(),
-            schedule.keepCount(),
-            schedule.keepMillis(),
-            schedule.tables().hashCode());
+    return String.format(
+        Locale.ROOT,
+        "%d-%d-%d-%d-%x",
+        schedule.firstMillis(),
+        schedule.periodMillis(),
+        schedule.keepCount(),
+        schedule.keepMillis(),
+        schedule.tables().hashCode());
   }
 }

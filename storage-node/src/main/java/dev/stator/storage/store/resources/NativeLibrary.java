@@ -1,63 +1,54 @@
 package dev.stator.storage.store.resources;
 
+import dev.stator.archive.file.ZstdLibrary;
+import dev.stator.runtime.file.BundledLibrary;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/** Loads RocksDB's native library: from java.library.path if it is there, or else from its jar. */
+/**
+ * Loads a storage node's native libraries, RocksDB and zstd. Only backups and imports use zstd, but
+ * a node that cannot load it must fail when it starts.
+ */
 public final class NativeLibrary {
+  private static final BundledLibrary ROCKSDB =
+      new BundledLibrary(
+          "RocksDB", RocksDB.class, "/" + Environment.getJniLibraryFileName("rocksdb"));
+
   private NativeLibrary() {}
 
   public static void load() {
-    if (!Boolean.getBoolean("stator.packaged")) { // A package has it on java.library.path.
-      loadThroughTemporaryDirectory();
+    try {
+      if (!Boolean.getBoolean("stator.packaged")) { // A package has it on java.library.path.
+        loadThroughTemporaryDirectory();
+      }
+      RocksDB.loadLibrary();
+    } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+      throw ROCKSDB.failure(e);
     }
-    RocksDB.loadLibrary();
+    ZstdLibrary.load();
   }
 
-  /** Copies the library from its jar. With it on java.library.path, a start takes 0.1 s less. */
+  /** Copies the libraries from their jars. On java.library.path, they save 0.1 s at each start. */
   public static void extractTo(Path directory) throws IOException {
-    String name = Environment.getJniLibraryFileName("rocksdb");
-    try (var library = RocksDB.class.getResourceAsStream("/" + name)) {
-      if (library != null) {
-        DurableFile.replace(
-            Files.createDirectories(directory).resolve(name),
-            library::transferTo,
-            /* fsync= */ true);
-      }
-    }
+    ROCKSDB.extractTo(directory);
+    ZstdLibrary.extractTo(directory);
   }
 
   /**
-   * Unpacks the library into a directory that is deleted at once. Otherwise every killed process
-   * would leave a 17 MB file.
+   * Unpacks RocksDB into a directory that is deleted at once. Otherwise every killed process would
+   * leave a 17 MB file.
    */
-  private static void loadThroughTemporaryDirectory() {
+  private static void loadThroughTemporaryDirectory() throws IOException {
+    var folder = Files.createTempDirectory("stator-rocksdb-");
     try {
-      var folder = Files.createTempDirectory("stator-rocksdb-");
-      try {
-        NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
-      } finally {
-        DurableFile.delete(folder); // the loaded library stays mapped
-      }
-    } catch (IOException e) {
-      throw libraryFailure("unpacked into", e);
-    } catch (UnsatisfiedLinkError e) {
-      throw libraryFailure("loaded from", e);
+      NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
+    } finally {
+      DurableFile.delete(folder); // the loaded library stays mapped
     }
-  }
-
-  private static UncheckedIOException libraryFailure(String step, Throwable cause) {
-    return new UncheckedIOException(
-        ("RocksDB's library cannot be %s the temporary directory %s (%s). That directory must be"
-                + " writable and not mounted noexec. To use another one, set"
-                + " STATOR_JAVA_OPTS=-Djava.io.tmpdir=DIR.")
-            .formatted(step, System.getProperty("java.io.tmpdir"), cause),
-        new IOException(cause));
   }
 }

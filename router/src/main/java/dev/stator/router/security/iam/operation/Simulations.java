@@ -26,6 +26,7 @@ import dev.stator.router.security.policy.condition.ConditionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +116,7 @@ final class Simulations {
     var context = context(form).orElse(ConditionContext.of(defaultKeys));
     // Identity-based policies have no Principal element, so the caller does not matter.
     var caller = new PolicyPrincipal(call.image().account(), "", null, "");
-    ListPage.of(form, cases(form), each -> "%04d".formatted(each.index()))
+    ListPage.of(form, cases(form), each -> String.format(Locale.ROOT, "%04d", each.index()))
         .write(
             call.out(),
             "EvaluationResults",
