@@ -1,0 +1,114 @@
+package dev.stator.testing.soak;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import dev.stator.testing.Await;
+import dev.stator.testing.Soak;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+
+class WorkerProcessTest {
+  @TempDir Path directory;
+  private WorkerProcess worker;
+
+  /** Runs only in the worker. */
+  @EnabledIfSystemProperty(named = "sample", matches = "true")
+  static class Sample {
+    @Test
+    void passes() {
+      assertTrue(Boolean.getBoolean("sample"));
+    }
+
+    @Test
+    void fails() {
+      fail("the reason");
+    }
+
+    @Test
+    void skips() {
+      Assumptions.abort();
+    }
+
+    @Test
+    void exits() {
+      Runtime.getRuntime().halt(0);
+    }
+
+    @Soak
+    @Test
+    void hangs() throws Exception {
+      var child = new ProcessBuilder("sleep", "600").start();
+      Files.move(Files.writeString(Path.of("new"), Long.toString(child.pid())), Path.of("pid"));
+      child.waitFor();
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    worker = new WorkerProcess(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"), directory);
+  }
+
+  @AfterEach
+  void stop() {
+    worker.close();
+  }
+
+  @Test
+  void onlyATaskThatEndsWithoutAFailurePasses() throws Exception {
+    assertEquals(SoakResult.PASSED, run("passes"));
+    assertEquals(SoakResult.SKIPPED, run("skips"));
+    assertEquals(SoakResult.FAILED, run("passes", "fails"));
+    assertTrue(Files.readString(directory.resolve("task.log")).contains("the reason"));
+    assertEquals(SoakResult.FAILED, run("passes", "exits"));
+  }
+
+  @Test
+  void theTimeLimitEndsTheTestAndItsProcesses() throws Exception {
+    assertEquals(SoakResult.INTERRUPTED, run("hangs"));
+
+    long pid = Long.parseLong(Files.readString(directory.resolve("pid")));
+    Await.until(
+        "the child has ended",
+        () -> ProcessHandle.of(pid).flatMap(child -> child.info().command()).isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "''|passes|true",
+        "Other,Worker*|hangs|true",
+        "Process*|hangs|false",
+        "dev/stator/**/*Sample|passes|true",
+        "dev/stator/*Sample|passes|false",
+        "*Sample#hangs|hangs|true",
+        "*Sample#passes|passes|false",
+        "!*Sample#hangs|hangs|false",
+        "!*Sample#hangs|passes|true"
+      })
+  void patternsSelectWholeTasks(String only, String method, boolean selected) throws Exception {
+    var source = MethodSource.from(Sample.class.getDeclaredMethod(method));
+    assertEquals(selected, SoakDiscovery.matches(only, source));
+  }
+
+  private SoakResult run(String... methods) throws Exception {
+    var prefix = "[engine:junit-jupiter]/[class:" + Sample.class.getName() + "]/[method:";
+    var ids = Stream.of(methods).map(method -> prefix + method + "()]").toList();
+    var jvm = new SoakTask.Jvm(directory, ".", List.of("-Dsample=true"));
+    return worker.run(
+        new SoakTask("task", jvm, ids, true), () -> Files.exists(directory.resolve("pid")));
+  }
+}
