@@ -82,7 +82,7 @@ public final class NodeRemover {
     return new NodeRemoval.Removed();
   }
 
-  /** Unlike a drain, a removal never reduces the number of zones that a partition is in. */
+  /** Unlike a drain, a removal never spreads a partition less evenly over the zones. */
   private void requireTarget(Metadata current, PartitionRecord partition, NodeRecord node) {
     String nodeId = node.nodeId();
     var target = Placement.target(current, partition, nodeId, reports);
@@ -90,11 +90,11 @@ public final class NodeRemover {
       throw new RefusedException(Placement.noTarget(partition, nodeId));
     }
     var image = current.image();
-    if (Placement.crowded(image, partition, nodeId, target) != null
-        && Placement.crowded(image, partition, nodeId, node) == null) {
+    int peers = Placement.zonePeers(image, partition, nodeId, target).size();
+    if (peers > Placement.zonePeers(image, partition, nodeId, node).size()) {
       throw new RefusedException(
-          "Without %s, partition %d would have two replicas in zone %s. Start another storage node in zone %s first."
-              .formatted(nodeId, partition.partitionId(), target.az(), node.az()));
+          "Without %s, partition %d would have %s replicas in zone %s. Start another storage node in zone %s first."
+              .formatted(nodeId, partition.partitionId(), peers == 1 ? "two" : peers + 1, target.az(), node.az()));
     }
   }
 

@@ -28,8 +28,7 @@ public final class Placement {
   private Placement() {}
 
   /**
-   * Divides the keyspace evenly by table id. Each partition gets replicas in as many zones as there
-   * are, each node about as many replicas and first leaders as any other.
+   * Divides the keyspace evenly by table id. Each partition's replicas are spread evenly over the zones, and each node gets about as many replicas and first leaders as any other.
    *
    * @param nodes at least {@code replicas} of them
    * @param partitionsWanted reduced if a node would exceed its limit
@@ -72,41 +71,28 @@ public final class Placement {
     return wanted;
   }
 
-  /** Chooses the least loaded nodes, preferring zones that have no replica yet. */
+  /** Chooses the least loaded nodes, each in a zone with the fewest replicas so far. */
   private static List<String> voters(
       List<NodeRecord> nodes, int replicas, Map<String, Integer> load) {
+    if (nodes.size() < replicas) {
+      throw new IllegalArgumentException(nodes.size() + " nodes cannot hold " + replicas + " replicas");
+    }
     var chosen = new ArrayList<String>();
-    var zones = new HashSet<String>();
+    var perZone = new HashMap<String, Integer>();
+    var preference =
+        Comparator.comparingInt((NodeRecord node) -> perZone.getOrDefault(zone(node), 0))
+            .thenComparingInt(node -> load.getOrDefault(node.nodeId(), 0));
     while (chosen.size() < replicas) {
-      NodeRecord best = null;
-      for (var node : nodes) {
-        if (!chosen.contains(node.nodeId()) && (best == null || better(node, best, zones, load))) {
-          best = node;
-        }
-      }
-      if (best == null) {
-        throw new IllegalArgumentException(
-            nodes.size() + " nodes cannot hold " + replicas + " replicas");
-      }
+      var best =
+          nodes.stream().filter(node -> !chosen.contains(node.nodeId())).min(preference).orElseThrow();
       chosen.add(best.nodeId());
-      zones.add(zone(best));
+      perZone.merge(zone(best), 1, Integer::sum);
     }
     return chosen;
   }
 
-  private static boolean better(
-      NodeRecord node, NodeRecord than, Set<String> zones, Map<String, Integer> load) {
-    if (zones.contains(zone(node)) != zones.contains(zone(than))) {
-      return zones.contains(zone(than));
-    }
-    int byLoad =
-        Integer.compare(load.getOrDefault(node.nodeId(), 0), load.getOrDefault(than.nodeId(), 0));
-    return byLoad < 0;
-  }
-
   /**
-   * Chooses the target for the partition's replica on {@code leaving}. It prefers zones with no
-   * other replica of the partition, and then the node with the fewest replicas, including pending
+   * Chooses the target for the partition's replica on {@code leaving}. It prefers zones with the fewest other replicas of the partition, and then the node with the fewest replicas, including pending
    * moves.
    *
    * @return null if there is no such node, or all nodes of the preferred zones have reached their
@@ -127,7 +113,7 @@ public final class Placement {
                 && !partition.replicas().contains(node.nodeId()))
         .min(
             Comparator.comparing(
-                    (NodeRecord node) -> crowded(image, partition, leaving, node) != null)
+                    (NodeRecord node) -> zonePeers(image, partition, leaving, node).size())
                 .thenComparing(node -> counts.isFull(node.nodeId()))
                 .thenComparing(node -> load.getOrDefault(node.nodeId(), 0))
                 .thenComparing(NodeRecord::nodeId))
@@ -146,21 +132,22 @@ public final class Placement {
   }
 
   /**
-   * Returns a node other than {@code leaving} that has a replica of the partition in the zone of
-   * {@code target}, or null.
+   * Returns the nodes other than {@code leaving} and {@code target} that have a replica of the partition in the zone of
+   * {@code target}.
    */
-  public static @Nullable String crowded(
+  public static List<String> zonePeers(
       ClusterImage image, PartitionRecord partition, String leaving, NodeRecord target) {
+    var peers = new ArrayList<String>();
     for (var nodeId : partition.replicas()) {
       var node = image.nodes().get(nodeId);
       if (node != null
           && !nodeId.equals(leaving)
           && !nodeId.equals(target.nodeId())
           && zone(node).equals(zone(target))) {
-        return nodeId;
+        peers.add(nodeId);
       }
     }
-    return null;
+    return peers;
   }
 
   /** The number of replicas on each node after all pending moves. */

@@ -1,5 +1,7 @@
 package dev.stator.control.placement.job;
 
+import java.util.function.Predicate;
+import dev.stator.model.cluster.NodeRecord;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Placement;
@@ -37,7 +39,7 @@ public final class JobAdmission {
   }
 
   /**
-   * A move must not put two replicas into one zone while another zone has room. Other replicas may
+   * A move must not go to a zone while one with fewer replicas of the partition has room. Other replicas may
    * have moved since the job was submitted, so this is checked again before the target joins.
    */
   @Nullable String crowding(Metadata metadata, JobSpec.Move move) {
@@ -47,32 +49,30 @@ public final class JobAdmission {
     if (partition == null || target == null) {
       return null;
     }
-    var crowded = Placement.crowded(image, partition, move.from(), target);
-    var better = Placement.target(metadata, partition, move.from(), reports);
-    if (crowded == null) {
+    var peers = Placement.zonePeers(image, partition, move.from(), target);
+    if (peers.isEmpty()) {
       return null;
     }
+    Predicate<NodeRecord> hasFewerPeers =
+        node -> Placement.zonePeers(image, partition, move.from(), node).size() < peers.size();
+    var better = Placement.target(metadata, partition, move.from(), reports);
     var source = image.nodes().get(move.from());
     boolean sourceUsable =
         source != null
             && source.takesReplicas()
             && reports.alive(move.from())
-            && Placement.crowded(image, partition, move.from(), source) == null;
-    boolean room =
-        better != null && Placement.crowded(image, partition, move.from(), better) == null;
+            && hasFewerPeers.test(source);
+    boolean room = better != null && hasFewerPeers.test(better);
     if (!sourceUsable && !room) {
       return null;
     }
-    return "Partition "
-        + move.partitionId()
-        + " has a replica in "
-        + target.az()
-        + " already, on "
-        + crowded
-        + ": two in one zone would be lost together."
+    boolean one = peers.size() == 1;
+    return "Partition %s has %s in %s already, on %s: %s in one zone would be lost together."
+            .formatted(move.partitionId(), one ? "a replica" : peers.size() + " replicas", target.az(),
+                String.join(", ", peers), one ? "two" : peers.size() + 1)
         + (room && better != null
             ? " " + better.az() + " has room, on " + better.nodeId() + "."
-            : " Only that one can go to " + move.to() + ".");
+            : " Only " + (one ? "that one" : "one of those") + " can go to " + move.to() + ".");
   }
 
   private @Nullable String missingTarget(Metadata metadata, String nodeId) {

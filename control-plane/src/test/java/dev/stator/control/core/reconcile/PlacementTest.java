@@ -8,6 +8,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.testing.Seeds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +53,20 @@ class PlacementTest {
       int least =
           nodes.stream().mapToInt(node -> load.getOrDefault(node.nodeId(), 0)).min().orElseThrow();
       assertTrue(most - least <= 2, "seed " + seed + ": " + load);
+    }
+  }
+
+  @Test
+  void fiveReplicasArePlacedTwoTwoAndOneInAnyOrderOfNodes() {
+    var random = new Random(Seeds.get());
+    for (int run = 0; run < 100; run++) {
+      var nodes = nodes(5 + random.nextInt(10), 3);
+      Collections.shuffle(nodes, random);
+      for (var partition : Placement.initial(nodes, 30, 5, _ -> 128)) {
+        var perZone = new HashMap<String, Integer>();
+        partition.replicas().forEach(id -> perZone.merge(zoneOf(nodes, id), 1, Integer::sum));
+        assertEquals(List.of(1, 2, 2), perZone.values().stream().sorted().toList());
+      }
     }
   }
 

@@ -41,6 +41,10 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
     for (int i = 0; i < moreZones.length; i++) {
       register("n" + (4 + i), "h" + (4 + i), moreZones[i]);
     }
+    startBalancer();
+  }
+
+  void startBalancer() {
     set("balancer.node-timeout", "20s");
     set("balancer.merge-after", "20s");
     set("balancer.load-window", "1s");

@@ -1,5 +1,7 @@
 package dev.stator.control.placement.balance.policy;
 
+import java.util.List;
+import java.util.Map;
 import dev.stator.control.placement.balance.policy.state.JobKind;
 import dev.stator.control.placement.balance.policy.state.NodeView;
 import dev.stator.control.placement.balance.policy.state.PartitionView;
@@ -17,16 +19,15 @@ final class MoveTargets {
 
   private final Round round;
   private final Imbalance imbalance;
-  private final Set<String> zonesInService;
+  private final Map<String, List<NodeView>> inServiceByZone;
 
   MoveTargets(Round round, Imbalance imbalance) {
     this.round = round;
     this.imbalance = imbalance;
-    this.zonesInService =
+    this.inServiceByZone =
         round.nodes().stream()
             .filter(NodeView::isInService)
-            .map(NodeView::zone)
-            .collect(Collectors.toSet());
+            .collect(Collectors.groupingBy(NodeView::zone));
   }
 
   /** Returns whether the target may hold the replica, regardless of rate limits. */
@@ -64,25 +65,36 @@ final class MoveTargets {
   }
 
   /**
-   * A replica may go to a zone that has no other replica of its partition. If there is no such
-   * zone, it may only move within its own zone. So a move never reduces the number of zones.
+   * A replica goes to a zone with the fewest other replicas of its partition, and never to one with more than its
+   * own. So a move never spreads a partition less evenly.
    */
   private boolean keepsZoneRule(PartitionView partition, NodeView source, NodeView target) {
-    return !hasOtherReplicaIn(target.zone(), partition, source)
-        || (target.zone().equals(source.zone()) && !hasFreeZone(partition, source));
+    int others = othersIn(target.zone(), partition, source);
+    return others <= othersIn(source.zone(), partition, source)
+        && !hasZoneWithFewer(others, partition, source);
   }
 
-  /** Returns whether a zone with a node in service has no replica except the source's. */
-  boolean hasFreeZone(PartitionView partition, NodeView source) {
-    return zonesInService.stream().anyMatch(zone -> !hasOtherReplicaIn(zone, partition, source));
+  /** Returns whether moving the source's replica can spread the partition more evenly. */
+  boolean canSpread(PartitionView partition, NodeView source) {
+    return hasZoneWithFewer(othersIn(source.zone(), partition, source), partition, source);
   }
 
-  static boolean hasOtherReplicaIn(String zone, PartitionView partition, NodeView source) {
+  /** Counts only zones that have a node in service without a replica of the partition. */
+  private boolean hasZoneWithFewer(int others, PartitionView partition, NodeView source) {
+    return others > 0
+        && inServiceByZone.entrySet().stream()
+            .anyMatch(zone -> othersIn(zone.getKey(), partition, source) < others
+                && !partition.replicas().containsAll(zone.getValue()));
+  }
+
+  /** Returns the number of the partition's replicas in the zone, without the source's. */
+  static int othersIn(String zone, PartitionView partition, NodeView source) {
+    int others = 0;
     for (var node : partition.replicas()) {
       if (!node.equals(source) && node.zone().equals(zone)) {
-        return true;
+        others++;
       }
     }
-    return false;
+    return others;
   }
 }

@@ -8,7 +8,7 @@ import dev.stator.control.placement.balance.policy.state.Round;
 import dev.stator.model.cluster.JobSpec;
 
 /**
- * Separates two replicas of a partition that share a zone, once another zone can take one. A drain
+ * Spreads a partition that has at least two more replicas in one zone than in another. A drain
  * during an outage, or a cluster that started with few zones, leaves such partitions.
  */
 final class ZoneSpreadRule {
@@ -24,11 +24,10 @@ final class ZoneSpreadRule {
     for (var partition : round.partitions()) {
       for (var node : partition.replicas()) {
         if (!partition.isLedBy(node)
-            && MoveTargets.hasOtherReplicaIn(node.zone(), partition, node)
+            && targets.canSpread(partition, node)
             && partition.isHealthy()
             && round.mayStart(JobKind.MOVE, partition)
-            && round.hasSlot(JobKind.MOVE, node)
-            && targets.hasFreeZone(partition, node)) {
+            && round.hasSlot(JobKind.MOVE, node)) {
           separate(partition, node);
         }
       }
@@ -41,8 +40,8 @@ final class ZoneSpreadRule {
       round.plan(
           new JobSpec.Move(partition.id(), source.id(), target.id()),
           Action.Rule.ZONE_SPREAD,
-          "Partition %d has several replicas in %s and none in %s."
-              .formatted(partition.id(), source.zone(), target.zone()));
+          "Partition %d has %d replicas in %s and %d in %s."
+              .formatted(partition.id(), MoveTargets.othersIn(source.zone(), partition, source) + 1, source.zone(), MoveTargets.othersIn(target.zone(), partition, source), target.zone()));
     }
   }
 }
