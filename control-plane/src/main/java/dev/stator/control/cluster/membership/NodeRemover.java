@@ -94,7 +94,12 @@ public final class NodeRemover {
     if (peers > Placement.zonePeers(image, partition, nodeId, node).size()) {
       throw new RefusedException(
           "Without %s, partition %d would have %s replicas in zone %s. Start another storage node in zone %s first."
-              .formatted(nodeId, partition.partitionId(), peers == 1 ? "two" : peers + 1, target.az(), node.az()));
+              .formatted(
+                  nodeId,
+                  partition.partitionId(),
+                  peers == 1 ? "two" : peers + 1,
+                  target.az(),
+                  node.az()));
     }
   }
 

@@ -13,10 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +26,8 @@ public final class Placement {
   private Placement() {}
 
   /**
-   * Divides the keyspace evenly by table id. Each partition's replicas are spread evenly over the zones, and each node gets about as many replicas and first leaders as any other.
+   * Divides the keyspace evenly by table id. Each partition's replicas are spread evenly over the
+   * zones, and each node gets about as many replicas and first leaders as any other.
    *
    * @param nodes at least {@code replicas} of them
    * @param partitionsWanted reduced if a node would exceed its limit
@@ -75,7 +74,8 @@ public final class Placement {
   private static List<String> voters(
       List<NodeRecord> nodes, int replicas, Map<String, Integer> load) {
     if (nodes.size() < replicas) {
-      throw new IllegalArgumentException(nodes.size() + " nodes cannot hold " + replicas + " replicas");
+      throw new IllegalArgumentException(
+          nodes.size() + " nodes cannot hold " + replicas + " replicas");
     }
     var chosen = new ArrayList<String>();
     var perZone = new HashMap<String, Integer>();
@@ -84,7 +84,10 @@ public final class Placement {
             .thenComparingInt(node -> load.getOrDefault(node.nodeId(), 0));
     while (chosen.size() < replicas) {
       var best =
-          nodes.stream().filter(node -> !chosen.contains(node.nodeId())).min(preference).orElseThrow();
+          nodes.stream()
+              .filter(node -> !chosen.contains(node.nodeId()))
+              .min(preference)
+              .orElseThrow();
       chosen.add(best.nodeId());
       perZone.merge(zone(best), 1, Integer::sum);
     }
@@ -92,8 +95,9 @@ public final class Placement {
   }
 
   /**
-   * Chooses the target for the partition's replica on {@code leaving}. It prefers zones with the fewest other replicas of the partition, and then the node with the fewest replicas, including pending
-   * moves.
+   * Chooses the target for the partition's replica on {@code leaving}. It prefers zones with the
+   * fewest other replicas of the partition, and then the node with the fewest replicas, including
+   * pending moves.
    *
    * @return null if there is no such node, or all nodes of the preferred zones have reached their
    *     limits
@@ -112,7 +116,7 @@ public final class Placement {
                 && !abandoned.contains(node.nodeId())
                 && !partition.replicas().contains(node.nodeId()))
         .min(
-            Comparator.comparing(
+            Comparator.comparingInt(
                     (NodeRecord node) -> zonePeers(image, partition, leaving, node).size())
                 .thenComparing(node -> counts.isFull(node.nodeId()))
                 .thenComparing(node -> load.getOrDefault(node.nodeId(), 0))
@@ -132,8 +136,8 @@ public final class Placement {
   }
 
   /**
-   * Returns the nodes other than {@code leaving} and {@code target} that have a replica of the partition in the zone of
-   * {@code target}.
+   * Returns the nodes other than {@code leaving} and {@code target} that have a replica of the
+   * partition in the zone of {@code target}.
    */
   public static List<String> zonePeers(
       ClusterImage image, PartitionRecord partition, String leaving, NodeRecord target) {

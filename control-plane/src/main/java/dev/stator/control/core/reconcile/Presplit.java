@@ -11,6 +11,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.cluster.TableRecord.Status;
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.cluster.ClusterCodec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +27,7 @@ import java.util.TreeSet;
  * effects.
  *
  * <p>Pre-splitting is only an optimisation: a split that fails repeatedly is skipped, and none is
- * planned when the nodes already hold many partitions.
+ * planned when the nodes already hold many partitions, or below {@link ClusterVersion#FENCED_JOBS}.
  */
 public final class Presplit {
   private static final int ATTEMPTS_MAX = 3;
@@ -76,6 +77,7 @@ public final class Presplit {
         || table.status() == Status.ACTIVE
         || table.status() == Status.DELETING
         || !table.settling().isEmpty()
+        || metadata.image().clusterVersion() < ClusterVersion.FENCED_JOBS
         || !hasRoom(metadata, reports)) {
       return List.of();
     }

@@ -41,7 +41,8 @@ final class SnapshotBuilder {
         nodes(image, heat, listening),
         partitions(image, heat),
         List.copyOf(metadata.jobs().values()),
-        refused);
+        refused,
+        image.clusterVersion());
   }
 
   private List<NodeState> nodes(ClusterImage image, ClusterHeat heat, Duration listening) {

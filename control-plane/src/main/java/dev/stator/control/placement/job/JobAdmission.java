@@ -1,11 +1,11 @@
 package dev.stator.control.placement.job;
 
-import java.util.function.Predicate;
-import dev.stator.model.cluster.NodeRecord;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Placement;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.cluster.NodeRecord;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +39,9 @@ public final class JobAdmission {
   }
 
   /**
-   * A move must not go to a zone while one with fewer replicas of the partition has room. Other replicas may
-   * have moved since the job was submitted, so this is checked again before the target joins.
+   * A move must not go to a zone while one with fewer replicas of the partition has room. Other
+   * replicas may have moved since the job was submitted, so this is checked again before the target
+   * joins.
    */
   @Nullable String crowding(Metadata metadata, JobSpec.Move move) {
     var image = metadata.image();
@@ -68,8 +69,12 @@ public final class JobAdmission {
     }
     boolean one = peers.size() == 1;
     return "Partition %s has %s in %s already, on %s: %s in one zone would be lost together."
-            .formatted(move.partitionId(), one ? "a replica" : peers.size() + " replicas", target.az(),
-                String.join(", ", peers), one ? "two" : peers.size() + 1)
+            .formatted(
+                move.partitionId(),
+                one ? "a replica" : peers.size() + " replicas",
+                target.az(),
+                String.join(", ", peers),
+                one ? "two" : peers.size() + 1)
         + (room && better != null
             ? " " + better.az() + " has room, on " + better.nodeId() + "."
             : " Only " + (one ? "that one" : "one of those") + " can go to " + move.to() + ".");

@@ -120,7 +120,8 @@ public final class FakeControlPlane implements ReconcileContext {
     reconcilers =
         List.of(
             new ClusterIdReconciler(),
-            new InitialPartitionsReconciler(reports, Math.max(3, replicationFactor), 3, 3, replicationFactor),
+            new InitialPartitionsReconciler(
+                reports, Math.max(3, replicationFactor), 3, 3, replicationFactor),
             new JobReconciler(reports, leaders, () -> jobNanos),
             new TableReconciler(leaders, reports),
             new IndexReconciler(leaders, builds),

@@ -3,6 +3,7 @@ package dev.stator.control.placement.balance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
@@ -166,6 +167,31 @@ class BalancerTest extends BalancerFixture {
     assertEquals(
         BalancerState.AWAITING_UPGRADE, BalancerState.of(ClusterImage.EMPTY.withClusterVersion(1)));
     assertEquals(BalancerState.ACTIVE, BalancerState.of(ClusterImage.EMPTY.withClusterVersion(2)));
+  }
+
+  @Test
+  void automaticSplitsAndMergesWaitForVersionThree() throws InterruptedException {
+    begin(Integer.MAX_VALUE, false);
+    control.commit(new MetadataCommand.FormCluster("cluster", 2));
+    grow(3);
+    startBalancer();
+    set("balancer.split-requires-gain", "false");
+    submitAutomatic(new JobSpec.Split(3, null, 0));
+    create("Music", TABLE_ID);
+    create("Large", 0x60000000, 4);
+    control.settle();
+    load.put(1L, new TableHeat(TABLE_ID, 0, HOT, 1_000, SplitAdvice.spread(MEDIAN, 0.5)));
+
+    run(200);
+    assertEquals(List.of(), jobs("SPLIT_HEAT"));
+    assertEquals(List.of(), jobs("MERGE"));
+    assertEquals(4, image().partitions().size(), "the new table is not split");
+    assertEquals("ACTIVE", table("Large").status().name());
+    assertEquals(1, metric("stator_balancer_findings", "SPLITS_SUSPENDED"));
+
+    control.commit(new MetadataCommand.RaiseClusterVersion(3));
+    runUntil("both resume", () -> !jobs("SPLIT_HEAT").isEmpty() && !jobs("MERGE").isEmpty());
+    assertEquals(0, metric("stator_balancer_findings", "SPLITS_SUSPENDED"));
   }
 
   @Test

@@ -101,7 +101,9 @@ class FiveReplicasTest extends BalancerFixture {
     return image().partitions().values().stream()
         .map(partition -> {
           var perZone = new HashMap<String, Integer>();
-          partition.replicas().forEach(id -> perZone.merge(image().nodes().get(id).az(), 1, Integer::sum));
+          partition
+              .replicas()
+              .forEach(id -> perZone.merge(image().nodes().get(id).az(), 1, Integer::sum));
           return perZone.values().stream().sorted().toList();
         })
         .distinct()

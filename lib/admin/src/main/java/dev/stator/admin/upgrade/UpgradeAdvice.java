@@ -1,5 +1,6 @@
 package dev.stator.admin.upgrade;
 
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.upgrade.UpgradeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,10 +9,20 @@ import java.util.stream.Collectors;
 /** Describes the state of an upgrade and the operator's next step. */
 public final class UpgradeAdvice {
   private static final int NAMES_SHOWN = 10;
+  private static final String UNFENCED_JOBS_WARNING =
+      "Finish the upgrade soon. Below version 3, splits and merges are unsafe,"
+          + " and a leader change can restore a deleted row of a global index."
+          + " Afterwards, run 'stator cluster verify --indexes'.";
 
   private UpgradeAdvice() {}
 
   public static String of(UpgradeStatus status) {
+    return status.clusterVersion() < ClusterVersion.FENCED_JOBS
+        ? nextStep(status) + "\n" + UNFENCED_JOBS_WARNING
+        : nextStep(status);
+  }
+
+  private static String nextStep(UpgradeStatus status) {
     return switch (status.state()) {
       case CURRENT ->
           "The cluster and all partitions are at version %d. No reachable member supports a newer one."

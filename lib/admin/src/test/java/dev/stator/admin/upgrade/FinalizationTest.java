@@ -41,6 +41,14 @@ class FinalizationTest {
         progressAfter(new AdminException("Refused.", "Nothing was changed."), Await.TIMEOUT));
   }
 
+  @Test
+  void theAdviceWarnsOnlyBelowVersionThree() {
+    for (int version = 1; version <= 4; version++) {
+      var advice = UpgradeAdvice.of(new UpgradeStatus(version, List.of(), new TreeMap<>()));
+      assertEquals(version < 3, advice.contains("splits and merges are unsafe"), advice);
+    }
+  }
+
   /** Finalizes a cluster whose control plane fails the first request. */
   private static List<String> progressAfter(AdminException failure, Duration timeout)
       throws InterruptedException {

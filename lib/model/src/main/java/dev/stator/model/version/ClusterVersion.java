@@ -12,6 +12,12 @@ public final class ClusterVersion {
   /** The newest version that this build reads and writes. */
   public static final int LATEST = 4;
 
+  /**
+   * The first version that fences late split and merge orders and late GSI progress. Below it, no
+   * split or merge starts automatically.
+   */
+  public static final int FENCED_JOBS = 3;
+
   /** Tests lower the newest version with this property, to run a cluster of mixed releases. */
   private static final String NEWEST_PROPERTY = "stator.test.newestVersion";
 

@@ -85,7 +85,8 @@ final class SoakDiscovery {
     var tasks = new ArrayList<SoakTask>();
     byName.forEach((name, tests) -> {
       var ids = tests.stream().map(TestIdentifier::getUniqueId).toList();
-      tasks.add(new SoakTask(name, jvm, ids, tests.stream().anyMatch(test -> hasTag(test, "soak"))));
+      tasks.add(
+          new SoakTask(name, jvm, ids, tests.stream().anyMatch(test -> hasTag(test, "soak"))));
     });
     return tasks;
   }
@@ -104,7 +105,8 @@ final class SoakDiscovery {
     var included = patterns.stream().filter(p -> !p.startsWith("!")).toList();
     var name = taskName(test).replace('.', '/');
     return (included.isEmpty() || included.stream().anyMatch(p -> name.matches(regex(p))))
-        && patterns.stream().noneMatch(p -> p.startsWith("!") && name.matches(regex(p.substring(1))));
+        && patterns.stream()
+            .noneMatch(p -> p.startsWith("!") && name.matches(regex(p.substring(1))));
   }
 
   private static String regex(String pattern) {

@@ -25,7 +25,8 @@ final class SoakRun {
   private final Runner runner;
 
   interface Runner {
-    SoakResult run(SoakTask task, BooleanSupplier timeIsUp) throws IOException, InterruptedException;
+    SoakResult run(SoakTask task, BooleanSupplier timeIsUp)
+        throws IOException, InterruptedException;
   }
 
   SoakRun(SoakHistory history, String commit, InstantSource clock, Runner runner) {
@@ -45,7 +46,8 @@ final class SoakRun {
     for (var module : List.of(arguments).subList(4, arguments.length).reversed()) {
       tasks.addAll(SoakDiscovery.tasks(Path.of(module).toAbsolutePath(), arguments[3]));
     }
-    var worker = new WorkerProcess(ManagementFactory.getRuntimeMXBean().getInputArguments(), REPORTS);
+    var worker =
+        new WorkerProcess(ManagementFactory.getRuntimeMXBean().getInputArguments(), REPORTS);
     Runtime.getRuntime().addShutdownHook(new Thread(worker::close));
     var run = new SoakRun(history, arguments[2], InstantSource.system(), worker::run);
     System.exit(summarize(run.run(tasks, deadline)) ? 0 : 1);

@@ -24,6 +24,7 @@ record BalancerView(
           "CPU_SATURATED",
           "NODE_SILENT",
           "REBUILD_SUSPENDED",
+          "SPLITS_SUSPENDED",
           "NO_TARGET",
           "NO_MAJORITY",
           "DISK_FULL",

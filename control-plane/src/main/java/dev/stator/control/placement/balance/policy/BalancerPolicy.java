@@ -5,6 +5,7 @@ import dev.stator.control.placement.balance.policy.model.Finding;
 import dev.stator.control.placement.balance.policy.model.PolicySettings;
 import dev.stator.control.placement.balance.policy.state.JobKind;
 import dev.stator.control.placement.balance.policy.state.Round;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.runtime.text.Figures;
 import java.util.Locale;
 
@@ -37,14 +38,23 @@ public final class BalancerPolicy {
     if (mayCopyData) {
       new ZoneSpreadRule(round, targets).apply();
     }
-    new SplitRule(round, targets).apply();
+    boolean mayChangeRanges = snapshot.clusterVersion() >= ClusterVersion.FENCED_JOBS;
+    if (mayChangeRanges) {
+      new SplitRule(round, targets).apply();
+    } else {
+      round.report(
+          Finding.Kind.SPLITS_SUSPENDED,
+          "cluster",
+          "Partitions are not split or merged automatically at cluster version %s. Run 'stator upgrade finalize'."
+              .formatted(snapshot.clusterVersion()));
+    }
     if (settled) {
       new LeaderRule(round, imbalance).apply();
     }
     if (mayCopyData) {
       new ReplicaRule(round, imbalance, targets).apply();
     }
-    new MergeRule(round).apply(mayCopyData);
+    new MergeRule(round).apply(mayCopyData && mayChangeRanges);
     reportBackoff(round);
     return new Plan(round.actions(), round.findings(), new PolicyMemory(history));
   }

@@ -1,14 +1,13 @@
 package dev.stator.control.placement.balance.policy;
 
-import java.util.List;
-import java.util.Map;
 import dev.stator.control.placement.balance.policy.state.JobKind;
 import dev.stator.control.placement.balance.policy.state.NodeView;
 import dev.stator.control.placement.balance.policy.state.PartitionView;
 import dev.stator.control.placement.balance.policy.state.Round;
 import dev.stator.model.cluster.ReplicasPerNode;
 import java.util.Comparator;
-import java.util.Set;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +64,8 @@ final class MoveTargets {
   }
 
   /**
-   * A replica goes to a zone with the fewest other replicas of its partition, and never to one with more than its
-   * own. So a move never spreads a partition less evenly.
+   * A replica goes to a zone with the fewest other replicas of its partition, and never to one with
+   * more than its own. So a move never spreads a partition less evenly.
    */
   private boolean keepsZoneRule(PartitionView partition, NodeView source, NodeView target) {
     int others = othersIn(target.zone(), partition, source);
@@ -83,8 +82,9 @@ final class MoveTargets {
   private boolean hasZoneWithFewer(int others, PartitionView partition, NodeView source) {
     return others > 0
         && inServiceByZone.entrySet().stream()
-            .anyMatch(zone -> othersIn(zone.getKey(), partition, source) < others
-                && !partition.replicas().containsAll(zone.getValue()));
+            .anyMatch(zone ->
+                othersIn(zone.getKey(), partition, source) < others
+                    && !partition.replicas().containsAll(zone.getValue()));
   }
 
   /** Returns the number of the partition's replicas in the zone, without the source's. */

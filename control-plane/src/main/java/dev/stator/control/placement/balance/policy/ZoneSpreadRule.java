@@ -41,7 +41,12 @@ final class ZoneSpreadRule {
           new JobSpec.Move(partition.id(), source.id(), target.id()),
           Action.Rule.ZONE_SPREAD,
           "Partition %d has %d replicas in %s and %d in %s."
-              .formatted(partition.id(), MoveTargets.othersIn(source.zone(), partition, source) + 1, source.zone(), MoveTargets.othersIn(target.zone(), partition, source), target.zone()));
+              .formatted(
+                  partition.id(),
+                  MoveTargets.othersIn(source.zone(), partition, source) + 1,
+                  source.zone(),
+                  MoveTargets.othersIn(target.zone(), partition, source),
+                  target.zone()));
     }
   }
 }

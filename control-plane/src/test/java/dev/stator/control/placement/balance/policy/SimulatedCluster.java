@@ -6,6 +6,7 @@ import dev.stator.control.placement.balance.policy.model.NodeState;
 import dev.stator.control.placement.balance.policy.model.PartitionState;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.DoubleSummaryStatistics;
@@ -192,6 +193,6 @@ final class SimulatedCluster {
               partition.startMadeByBalancer,
               measured ? load.measure(partition, hotPartitions, byId.size()) : null));
     }
-    return new ClusterSnapshot(nodeStates, states, jobs, refused);
+    return new ClusterSnapshot(nodeStates, states, jobs, refused, ClusterVersion.LATEST);
   }
 }

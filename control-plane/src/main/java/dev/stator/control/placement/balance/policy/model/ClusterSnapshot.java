@@ -17,7 +17,8 @@ public record ClusterSnapshot(
     List<NodeState> nodes,
     List<PartitionState> partitions,
     List<JobRecord> jobs,
-    List<JobSpec> refused) {
+    List<JobSpec> refused,
+    int clusterVersion) {
   public ClusterSnapshot {
     nodes = List.copyOf(nodes);
     partitions = List.copyOf(partitions);

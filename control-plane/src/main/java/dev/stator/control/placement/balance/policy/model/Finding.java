@@ -23,6 +23,8 @@ public record Finding(Kind kind, String subject, String text) {
     NODE_SILENT,
     /** Rebuilds are suspended because a zone or many nodes are silent. */
     REBUILD_SUSPENDED,
+    /** Splits and merges wait for an upgrade to be finalized. */
+    SPLITS_SUSPENDED,
     /** No node can receive a replica that has to move. */
     NO_TARGET,
     /** A replica cannot be rebuilt because its partition has no majority. */
