@@ -36,7 +36,8 @@ class CopyBackTest {
           new KeyRange(Bytes.ofHex("ab"), null),
           null,
           0,
-          Map.of());
+          Map.of(),
+          false);
 
   private static ReplicationState state(Member self, Link... links) {
     return new ReplicationState(
@@ -62,6 +63,18 @@ class CopyBackTest {
     assertEquals(
         Map.of("c", 50), copy.advance(after, Map.of("b", done, "c", half)).percentByRegion());
     assertNull(copy.advance(after, Map.of("b", done, "c", state(C, following(NEW)))));
+  }
+
+  @Test
+  void aWaitForFloorsEndsWhenAllPeersHaveAdoptedALaterGeneration() {
+    var hold = new CopyBack(LOST.table(), 7, 3, 100, LOST.range(), 5L, 1, Map.of(), true);
+    var after = state(NEW, following(B), following(C));
+    var adopted = state(B, Link.starting(NEW));
+
+    var waiting = hold.advance(after, Map.of("b", adopted, "c", state(C, following(OLD))));
+    assertTrue(waiting.describe().endsWith("have answered: c."), waiting.describe());
+    assertFalse(waiting.isOutdated(batch(7, 1, "ab01")));
+    assertNull(waiting.advance(after, Map.of("b", adopted, "c", state(C, Link.starting(NEW)))));
   }
 
   @Test
@@ -94,9 +107,10 @@ class CopyBackTest {
   }
 
   @Test
-  void aRecordWithoutAFenceIsRead() {
-    String older = LOST.put().value().replace("\"fence\":0,", "");
-    assertFalse(older.contains("fence"));
+  void aRecordOfAnEarlierReleaseIsRead() {
+    String older =
+        LOST.put().value().replace("\"fence\":0,", "").replace(",\"floorsOnly\":false", "");
+    assertFalse(older.contains("fence") || older.contains("floorsOnly"));
     assertEquals(List.of(LOST), CopyBack.all(ClusterProperties.EMPTY.with(LOST.property(), older)));
   }
 

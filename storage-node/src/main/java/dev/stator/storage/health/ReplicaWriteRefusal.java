@@ -76,6 +76,11 @@ public final class ReplicaWriteRefusal implements WriteRefusal {
       }
       for (var write : body.writes()) {
         if (write.tableId() == copy.tableId() && copy.range().contains(write.rowKey())) {
+          if (copy.floorsOnly()) {
+            return new StorageReply.Overloaded(
+                "This region has recovered items of table %s, and accepts no writes to their keys until it has reached the other regions. Write in another region, or try again later."
+                    .formatted(copy.table().name()));
+          }
           return new StorageReply.Overloaded(
               "This region has lost items of table %s, and accepts no writes to their keys until the other regions have copied them back. Write in another region, or try again later."
                   .formatted(copy.table().name()));

@@ -354,9 +354,13 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   @Override
   public CompletableFuture<StorageReply> call(StorageCall call) {
     var node = serving;
-    return node == null || node.recovery().rejects(call)
-        ? CompletableFuture.completedFuture(new StorageReply.NoPartition())
-        : node.replicas().call(call);
+    if (node == null) {
+      return CompletableFuture.completedFuture(new StorageReply.NoPartition());
+    }
+    var refusal = node.recovery().refusal(call);
+    return refusal == null
+        ? node.replicas().call(call)
+        : CompletableFuture.completedFuture(refusal);
   }
 
   @Override

@@ -1,20 +1,17 @@
 package dev.stator.storage.recovery;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.encryption.KeyUnavailableException;
-import dev.stator.model.global.link.ReplicationState;
 import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.Keyspace;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.ReplicaState.Condition;
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.model.recovery.UnfinishedTransaction;
-import dev.stator.model.table.TableSchema;
 import dev.stator.model.version.UnsupportedVersionException;
-import dev.stator.proto.global.LinkCodec;
 import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LoadRows;
@@ -25,6 +22,7 @@ import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.proto.recovery.CopyBack;
+import dev.stator.proto.recovery.UsedVersions;
 import dev.stator.replication.Faults;
 import dev.stator.replication.GroupRecovery;
 import dev.stator.replication.LogPosition;
@@ -49,7 +47,7 @@ public final class SurvivorPromoter {
   private static final Logger LOG = LoggerFactory.getLogger(SurvivorPromoter.class);
 
   /** Exceeds the number of entries by which a survivor can lag. */
-  private static final long LOST_ENTRIES_MAX = 1L << 30;
+  static final long LOST_ENTRIES_MAX = 1L << 30;
 
   private final String nodeId;
   private final Replicas replicas;
@@ -60,6 +58,7 @@ public final class SurvivorPromoter {
   private final LostKeys lostKeys;
   private volatile Set<Long> suspended = Set.of();
   private volatile List<CopyBack> copyBacks = List.of();
+  private volatile MissingItems missingItems = new MissingItems(ClusterImage.EMPTY, List.of());
 
   public SurvivorPromoter(
       NodeIdentity node,
@@ -88,6 +87,7 @@ public final class SurvivorPromoter {
   /** Takes the recoveries from a new cluster map. Call it before the replicas get that map. */
   public void learn(ClusterImage image) {
     copyBacks = CopyBack.all(image.propertySet());
+    missingItems = new MissingItems(image, copyBacks);
     suspended =
         PartitionRecovery.all(image.propertySet()).stream()
             .filter(recovery -> !recovery.restored())
@@ -108,16 +108,21 @@ public final class SurvivorPromoter {
     return suspended.contains(partitionId);
   }
 
-  /** Whether a call must be rejected. A suspended partition accepts only the recovery's writes. */
-  public boolean rejects(StorageCall call) {
+  /**
+   * Returns the reply to a call that a recovery prevents, or null. A suspended partition accepts
+   * only the recovery's writes.
+   */
+  public @Nullable StorageReply refusal(StorageCall call) {
     if (!isSuspended(call.partitionId())) {
-      return false;
+      return missingItems.refusal(call);
     }
     var body =
         call instanceof StorageCall.Write write
             ? CommandCodec.decode(write.command()).body()
             : null;
-    return !(body instanceof RepairIndex || (body instanceof LoadRows load && load.isRefill()));
+    return body instanceof RepairIndex || (body instanceof LoadRows load && load.isRefill())
+        ? null
+        : new StorageReply.NoPartition();
   }
 
   public UnfinishedTransaction.Listing transactions(List<KeyRange> ranges) {
@@ -247,6 +252,19 @@ public final class SurvivorPromoter {
     return forceSoleVoter(replica, self, recovery);
   }
 
+  /** See {@link SurvivorResumer}. */
+  public OrderResult resume(ResumeOrder order) {
+    var map = replicas.map();
+    var recovery = PartitionRecovery.of(map.propertySet(), order.partitionId());
+    if (recovery == null || recovery.term() != order.term() || recovery.restored()) {
+      return new OrderResult.Refused(nodeId + " has no cluster map in which this recovery runs.");
+    }
+    var replica = replicas.get(order.partitionId());
+    return replica == null
+        ? new OrderResult.NotLeader(null)
+        : new SurvivorResumer(replica, map, order).run();
+  }
+
   private OrderResult forceSoleVoter(
       OpenReplica replica, PeerAddress self, PartitionRecovery recovery) {
     long partitionId = recovery.partitionId();
@@ -298,10 +316,12 @@ public final class SurvivorPromoter {
   }
 
   /** The gap grows with each recovery, because a survivor may have missed the previous one. */
+  static LogCommand.SkipSequenceNumbers skipLostEntries(long term) {
+    return new LogCommand.SkipSequenceNumbers(term / PartitionRecovery.TERM_GAP * LOST_ENTRIES_MAX);
+  }
+
   private static List<byte[]> commands(PartitionRecovery recovery, ClusterImage map) {
-    var skip =
-        new LogCommand.SkipSequenceNumbers(
-            recovery.term() / PartitionRecovery.TERM_GAP * LOST_ENTRIES_MAX);
+    var skip = skipLostEntries(recovery.term());
     var commands = new ArrayList<LogCommand.Body>();
     if (recovery.refilling()) {
       commands.add(new LogCommand.RaiseSemanticsVersion(PartitionRecovery.REFILL_SINCE_VERSION));
@@ -311,35 +331,12 @@ public final class SurvivorPromoter {
       commands.add(new LogCommand.RaiseSemanticsVersion(skip.minSemanticsVersion()));
     }
     commands.add(skip);
-    long used = usedVersionMax(map, recovery.partitionId());
+    var partition = map.partition(recovery.partitionId());
+    long used = partition == null ? 0 : UsedVersions.max(map, partition.range());
     if (used > 0) {
       commands.add(FeedCommand.CloseTime.raisingClockTo(used + 1));
     }
     return commands.stream().map(SurvivorPromoter::encode).toList();
-  }
-
-  /**
-   * Other regions may discard changes up to this version as duplicates. A survivor that has missed
-   * entries and has a slow clock would otherwise assign such versions again.
-   */
-  private static long usedVersionMax(ClusterImage map, long partitionId) {
-    var partition = map.partition(partitionId);
-    if (partition == null) {
-      return 0;
-    }
-    // The clocks of other tables' partitions may be far ahead.
-    var tableIds =
-        map.tables().values().stream()
-            .map(TableRecord::schema)
-            .filter(
-                table -> Keyspace.tableRanges(table).stream().anyMatch(partition.range()::overlaps))
-            .map(TableSchema::tableId)
-            .collect(Collectors.toSet());
-    return map.propertySet().withPrefix(ReplicationState.PROPERTY_PREFIX).entrySet().stream()
-        .filter(property -> tableIds.contains(ReplicationState.tableIdOf(property.getKey())))
-        .mapToLong(property -> LinkCodec.fromText(property.getValue()).usedVersionMax())
-        .max()
-        .orElse(0);
   }
 
   private static byte[] encode(LogCommand.Body body) {

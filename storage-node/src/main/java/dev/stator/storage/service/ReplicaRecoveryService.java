@@ -1,5 +1,6 @@
 package dev.stator.storage.service;
 
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.recovery.RecoveryCodec;
 import dev.stator.proto.wire.AbandonedReplicasReply;
@@ -50,6 +51,17 @@ public final class ReplicaRecoveryService
 
   @Override
   public void promoteSurvivor(PromoteSurvivorRequest request, StreamObserver<OrderReply> reply) {
+    if (request.hasResume()) {
+      var resume = request.getResume();
+      var order =
+          new ResumeOrder(
+              request.getPartitionId(),
+              request.getTerm(),
+              resume.getEndedBeforeJobId(),
+              resume.getMayUnfreeze());
+      answer(reply, node -> NodeCodec.encode(node.resume(order)));
+      return;
+    }
     var token = request.hasToken() ? NodeCodec.decode(request.getToken()) : null;
     answer(
         reply,

@@ -34,10 +34,7 @@ public final class ShardRollover {
     if (store.semanticsVersion() < StreamShardSettings.SINCE_VERSION) {
       return null;
     }
-    var open =
-        StreamRows.shards(store).values().stream()
-            .filter(shard -> shard.open() && !shard.feedOnly())
-            .toList();
+    var open = openShards(store);
     List<ShardId> due =
         open.stream()
             .filter(shard -> isDue(store, shard, nowMillis, ageMillis))
@@ -47,6 +44,25 @@ public final class ShardRollover {
     boolean usesIndexBasedIds =
         !open.isEmpty() && store.get(Bytes.wrap(StreamRows.SHARD_NUMBERS.key())) == null;
     return due.isEmpty() && !usesIndexBasedIds ? null : new LogCommand.RollShards(due);
+  }
+
+  /** Like {@link #plan}, for the shards whose untrimmed part starts at or before an index. */
+  public static LogCommand.@Nullable RollShards planOpenedUpTo(PartitionStore store, long index) {
+    var due =
+        openShards(store).stream()
+            .filter(shard -> shard.trimmed().index() <= index)
+            .limit(SHARDS_PER_COMMAND_MAX)
+            .map(StoredShard::id)
+            .toList();
+    return due.isEmpty() || store.semanticsVersion() < StreamShardSettings.SINCE_VERSION
+        ? null
+        : new LogCommand.RollShards(due);
+  }
+
+  private static List<StoredShard> openShards(PartitionStore store) {
+    return StreamRows.shards(store).values().stream()
+        .filter(shard -> shard.open() && !shard.feedOnly())
+        .toList();
   }
 
   private static boolean isDue(

@@ -93,6 +93,7 @@ public final class StreamFeature implements FeedCoverage, RecordedImages.Source 
                 (_, skip, entry) -> {
                   feedApplier.recovered(entry);
                   var outcome = sequence.skip(skip.entries(), entry);
+                  // A merge may have read the shards. SurvivorResumer closes them after the freeze.
                   if (!core.ownership().frozen()) {
                     shards.recovered(entry);
                   }

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskGuardTest {
   private static final long MIB = 1 << 20;
@@ -72,12 +74,28 @@ class DiskGuardTest {
   @Test
   void aRefilledRangeRefusesABatchFromBeforeTheLoss() {
     var table = new LoadTarget("1", "a", "Orders", "uuid");
-    var copy = new CopyBack(table, 7, 1, 100, KeyRange.ALL, 5L, 20, Map.of());
+    var copy = new CopyBack(table, 7, 1, 100, KeyRange.ALL, 5L, 20, Map.of(), false);
     var refusal =
         new ReplicaWriteRefusal(disk::refusal, disk, Map::of, _ -> null, () -> List.of(copy));
     var rows = List.of(new ReplicaCommand.StampedRow(Bytes.ofHex("ab"), new Stamp(1, "b"), null));
     assertNotNull(refusal.replyToCommand(new ReplicaCommand.Replicate(7, 1, 20, rows)));
     assertNull(refusal.replyToCommand(new ReplicaCommand.Replicate(7, 1, 21, rows)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRangeThatWaitsForOtherRegionsEvaluatesNoCondition(boolean floorsOnly) {
+    var table = new LoadTarget("1", "a", "Orders", "uuid");
+    var copy =
+        new CopyBack(
+            table, Commands.TABLE.tableId(), 1, 100, KeyRange.ALL, 5L, 20, Map.of(), floorsOnly);
+    var refusal =
+        new ReplicaWriteRefusal(disk::refusal, disk, Map::of, _ -> null, () -> List.of(copy));
+    for (var write :
+        List.of(Commands.putIfAbsent("a", 1), Commands.add("a", 1), Commands.delete("a"))) {
+      var reply = String.valueOf(refusal.replyToCommand(new LogCommand.WriteItem(write)));
+      assertTrue(reply.contains("accepts no writes"), reply);
+    }
   }
 
   @Test

@@ -82,6 +82,10 @@ abstract class StorageNodesFixture {
   final AtomicInteger steps = new AtomicInteger();
   final Map<String, HeatReport> heatReports = new ConcurrentHashMap<>();
   final Map<String, CollectorRegistry> metrics = new ConcurrentHashMap<>();
+
+  /** The version of the maps that {@link #publish} creates. */
+  int clusterVersion = ClusterImage.EMPTY.clusterVersion();
+
   private final PlayedControlPlane played = new PlayedControlPlane();
   private GrpcServer controlPlane;
 
@@ -185,6 +189,7 @@ abstract class StorageNodesFixture {
     }
     played.publish(
         new ClusterImage("test", steps.incrementAndGet(), records, byStart, tables)
+            .withClusterVersion(clusterVersion)
             .withProperties(properties));
   }
 

@@ -2,27 +2,36 @@ package dev.stator.storage.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.global.link.DataHistory;
 import dev.stator.model.global.link.MembershipRules;
 import dev.stator.model.global.link.ReplicationState;
 import dev.stator.model.global.link.Watermarks;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
+import dev.stator.model.recovery.Refill;
 import dev.stator.model.recovery.ReplicaState;
+import dev.stator.model.recovery.ResumeOrder;
+import dev.stator.model.table.StreamView;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.cluster.ClusterCodec;
 import dev.stator.proto.global.LinkCodec;
 import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.proto.wire.PromoteSurvivorRequest;
 import dev.stator.proto.wire.ReplicaRecoveryServiceGrpc;
 import dev.stator.storage.fixture.Commands;
@@ -37,6 +46,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SurvivorPromotionTest extends StorageNodesFixture {
+  private static final long MERGE_JOB = 500;
+  private static final PartitionRecovery RECOVERY =
+      new PartitionRecovery(
+          1, Phase.PROMOTING, PartitionRecovery.TERM_GAP, "na", 3, List.of("nb", "nc"));
+
   @Test
   void aStoppedSurvivorIsReopenedAndTheOtherReplicasStop() {
     createPartition();
@@ -149,6 +163,99 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     long after = versionOf(register, () -> "na");
     assertTrue(after > delivered);
     assertTrue(after < ofAnotherTable);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aSurvivorThatMissedTheEndOfItsFreezeContinuesInNewShards(int version) {
+    createPartition();
+    publish(partition());
+    propose(new LogCommand.RaiseSemanticsVersion(version));
+    propose(new LogCommand.SetTable(Commands.streamed(StreamView.KEYS_ONLY, 1)));
+    put("kept", 1);
+    Await.until(
+        "the partition is frozen",
+        () -> client(leader()).freezePartition(MERGE_JOB, 1, 1, 9) instanceof OrderResult.Done);
+    assertVerifiedEqual(1, 3);
+    clusterVersion = ClusterVersion.LATEST;
+    publish(RECOVERY);
+    promote();
+
+    assertInstanceOf(OrderResult.Working.class, resume(MERGE_JOB, true), "the merge still runs");
+    assertInstanceOf(OrderResult.Working.class, resume(MERGE_JOB + 1, false));
+    assertEquals(new OrderResult.Done(), resume(MERGE_JOB + 1, true));
+    assertEquals(new OrderResult.Done(), resume(MERGE_JOB + 1, true));
+    publish(RECOVERY.withPhase(Phase.REPLICATING));
+    put("new", 2);
+
+    var list = new StorageCall.Shards(1, Commands.TABLE.tableId(), Commands.LABEL, Bytes.EMPTY);
+    var shards = assertInstanceOf(StorageReply.Shards.class, ask(1, list)).shards();
+    assertEquals(2, shards.size(), shards::toString);
+    assertNotNull(shards.getFirst().end());
+    assertEquals(shards.getFirst().id(), shards.getLast().parent());
+    assertTrue(shards.getLast().start().index() > 1L << 30, "lost sequence numbers are skipped");
+  }
+
+  @Test
+  void aSurvivorCancelsAMergeOnlyIfItsJobHasEnded() {
+    createPartition();
+    publish(partition());
+    var at = split(1, 1, Bytes.ofHex("80000000"), 2);
+    var left = new PartitionRecord(1, Bytes.EMPTY, at, 2, List.of("na"), "na", true);
+    var right = new PartitionRecord(2, at, null, 2, partition().replicas(), "na", true);
+    assertVerifiedEqual(1, 3);
+    publish(ClusterProperties.EMPTY.with(PartitionRecovery.key(1), RECOVERY.encode()), left, right);
+    promote();
+    // It succeeds again for as long as the merge is open.
+    var begin =
+        CommandCodec.encode(
+            new LogCommand(
+                Bytes.EMPTY, 0, 2, new LogCommand.MergeBegin(MERGE_JOB, right, List.of())));
+    Await.until(
+        "the merge begins",
+        () -> client("na").proposeCommand(1, begin) instanceof OrderResult.Done);
+
+    assertEquals(new OrderResult.Done(), resume(MERGE_JOB, false));
+    assertEquals(new OrderResult.Done(), client("na").proposeCommand(1, begin));
+    assertEquals(new OrderResult.Done(), resume(MERGE_JOB + 1, false));
+    assertEquals(
+        new OrderResult.Refused("The merge has ended already."),
+        client("na").proposeCommand(1, begin));
+  }
+
+  @Test
+  void aRangeThatWaitsForOtherRegionsDoesNotReportAnItemAsAbsent() {
+    createPartition();
+    var table =
+        new TableRecord("a", "r", Commands.TABLE, TableRecord.Status.ACTIVE, 0, "uuid", "{}");
+    var copy = CopyBack.of(table, new Refill(1, 100, KeyRange.ALL, 0, List.of(), ""));
+    var row = Commands.row(Commands.TABLE, "lost");
+    propose(new LogCommand.SetTable(Commands.TABLE));
+
+    publish(
+        ClusterProperties.EMPTY.with(copy.property(), copy.put().value()),
+        Map.of(ClusterCodec.tableKey(table), table),
+        partition());
+    Await.until("reads are refused", () -> ask(1, row).toString().contains("refuses reads"));
+
+    publish(partition());
+    Await.until("reads are served", () -> ask(1, row) instanceof StorageReply.Found);
+  }
+
+  private void promote() {
+    Await.until(
+        "the survivor is promoted",
+        () ->
+            recoveryClient("na").promoteSurvivor(token("na"), 1, RECOVERY.term())
+                instanceof OrderResult.Done);
+  }
+
+  private OrderResult resume(long endedBeforeJobId, boolean mayUnfreeze) {
+    var order = new ResumeOrder(1, RECOVERY.term(), endedBeforeJobId, mayUnfreeze);
+    return await(() -> {
+      var result = recoveryClient("na").resumeSurvivor(token("na"), order);
+      return result instanceof OrderResult.NotLeader ? null : result;
+    });
   }
 
   private static String stateKey(int tableId) {

@@ -91,8 +91,9 @@ final class RecoveryReconciler implements Reconciler {
                       advance(
                           context,
                           recovery,
-                          ReconcileSteps.run(context, metadata, partition),
-                          Phase.REPLICATING);
+                          ReconcileSteps.run(context, metadata, partition, recovery),
+                          Phase.REPLICATING,
+                          ReconcileSteps.writeHolds(metadata, partition, recovery));
               case REPLICATING -> replication.due(metadata, partition, recovery);
               case DONE -> null;
             };
@@ -138,7 +139,7 @@ final class RecoveryReconciler implements Reconciler {
       PartitionRecovery recovery) {
     var created = promote(context, metadata.image(), recovery);
     return created instanceof OrderResult.Done
-        ? ReconcileSteps.run(context, metadata, partition)
+        ? ReconcileSteps.run(context, metadata, partition, recovery)
         : created;
   }
 
@@ -153,6 +154,19 @@ final class RecoveryReconciler implements Reconciler {
   private boolean advance(
       ReconcileContext context, PartitionRecovery recovery, OrderResult result, Phase next)
       throws InterruptedException {
+    return advance(context, recovery, result, next, List.of());
+  }
+
+  /**
+   * @param records are stored atomically with the next phase
+   */
+  private boolean advance(
+      ReconcileContext context,
+      PartitionRecovery recovery,
+      OrderResult result,
+      Phase next,
+      List<PropertyChange> records)
+      throws InterruptedException {
     long id = recovery.partitionId();
     String obstacle =
         switch (result) {
@@ -166,7 +180,9 @@ final class RecoveryReconciler implements Reconciler {
     if (obstacle == null) {
       waiting.remove(id);
       LOG.info("The recovery of partition {} has finished {}", id, recovery.phase());
-      return save(context, recovery.withPhase(next).replacing(recovery));
+      var changes = new ArrayList<>(records);
+      changes.add(recovery.withPhase(next).replacing(recovery));
+      return save(context, changes.toArray(PropertyChange[]::new));
     }
     if (!obstacle.equals(waiting.put(id, obstacle))) {
       LOG.info("The recovery of partition {} is {}: {}", id, recovery.phase(), obstacle);
@@ -174,9 +190,9 @@ final class RecoveryReconciler implements Reconciler {
     return false;
   }
 
-  private static boolean save(ReconcileContext context, PropertyChange change)
+  private static boolean save(ReconcileContext context, PropertyChange... changes)
       throws InterruptedException {
-    return context.propose(new MetadataCommand.ChangeProperties(List.of(change)))
+    return context.propose(new MetadataCommand.ChangeProperties(List.of(changes)))
         instanceof MetadataResult.Done;
   }
 }

@@ -3,6 +3,7 @@ package dev.stator.control.core.nodes;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.OrderResult;
@@ -64,6 +65,12 @@ public final class GrpcOrderClient implements OrderClient {
   @Override
   public OrderResult removeReplica(NodeRecord node, long partitionId) {
     return client(node, CREATE_DEADLINE).removeReplica(token(node), partitionId);
+  }
+
+  @Override
+  public OrderResult resumeSurvivor(NodeRecord node, ResumeOrder order) {
+    return new ReplicaRecoveryClient(channels.apply(node.serviceAddress()), PROMOTE_DEADLINE)
+        .resumeSurvivor(token(node), order);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.stator.control.core.nodes;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
@@ -42,6 +43,9 @@ public interface OrderClient {
 
   /** Makes the node's replica the only voter, as the recovery with this Raft term orders. */
   OrderResult promoteSurvivor(NodeRecord node, long partitionId, long recoveryTerm);
+
+  /** Ends the merges and closes the stream shards that a promoted survivor has left open. */
+  OrderResult resumeSurvivor(NodeRecord node, ResumeOrder order);
 
   /** Sent to the partition's leader. Waits until a new voter has caught up. */
   OrderResult changeVoters(NodeRecord node, long partitionId, List<PeerAddress> voters);

@@ -22,6 +22,7 @@ import dev.stator.model.pitr.Damage;
 import dev.stator.model.pitr.PitrArchive;
 import dev.stator.model.pitr.Window;
 import dev.stator.proto.pitr.PitrProperties;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import java.io.IOException;
 import java.time.Duration;
@@ -257,7 +258,7 @@ final class ArchiveWriter {
     }
     boolean canStart = idle && cluster.monotonicMillis() >= retryAtMillis;
     if (needsSpan) {
-      if (canStart) {
+      if (canStart && !lacksItems(table)) {
         startInBackground(table, () -> beginSpan(table));
       }
       return null;
@@ -461,9 +462,18 @@ final class ArchiveWriter {
     }
     String name = Objects.requireNonNull(tip().state().consumer()).name();
     var registered = new ArchiveState.Consumer(tableId, name, cluster.register(table, name));
+    // The registration waits for a refill, so the map now shows whether that left items missing.
+    if (lacksItems(table)) {
+      return;
+    }
     chain.update((state, next) -> state.with(registered).withCopying(next.sequence()));
     needsSpan = false;
     copyBase(table);
+  }
+
+  /** A span that began now would offer times at which a refilled global table was incomplete. */
+  private boolean lacksItems(TableRecord table) {
+    return CopyBack.lacksItems(cluster.image().propertySet(), table);
   }
 
   private void copyBase(TableRecord table) throws IOException, InterruptedException {

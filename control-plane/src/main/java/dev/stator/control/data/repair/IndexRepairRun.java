@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -166,6 +167,10 @@ final class IndexRepairRun {
       }
       try {
         var partition = Objects.requireNonNull(image.partitionOf(scan.range().start()));
+        var end = partition.end();
+        if (end != null && scan.range().contains(end)) {
+          return runDivided(target, scan, end);
+        }
         return services
             .tasks()
             .runOnLeader(partition, IndexScan.TASK, scan, DataTaskClient.Listener.NONE);
@@ -174,6 +179,19 @@ final class IndexRepairRun {
         poll.pause();
       }
     }
+  }
+
+  /** Follows a split, because other nodes refuse to read a table that waits for a copy-back. */
+  private IndexScan.@Nullable Result runDivided(Target target, IndexScan scan, Bytes at)
+      throws InterruptedException {
+    var left = runTask(target, scan.withRange(new KeyRange(scan.range().start(), at)));
+    var right = runTask(target, scan.withRange(new KeyRange(at, scan.range().end())));
+    if (left == null || right == null) {
+      return null;
+    }
+    var sums = new HashMap<>(left.sums());
+    right.sums().forEach((bucket, sum) -> sums.merge(bucket, sum, Long::sum));
+    return new IndexScan.Result(left.rows() + right.rows(), sums);
   }
 
   private static boolean exists(ClusterImage image, Target target) {

@@ -97,7 +97,7 @@ public final class BackupJob implements DataJobHandler {
    * the refill.
    */
   public static void requireAllItems(ClusterImage image, TableRecord table) {
-    if (!CopyBack.ofTable(image.propertySet(), table).isEmpty()) {
+    if (CopyBack.lacksItems(image.propertySet(), table)) {
       throw new DataJobException(
           "ItemsMissing",
           "The table lacks items until its other regions have copied them back. See 'stator cluster status'.");

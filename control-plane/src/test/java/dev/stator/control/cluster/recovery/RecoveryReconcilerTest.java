@@ -12,9 +12,22 @@ import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ControlPlaneFixture;
 import dev.stator.control.core.reconcile.Placement;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.cluster.RestorePoint;
+import dev.stator.model.global.link.DataHistory;
+import dev.stator.model.global.link.MembershipRules;
+import dev.stator.model.global.link.ReplicationState;
+import dev.stator.model.global.link.Watermarks;
 import dev.stator.model.load.LoadTarget;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
+import dev.stator.model.recovery.ResumeOrder;
+import dev.stator.model.table.Derived;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeyType;
+import dev.stator.model.table.ReplicaIdentity;
+import dev.stator.model.table.TableSchema;
+import dev.stator.proto.global.LinkCodec;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.recovery.CopyBack;
 import java.time.Duration;
@@ -23,8 +36,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that no last copy of a partition is deleted. */
+/** Checks that no last copy of a partition is deleted, and what precedes its first new write. */
 class RecoveryReconcilerTest extends ControlPlaneFixture {
   private static final Set<String> ALL = Set.of("n1", "n2", "n3");
 
@@ -79,7 +94,7 @@ class RecoveryReconcilerTest extends ControlPlaneFixture {
   @Test
   void aRangeThatWaitsForOtherRegionsIsNotMergedUntilItsTableIsGone() throws InterruptedException {
     var gone = new LoadTarget("1", "a", "Gone", "uuid");
-    var copy = new CopyBack(gone, 7, 2, 1, partition(2).range(), null, 0, Map.of());
+    var copy = new CopyBack(gone, 7, 2, 1, partition(2).range(), null, 0, Map.of(), false);
     var _ = control.commit(new MetadataCommand.ChangeProperties(List.of(copy.put())));
     var merge = new SubmitJob(new JobSpec.Merge(1, 2), "");
     assertInstanceOf(MetadataResult.Refused.class, control.commit(merge));
@@ -113,14 +128,73 @@ class RecoveryReconcilerTest extends ControlPlaneFixture {
     assertEquals(Set.of(), nodes.holders(2));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSurvivorWritesNoVersionThatOtherRegionsWouldDiscard(boolean restored)
+      throws InterruptedException {
+    var schema =
+        new TableSchema(0x02000000, 1, "Orders", new KeyAttribute("pk", KeyType.S), null)
+            .with(Derived.NOTHING.withReplica(new ReplicaIdentity("r", 1, true)));
+    var _ =
+        control.commit(
+            new MetadataCommand.CreateTable("000000000000", "r", schema, "uuid", "{}", 1));
+    control.settle();
+    var state =
+        MembershipRules.initial("r", 1, new DataHistory(0, 0), 1)
+            .with(new Watermarks(900, 800, 700));
+    var _ =
+        control.commit(
+            new MetadataCommand.ChangeProperties(
+                List.of(
+                    PropertyChange.put(
+                        ReplicationState.PROPERTY_PREFIX + "id/1/" + schema.tableId(),
+                        LinkCodec.toText(state)),
+                    PropertyChange.put(
+                        RestorePoint.KEY,
+                        new RestorePoint(restored ? 1 : 0, 0, 0, 0, 0, 0).format()))));
+    recoverFromN1(1, Phase.RECONCILING);
+
+    reconcile(1);
+
+    assertEquals(Phase.REPLICATING, recovery().phase());
+    assertEquals(901, group(1).clock);
+    var hold = CopyBack.ofFloors(table("Orders"), recovery(), partition(1).range());
+    assertEquals(restored ? List.of(hold) : List.of(), CopyBack.all(image().propertySet()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSurvivorIsUnfrozenOnlyIfItsLeftNeighbourLacksItsRange(boolean merged)
+      throws InterruptedException {
+    group(1).rangeEpoch += merged ? 1 : 0;
+    recoverFromN1(2, Phase.RECONCILING);
+    reconcile(1);
+    assertEquals(
+        new ResumeOrder(2, recovery().term(), control.metadata().nextJob(), !merged),
+        group(2).lastResume);
+  }
+
+  @Test
+  void aRunningMergeIsNeitherCancelledNorUnfrozen() throws InterruptedException {
+    long jobId = submit(new JobSpec.Merge(1, 2));
+    recoverFromN1(1, Phase.RECONCILING);
+    recoverFromN1(2, Phase.RECONCILING);
+    reconcile(2);
+    assertEquals(new ResumeOrder(1, recovery().term(), jobId, false), group(1).lastResume);
+    assertNull(group(2).lastResume);
+  }
+
   /** Leaves partition 1 serving from n1 alone. */
   private void recoverFromN1() {
-    group(1).voters.retainAll(Set.of("n1"));
-    group(1).leader = "n1";
+    recoverFromN1(1, Phase.REPLICATING);
+  }
+
+  private void recoverFromN1(long id, Phase phase) {
+    group(id).voters.retainAll(Set.of("n1"));
+    group(id).leader = "n1";
     var recovery =
-        new PartitionRecovery(
-            1, Phase.REPLICATING, PartitionRecovery.TERM_GAP, "n1", 3, List.of("n2", "n3"));
-    var change = new ChangeReplicas.Change(1, partition(1).replicas(), List.of("n1"));
+        new PartitionRecovery(id, phase, PartitionRecovery.TERM_GAP, "n1", 3, List.of("n2", "n3"));
+    var change = new ChangeReplicas.Change(id, partition(id).replicas(), List.of("n1"));
     assertInstanceOf(
         MetadataResult.Done.class,
         control.commit(new ChangeReplicas(List.of(change), List.of(recovery.replacing(null)))));

@@ -22,6 +22,7 @@ import dev.stator.control.placement.job.JobReconciler;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
@@ -229,6 +230,11 @@ public final class FakeControlPlane implements ReconcileContext {
       @Override
       public @Nullable ReplicaDigest digest(NodeRecord node, long partitionId, long verifyId) {
         return nodes.digest(node, partitionId, verifyId);
+      }
+
+      @Override
+      public OrderResult resumeSurvivor(NodeRecord node, ResumeOrder order) {
+        return effect(() -> nodes.resumeSurvivor(node, order));
       }
 
       @Override

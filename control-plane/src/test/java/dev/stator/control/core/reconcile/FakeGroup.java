@@ -1,6 +1,7 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.model.table.TableSchema;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LoadRows;
@@ -47,6 +48,14 @@ public final class FakeGroup {
   final Set<Long> adopted = new TreeSet<>();
   public @Nullable String leader;
 
+  public @Nullable ResumeOrder lastResume;
+  public long clock;
+
+  OrderResult resume(ResumeOrder order) {
+    lastResume = order;
+    return new OrderResult.Done();
+  }
+
   OrderResult progress(int tableId, int indexId, List<String> broken) {
     var schema = schemas.get(tableId);
     var index = schema == null ? null : schema.globalIndex(indexId);
@@ -84,6 +93,7 @@ public final class FakeGroup {
         cancelledSplits.add(childId);
       }
       case LogCommand.SetTableAccess _ -> {}
+      case FeedCommand.CloseTime close -> clock = Math.max(clock, close.clockMin());
       case FeedCommand _ -> {}
       case ReplicaCommand _ -> broken.add("the control plane replicated changes");
       case LoadRows _, PutItems _ -> broken.add("the control plane loaded rows");

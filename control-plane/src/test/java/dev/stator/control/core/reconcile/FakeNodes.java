@@ -5,6 +5,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.ReplicasPerNode;
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.node.ClockReport;
@@ -285,6 +286,11 @@ public final class FakeNodes implements OrderClient {
   }
 
   @Override
+  public synchronized OrderResult resumeSurvivor(NodeRecord node, ResumeOrder order) {
+    return atLeader(node, order.partitionId(), group -> group.resume(order));
+  }
+
+  @Override
   public OrderResult promoteSurvivor(NodeRecord node, long partitionId, long recoveryTerm) {
     throw new AssertionError("unexpected promotion on " + node.nodeId());
   }
@@ -545,7 +551,7 @@ public final class FakeNodes implements OrderClient {
               group == null ? List.of() : List.copyOf(group.voters),
               0,
               !isStopped(nodeId, partitionId),
-              1,
+              group == null ? 1 : group.rangeEpoch,
               Bytes.EMPTY,
               null,
               0,

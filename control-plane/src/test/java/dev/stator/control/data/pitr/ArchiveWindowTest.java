@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.datajob.MapChanges;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.pitr.PitrSettings;
 import dev.stator.model.pitr.Window;
+import dev.stator.model.recovery.Refill;
 import dev.stator.proto.pitr.PitrProperties;
+import dev.stator.proto.recovery.CopyBack;
 import dev.stator.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -169,6 +172,26 @@ class ArchiveWindowTest {
         DataJobException.class,
         () -> pitr.resolver().resolve(table.tableUuid(), duringOutage, cluster.nowMillis));
     pitr.assertRestores(table, duringOutage);
+    pitr.assertRestores(table, cluster.nowMillis);
+  }
+
+  @Test
+  void noTimeIsRestorableAtWhichARefilledGlobalTableLackedItems() throws Exception {
+    var table = pitr.archivedTable("orders", 35);
+    pitr.rounds(1);
+    var before = pitr.windows(table);
+    var copy = CopyBack.of(table, new Refill(3, 100, KeyRange.ALL, 0, List.of(), ""));
+    cluster.set(copy.property(), copy.put().value());
+    cluster.consumers.values().forEach(consumer -> consumer.overflowed = true);
+    pitr.rounds(5);
+    long incomplete = pitr.writeAndRound(table);
+    assertEquals(before, pitr.windows(table));
+
+    cluster.set(copy.property(), null);
+    pitr.rounds(4);
+
+    assertThrows(DataJobException.class, () -> pitr.restore(table, incomplete));
+    pitr.assertRestores(table, before.getLast().toMillis());
     pitr.assertRestores(table, cluster.nowMillis);
   }
 

@@ -20,6 +20,10 @@ public record IndexScan(
       new TaskType<>(
           "scan-index", TaskType.Lane.BULK, IndexScan.class, Result.class, /* usesStore= */ false);
 
+  public IndexScan withRange(KeyRange other) {
+    return new IndexScan(table, indexId, indexRows, other, repairedBuckets);
+  }
+
   /**
    * @param rows the number of index rows that the range has or implies
    * @param sums the sum of their hashes in each bucket that has any

@@ -6,7 +6,10 @@ import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingLimits;
 import java.util.List;
 
-/** Reports the global tables that lack items after a refill. It needs only the cluster map. */
+/**
+ * Reports the global tables that wait for other regions after a recovery. It needs only the cluster
+ * map.
+ */
 final class CopyBackRules {
   private CopyBackRules() {}
 

@@ -3,6 +3,7 @@ package dev.stator.rpc.node;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.ReplicaState;
+import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.model.recovery.UnfinishedTransaction;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.NodeCodec;
@@ -55,15 +56,29 @@ public final class ReplicaRecoveryClient {
   }
 
   public OrderResult promoteSurvivor(FencingToken token, long partitionId, long term) {
+    return send(request(token, partitionId, term));
+  }
+
+  public OrderResult resumeSurvivor(FencingToken token, ResumeOrder order) {
+    var request = request(token, order.partitionId(), order.term());
+    request
+        .getResumeBuilder()
+        .setEndedBeforeJobId(order.endedBeforeJobId())
+        .setMayUnfreeze(order.mayUnfreeze());
+    return send(request);
+  }
+
+  private static PromoteSurvivorRequest.Builder request(
+      FencingToken token, long partitionId, long term) {
+    return PromoteSurvivorRequest.newBuilder()
+        .setPartitionId(partitionId)
+        .setTerm(term)
+        .setToken(NodeCodec.encode(token));
+  }
+
+  private OrderResult send(PromoteSurvivorRequest.Builder request) {
     try {
-      return NodeCodec.decode(
-          stub()
-              .promoteSurvivor(
-                  PromoteSurvivorRequest.newBuilder()
-                      .setPartitionId(partitionId)
-                      .setTerm(term)
-                      .setToken(NodeCodec.encode(token))
-                      .build()));
+      return NodeCodec.decode(stub().promoteSurvivor(request.build()));
     } catch (StatusRuntimeException e) {
       return new OrderResult.Unreachable(StatusText.of(e.getStatus()));
     }

@@ -152,7 +152,9 @@ public final class MergeCoordinator implements FeatureService {
       if (replica.partition().log().servingTerm() != 0) {
         var merge = unsettled(replica);
         var work = byPartition.get(replica.partition().partitionId());
-        if (merge != null && (work == null || work.ended != null)) {
+        if (merge != null
+            && !mayHaveMissedCancel(replica, merge)
+            && (work == null || work.ended != null)) {
           if (work != null) {
             byPartition.remove(replica.partition().partitionId(), work);
           }
@@ -161,6 +163,16 @@ public final class MergeCoordinator implements FeatureService {
       }
     }
     return RESUME_INTERVAL;
+  }
+
+  /** A survivor continues such a merge only on an order, because its job may have ended. */
+  private boolean mayHaveMissedCancel(OpenReplica replica, MergeState merge) {
+    var map = replicas.map();
+    var recovery = PartitionRecovery.of(map.propertySet(), replica.partition().partitionId());
+    return merge.open()
+        && recovery != null
+        && !recovery.restored()
+        && map.partition(merge.neighbour().partitionId()) != null;
   }
 
   private static @Nullable MergeState unsettled(OpenReplica replica) {

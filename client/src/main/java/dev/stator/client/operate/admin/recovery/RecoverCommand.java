@@ -202,10 +202,12 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     if (!recoveries.awaitCopyBacks(Duration.ofSeconds(timeoutSeconds), this::sayCopyBacks)) {
       throw new CommandFailure(
-          "The partitions serve, but global tables still lack items.",
+          pending.stream().allMatch(CopyBack::floorsOnly)
+              ? "The partitions serve, but global tables still refuse writes."
+              : "The partitions serve, but global tables still lack items.",
           "The copies continue. Repeat the command with --all to wait for them, or see 'stator cluster status'.");
     }
-    say("The global tables are copied back.");
+    say("The global tables serve all requests again.");
   }
 
   private void sayCopyBacks(List<CopyBack> pending) {

@@ -24,7 +24,8 @@ public final class MembershipRules {
   }
 
   /**
-   * Adopts the replica set of the global table's record, and the generations that peers report.
+   * Adopts the replica set of the global table's record, and the generations and floors that peers
+   * report.
    *
    * @param replicaSet each member's incarnation by region, including this replica's
    */
@@ -40,7 +41,7 @@ public final class MembershipRules {
       }
     });
     if (links.size() == state.links().size() && state.links().containsAll(links)) {
-      return state;
+      return coverPeerFloors(state, peers);
     }
     var retired = new ArrayList<>(state.retiredConsumers());
     boolean lostMember = false;
@@ -63,6 +64,16 @@ public final class MembershipRules {
         state.usedVersionMax(),
         state.ready(),
         new Watermarks(0, 0, state.watermarks().floor()));
+  }
+
+  /** A peer's floor exceeds all stored versions only if a metadata restore has lowered them. */
+  private static ReplicationState coverPeerFloors(
+      ReplicationState state, Map<String, ReplicationState> peers) {
+    long floor =
+        peers.values().stream().mapToLong(peer -> peer.watermarks().floor()).max().orElse(0);
+    return state.hasJoined() && floor > state.usedVersionMax()
+        ? state.joined(floor, state.ready())
+        : state;
   }
 
   private static Link adoptedLink(

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param links one for each other member
  * @param retiredConsumers feed consumers of former members, which are still to be removed
  * @param minimumStamp local writes get higher stamps. It is 0 until the replica has joined, and
- *     rises to the watermarks when they are reset
+ *     rises to the watermarks when they are reset, and to a peer's higher floor
  * @param ready whether the replica has ever had complete copies from all its peers
  */
 public record ReplicationState(
@@ -68,6 +68,18 @@ public record ReplicationState(
   /** Returns the highest version up to which a peer may ignore this replica's changes. */
   public long usedVersionMax() {
     return Math.max(minimumStamp, Math.max(watermarks.delivered(), watermarks.floor()));
+  }
+
+  /**
+   * Whether {@link #usedVersionMax} covers the floors that peers derived from states which a
+   * metadata restore has lost. A peer's floor can rise from those until it adopts the new
+   * generation. A complete copy to it and a stable version each show that it has.
+   *
+   * @param restores the generation of the last metadata restore
+   */
+  public boolean knowsPeerFloors(long restores) {
+    return history.restores() == restores
+        && (watermarks.stable() > 0 || links.stream().allMatch(Link::isFollowing));
   }
 
   /** Whether to apply changes that {@code source} has addressed to {@code target}. */

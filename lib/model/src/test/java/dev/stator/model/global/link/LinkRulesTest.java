@@ -97,6 +97,23 @@ class LinkRulesTest {
   }
 
   @Test
+  void writesAfterAMetadataRestoreGetStampsAboveThePeersFloor() {
+    var members = Map.of("a", 1L, "b", 1L);
+    var restored = following(A, B, new Watermarks(100, 80, 30));
+    var normal = following(B, A, new Watermarks(900, 100, 80));
+    assertEquals(restored, MembershipRules.adopt(restored, members, Map.of("b", normal), 1_000));
+    assertFalse(restored.knowsPeerFloors(1));
+
+    var peers = Map.of("b", following(B, A, new Watermarks(900, 800, 700)));
+    var next = MembershipRules.checkHistory(restored, new DataHistory(1, 0), peers, 1_000);
+    next = MembershipRules.adopt(next, members, peers, 1_000);
+
+    assertEquals(700, next.minimumStamp());
+    assertFalse(next.knowsPeerFloors(1), "the peer's floor can still rise to 800");
+    assertTrue(next.with(new Link(B, 10, Link.ALL_SEGMENTS)).knowsPeerFloors(1));
+  }
+
+  @Test
   void aSplitOfARecoveredPartitionStartsNoGeneration() {
     var a = following(A, B, Watermarks.NONE);
 
