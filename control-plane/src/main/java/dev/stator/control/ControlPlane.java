@@ -11,11 +11,14 @@ import dev.stator.replication.Replication;
 import dev.stator.rpc.control.ClusterHeader;
 import dev.stator.rpc.control.GenerationHeader;
 import dev.stator.rpc.diagnostics.FactsCollector;
+import dev.stator.rpc.directory.DirectoryCounters;
+import dev.stator.rpc.directory.MemberCounterEndpoint;
 import dev.stator.rpc.health.HealthMetrics;
 import dev.stator.rpc.health.HealthMonitor;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.grpc.CallTarget;
 import dev.stator.runtime.grpc.GrpcServer;
+import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.Closing;
 import io.grpc.BindableService;
@@ -40,6 +43,7 @@ public final class ControlPlane implements AutoCloseable {
   private final MemberHealth health;
   private final RestoreTarget restore;
   private final LeaderServices leader;
+  private final DirectoryCounters counters;
   private final MemberLog log;
   private final GenerationCheck generationCheck;
   private final FoundingCheck foundingCheck;
@@ -83,11 +87,12 @@ public final class ControlPlane implements AutoCloseable {
       throws IOException {
     this.versionFile = VersionFile.open(config.data(), config.durable());
     this.member = MemberContext.open(config, closing);
+    this.counters = openCounters(member, closing);
     this.health = new MemberHealth(config, member.leadership());
     this.restore =
         new RestoreTarget(member.folder(), member.directory(), config.security(), awaitsRestore);
     this.leader = new LeaderServices(member, closing);
-    this.log = new MemberLog(member, replication, closing, leader::wakeReconcilers);
+    this.log = new MemberLog(member, replication, counters, closing, leader::wakeReconcilers);
     this.foundingCheck = new FoundingCheck(member.self(), member::emptyCluster, System::nanoTime);
     this.generationCheck =
         new GenerationCheck(
@@ -98,6 +103,20 @@ public final class ControlPlane implements AutoCloseable {
             leader.reports(),
             member.channels()::to);
     member.history().listen(() -> versionFile.raise(member.image().clusterVersion()));
+  }
+
+  private static DirectoryCounters openCounters(MemberContext member, Closing closing)
+      throws IOException {
+    var folder = member.folder();
+    try {
+      var counters =
+          new DirectoryCounters(folder.path(), folder.folderId(), member.config().durable());
+      member.findings().add(Finding.Check.MEMBERS, () -> counters.findings(Finding.Check.MEMBERS));
+      return closing.add(counters);
+    } catch (IOException e) {
+      closing.close();
+      throw e;
+    }
   }
 
   private void open() throws IOException {
@@ -151,6 +170,9 @@ public final class ControlPlane implements AutoCloseable {
     services.add(
         new CallTarget(_ -> true, folder::clusterId)
             .check(GenerationHeader.rejectOlder(folder::generation, memberEndpoint)));
+    var exchange = new MemberCounterEndpoint(counters, CallerAddress::current, System::nanoTime);
+    services.add(
+        new CallTarget(_ -> true, folder::clusterId).check(CallerAddress.intercept(exchange)));
     return GrpcServer.start(
         member.config().bind(),
         folder.servicePort(),

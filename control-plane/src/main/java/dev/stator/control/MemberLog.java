@@ -4,9 +4,12 @@ import dev.stator.replication.Faults;
 import dev.stator.replication.LogLimits;
 import dev.stator.replication.Peer;
 import dev.stator.replication.RatisReplication;
+import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.Replication;
 import dev.stator.replication.ReplicationConfig;
 import dev.stator.replication.ratis.disk.LogMarker;
+import dev.stator.rpc.directory.DirectoryCounters;
+import dev.stator.rpc.directory.NodeCounterClient;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.EssentialTask;
@@ -33,10 +36,12 @@ final class MemberLog {
   private final MemberContext member;
   private final MemberFolder folder;
   private final @Nullable Replication shared;
+  private final DirectoryCounters counters;
   private final Closing closing;
   private final Runnable wakeReconcilers;
   private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private volatile @Nullable RatisReplication ownReplication;
+  private volatile @Nullable ReplicatedLog<?> opened;
   private volatile @Nullable String damage;
   private volatile @Nullable Rejoin rejoin;
   private volatile @Nullable String startFault;
@@ -47,11 +52,13 @@ final class MemberLog {
   MemberLog(
       MemberContext member,
       @Nullable Replication shared,
+      DirectoryCounters counters,
       Closing closing,
       Runnable wakeReconcilers) {
     this.member = member;
     this.folder = member.folder();
     this.shared = shared;
+    this.counters = counters;
     this.closing = closing;
     this.wakeReconcilers = wakeReconcilers;
   }
@@ -119,10 +126,15 @@ final class MemberLog {
     var marker = new LogMarker(folder.path(), folder.path().resolve("raft"), folder.group());
     marker.requireLog(
         "Without a majority of other members, restore the metadata: see docs/operate/recovery/damage.md.");
+    counters.start(new MemberVoter());
+    if (!member.directory().others().isEmpty()) {
+      NodeCounterClient.compare(counters, member.channels()::to);
+    }
     var log = replication.open(folder.group(), initialVoters(), member.state());
     if (shared == null) {
       marker.create();
     }
+    opened = log;
     member.leadership().join(log);
     var seen = folder.clusterId();
     var held = member.metadata().image().clusterId();
@@ -136,6 +148,27 @@ final class MemberLog {
     }
     joined.complete(null);
     wakeReconcilers.run();
+  }
+
+  private final class MemberVoter implements DirectoryCounters.Voters {
+    @Override
+    public void setLogsOutdated(boolean outdated) {
+      var replication = ownReplication;
+      if (replication != null) {
+        replication.setLogsOutdated(outdated);
+      }
+    }
+
+    @Override
+    public boolean areRepaired() {
+      var log = opened;
+      return log != null && log.status().alive() && !log.isVoteRestricted();
+    }
+
+    @Override
+    public boolean areReplicated() {
+      return member.image().nodes().size() > 1;
+    }
   }
 
   private List<Peer> initialVoters() {

@@ -41,6 +41,7 @@ final class InternalCalls {
           MemberService/FetchState MemberService/SeesLeader
           MembershipService/DescribeMember
           MetadataBackupService/DescribeRestore MetadataBackupService/FetchMetadata
+          NodeCounterService/ReadCounter
           NodeDiagnosticsService/DiagnoseNode NodeDiagnosticsService/ReadNodeFile
           NodeService/CopyPartition NodeService/DigestAt NodeService/FetchSnapshot
           NodeService/IndexProgress NodeService/SeesLeader NodeService/Status

@@ -83,6 +83,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
     "MembershipService/JoinMember",
     "MembershipService/RemoveMember",
     "MemberService/Greet",
+    "MemberCounterService/ExchangeCounters",
     "set_table",
     "drop_table"
   })

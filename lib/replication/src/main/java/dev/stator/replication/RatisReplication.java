@@ -60,6 +60,15 @@ public final class RatisReplication implements Replication {
     return process.seesLeader(groupId, leader);
   }
 
+  /**
+   * Declares that this process's directory is an old copy (INV-9). Every replica that is open, or
+   * is opened or created while this is set, votes only once it has compared its log with all other
+   * voters. Clearing it ends no restriction.
+   */
+  public void setLogsOutdated(boolean outdated) {
+    process.setLogsOutdated(outdated);
+  }
+
   public GroupRecovery recovery() {
     return process.recovery();
   }

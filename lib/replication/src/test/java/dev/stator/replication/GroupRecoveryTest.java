@@ -103,6 +103,22 @@ class GroupRecoveryTest {
     }
   }
 
+  @Test
+  void anOldCopyCanBeTheSurvivor() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startWithStableLeader()) {
+      cluster.put("committed");
+      cluster.stop("n2");
+      cluster.stop("n3");
+      cluster.server("n1").setLogsOutdated(true);
+      assertTrue(cluster.log("n1").isVoteRestricted());
+
+      force(cluster, cluster.peers().getFirst(), TERM);
+
+      cluster.put("after");
+      assertEquals(List.of("committed", "marker", "after"), cluster.state("n1").entries());
+    }
+  }
+
   private static void force(LoopbackCluster cluster, Peer peer, long term) throws IOException {
     cluster
         .server(peer.id())

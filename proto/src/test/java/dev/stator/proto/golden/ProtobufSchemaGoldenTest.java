@@ -20,6 +20,7 @@ import dev.stator.proto.wire.LinkApplyRequest;
 import dev.stator.proto.wire.MetadataCommandMessage;
 import dev.stator.proto.wire.OrderReply;
 import dev.stator.proto.wire.PlanRecoveryRequest;
+import dev.stator.proto.wire.ReadCounterRequest;
 import dev.stator.proto.wire.ReadFeedRequest;
 import dev.stator.proto.wire.ReportUsageRequest;
 import dev.stator.proto.wire.SummarizeRangeRequest;
@@ -66,6 +67,7 @@ class ProtobufSchemaGoldenTest {
     add(CompareMembersRequest.getDescriptor().getFile());
     add(PlanRecoveryRequest.getDescriptor().getFile());
     add(DataTaskRequest.getDescriptor().getFile());
+    add(ReadCounterRequest.getDescriptor().getFile());
     assertEquals(List.of(), difference(sourceFiles(), addedFiles), "Add these files above");
     var file = GoldenBytes.path("protobuf-schema");
     var recorded = new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : List.of());

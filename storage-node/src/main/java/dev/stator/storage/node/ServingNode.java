@@ -62,6 +62,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -352,14 +353,28 @@ final class ServingNode implements AutoCloseable {
       closing.add(service);
       service.start();
     }
-    // Opening initializes many classes and calls RocksDB. Both would occupy a carrier thread.
-    Thread.ofPlatform().daemon().name("reopen-replicas").start(new EssentialTask(this::reopen));
   }
 
-  private void reopen() {
+  /**
+   * Opens the stored replicas in the background.
+   *
+   * @param mayOpen waits for the check of the directory, and returns false if the node must stop
+   */
+  void startReplicas(BooleanSupplier mayOpen) {
+    // Opening initializes many classes and calls RocksDB. Both would occupy a carrier thread.
+    Thread.ofPlatform()
+        .daemon()
+        .name("reopen-replicas")
+        .start(new EssentialTask(() -> reopen(mayOpen)));
+  }
+
+  private void reopen(BooleanSupplier mayOpen) {
     try {
       if (!replicas.catalog().entries().isEmpty()) {
         recovery.fence().awaitCheck();
+        if (!mayOpen.getAsBoolean()) {
+          return;
+        }
       }
       if (encryption != null && !replicas.catalog().entries().isEmpty()) {
         encryption.awaitKeys();

@@ -14,6 +14,9 @@ import dev.stator.rpc.control.GenerationHeader;
 import dev.stator.rpc.control.RecoveryClient;
 import dev.stator.rpc.diagnostics.FactsCollector;
 import dev.stator.rpc.diagnostics.NodeDiagnosticsEndpoint;
+import dev.stator.rpc.directory.DirectoryCounters;
+import dev.stator.rpc.directory.MemberCounterClient;
+import dev.stator.rpc.directory.NodeCounterEndpoint;
 import dev.stator.rpc.keys.NodeKeys;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapFindings;
@@ -26,6 +29,7 @@ import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingSources;
 import dev.stator.runtime.lifecycle.Closing;
+import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryUse;
 import dev.stator.storage.cachetail.TailPublisher;
 import dev.stator.storage.datatask.TaskRunner;
@@ -72,6 +76,11 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   private final CompletableFuture<String> registered = new CompletableFuture<>();
   private final CompletableFuture<Void> rejected = new CompletableFuture<>();
   private volatile @Nullable ServingNode serving;
+  private volatile @Nullable DirectoryCounters counters;
+
+  /** Until then, the node could be a copy, and takes no orders. */
+  private volatile boolean directoryChecked;
+
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile String clusterId = "";
   private boolean closed;
@@ -137,6 +146,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
                 new FeedService(this::partition, config.memory().account(MemoryUse.STORAGE_CALLS))),
             target.check(new TailService(this::tails)),
             target.check(new VectorStatusEndpoint(this)),
+            target.check(new NodeCounterEndpoint(() -> counters)),
             target.check(new NodeDiagnosticsEndpoint(facts())),
             target.check(
                 GenerationHeader.rejectOlder(this::generation, new DataTaskService(this::tasks))),
@@ -147,21 +157,48 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
                 GenerationHeader.rejectOlder(
                     this::generation, new NodeService(this::orders, snapshots)))));
     var known = folder.node();
-    if (known != null) {
-      serve(known);
-    }
+    var exchange = known == null ? null : serve(known);
     if (keys != null) {
       startKeyReports(keys);
     }
-    controlPlane
-        .register(registration(known))
-        .whenComplete((identity, failure) -> {
-          if (failure != null) {
-            refused(failure);
-          } else {
-            registered(identity);
-          }
-        });
+    if (exchange == null) {
+      register(null);
+    } else {
+      Thread.ofVirtual().name("check-directory").start(new EssentialTask(() -> rejoin(exchange)));
+    }
+  }
+
+  /** A second process of a running node must not replace its registration or its reports. */
+  private void rejoin(MemberCounterClient exchange) {
+    if (exchange.awaitComparison()) {
+      startReporting();
+      register(folder.node());
+    }
+  }
+
+  private synchronized void startReporting() {
+    var node = serving;
+    if (node != null && !closed) {
+      directoryChecked = true;
+      controlPlane.startHeartbeats(node.reports()::report, node.clock()::offset);
+    }
+  }
+
+  private void register(@Nullable NodeIdentity known) {
+    CompletableFuture<NodeIdentity> reply;
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      reply = controlPlane.register(registration(known));
+    }
+    reply.whenComplete((identity, failure) -> {
+      if (failure != null) {
+        refused(failure);
+      } else {
+        registered(identity);
+      }
+    });
   }
 
   private FactsCollector facts() {
@@ -210,7 +247,8 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
       var known = folder.node();
       if (known == null) {
         folder.own(identity);
-        serve(identity);
+        var _ = serve(identity);
+        startReporting();
       } else if (!known.equals(identity)) {
         throw new IOException(
             "The data folder %s belongs to node %s of cluster %s, but the control plane is of cluster %s. Name the right control plane, or give another folder with --data."
@@ -238,7 +276,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     stop();
   }
 
-  private synchronized void serve(NodeIdentity identity) throws IOException {
+  private synchronized MemberCounterClient serve(NodeIdentity identity) throws IOException {
     if (closed) {
       throw new IOException("the node was closed");
     }
@@ -284,12 +322,30 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     }
     node.recovery().fence().check(new RecoveryClient(controlPlane.client()), channels::to);
     removed.thenAcceptAsync(this::refused, Thread::startVirtualThread);
-    controlPlane.startHeartbeats(node.reports()::report, node.clock()::offset);
     watch
         .rejected()
         .whenCompleteAsync(
             (_, failure) -> refused(Objects.requireNonNullElse(failure.getCause(), failure)),
             Thread::startVirtualThread);
+    var exchange = startCounters(identity, node);
+    node.startReplicas(exchange::awaitComparison);
+    return exchange;
+  }
+
+  private MemberCounterClient startCounters(NodeIdentity identity, ServingNode node)
+      throws IOException {
+    String directoryId = MemberCounterClient.directoryId(identity);
+    var own = closing.add(new DirectoryCounters(folder.root(), directoryId, config.durable()));
+    own.start(new NodeVoters(identity.nodeId(), node, controlPlane));
+    counters = own;
+    findings.add(Finding.Check.REPLICAS, () -> own.findings(Finding.Check.REPLICAS));
+    var exchange =
+        closing.add(
+            new MemberCounterClient(
+                own, serviceAddress(), controlPlane.client()::addresses, channels::to));
+    exchange.refusal().thenAcceptAsync(this::refused, Thread::startVirtualThread);
+    exchange.start();
+    return exchange;
   }
 
   private ClusterImage map() {
@@ -348,7 +404,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
 
   private @Nullable NodeOrderHandler orders() {
     var node = serving;
-    return node == null ? null : node.orders();
+    return node == null || !directoryChecked ? null : node.orders();
   }
 
   @Override

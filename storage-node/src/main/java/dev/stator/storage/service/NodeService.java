@@ -334,7 +334,7 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     var node = orders.get();
     if (node == null) {
       reply.onError(
-          Status.UNAVAILABLE.withDescription("the node waits for its id").asRuntimeException());
+          Status.UNAVAILABLE.withDescription("the node is starting").asRuntimeException());
       return;
     }
     T answer;

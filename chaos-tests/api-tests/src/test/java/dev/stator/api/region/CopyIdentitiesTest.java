@@ -12,8 +12,10 @@ import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +123,8 @@ class CopyIdentitiesTest {
         text.append(
             new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).replace("\0", ""));
       }
+    } catch (NoSuchFileException | UncheckedIOException renamed) {
+      return written(region, name);
     }
     return text.toString();
   }

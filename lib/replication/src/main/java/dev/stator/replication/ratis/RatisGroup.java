@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -271,6 +272,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
 
   private boolean campaignOnce() {
     try {
+      // A group's first campaign has no pre-vote, which would enforce the restriction.
+      Objects.requireNonNull(VoteGuard.of(log.division())).requireElectable();
       return DivisionBridge.campaign(log.division(), false);
     } catch (IOException gone) {
       return false;

@@ -76,6 +76,7 @@ public final class RatisProcess implements AutoCloseable {
   private final CpuPressure cpuPressure = CpuPressure.ofMachine();
   private final StallDetector stalls = new StallDetector(System::nanoTime);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
+  private boolean logsOutdated;
   private volatile boolean drained;
   private volatile boolean closing;
 
@@ -167,6 +168,9 @@ public final class RatisProcess implements AutoCloseable {
             failover.watch()::exited,
             config.electionTimeout().toMillis());
     var hardState = folders.admit(groupId, peers);
+    if (logsOutdated) {
+      hardState.restrictOutdated(config.nodeId());
+    }
     stateMachines.put(
         id,
         new RatisStateMachine<>(
@@ -198,6 +202,15 @@ public final class RatisProcess implements AutoCloseable {
     groups.put(groupId, group);
     watchPeers(group);
     return group;
+  }
+
+  public synchronized void setLogsOutdated(boolean outdated) {
+    logsOutdated = outdated;
+    if (logsOutdated) {
+      stateMachines
+          .values()
+          .forEach(each -> each.storage().votes().restrictOutdated(config.nodeId()));
+    }
   }
 
   public synchronized void remove(UUID groupId) throws IOException {

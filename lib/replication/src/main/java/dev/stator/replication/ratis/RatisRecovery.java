@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -78,6 +79,7 @@ final class RatisRecovery implements GroupRecovery {
       throws IOException {
     var log = running(groupId);
     var division = log.division();
+    Objects.requireNonNull(VoteGuard.of(division)).limitToTerm(term);
     if (log.lastPosition().term() >= term) {
       return;
     }

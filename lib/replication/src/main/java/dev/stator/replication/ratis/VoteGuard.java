@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  *       copy. A majority of answers is not enough: the missing voter may have that copy.
  * </ul>
  *
+ * <p>A replica in an old copy of a directory knows neither its last entry nor its last term. Its
+ * position is unbounded, so it needs the answers of all voters.
+ *
  * <p>If two replicas know that they have lost entries that no log has, a commit may be lost. The
  * group then waits for an operator.
  */
@@ -73,6 +76,22 @@ final class VoteGuard {
 
   boolean isRestricted() {
     return !state.restriction().equals(VoteRestriction.NONE);
+  }
+
+  /** See {@link HardState#restrictOutdated}. */
+  void restrictOutdated(String nodeId) {
+    try {
+      state.restrictOutdated(nodeId);
+    } catch (IOException failed) {
+      faults.stop(failed);
+    }
+  }
+
+  /** Lowers the restriction for a recovery, whose term exceeds those of all other replicas. */
+  void limitToTerm(long term) throws IOException {
+    synchronized (state) {
+      state.saveRestriction(state.restriction().atMost(new LogPosition(term, 0)));
+    }
   }
 
   /** Fails if this replica must not vote for the candidate, which may be itself. */
@@ -134,13 +153,14 @@ final class VoteGuard {
   }
 
   private void relax(RaftServer.Division division) throws IOException {
-    if (!isRepaired(division)) {
+    var restriction = state.restriction();
+    if (!restriction.allows(fsyncedPosition(division))) {
       var reports = collectReports(division);
       var bound =
           LogReport.commitBound(
-              reports, division.getId().toString(), state.restriction().required().term());
+              reports, division.getId().toString(), restriction.required().term());
       if (bound != null) {
-        state.saveRestriction(state.restriction().atMost(bound));
+        var _ = state.replaceRestriction(restriction, restriction.atMost(bound));
       } else if (++checks % CHECKS_PER_WARNING == FIRST_WARNING) {
         LOG.warn(
             "{} may have lost acknowledged entries, and waits for a replica that has them. Of the voters {}, {} answer. Start the others; if they are lost or all answer, see docs/operate/recovery/damage.md",
@@ -149,13 +169,14 @@ final class VoteGuard {
             reports.keySet());
       }
     }
-    if (isRepaired(division)) {
-      state.saveRestriction(VoteRestriction.NONE);
+    var lowered = state.restriction();
+    if (lowered.allows(fsyncedPosition(division))
+        && state.replaceRestriction(lowered, VoteRestriction.NONE)) {
       LOG.info("The Raft log in {} is repaired, and the replica votes as usual", state.group());
     }
   }
 
-  private boolean isRepaired(RaftServer.Division division) {
+  private static LogPosition fsyncedPosition(RaftServer.Division division) {
     var raftLog = division.getRaftLog();
     long fsynced = raftLog.getFlushIndex();
     var entry = raftLog.getTermIndex(fsynced);
@@ -163,10 +184,7 @@ final class VoteGuard {
       var snapshot = division.getStateMachine().getLatestSnapshot();
       entry = snapshot == null ? null : snapshot.getTermIndex();
     }
-    return state
-        .restriction()
-        .allows(
-            entry == null ? LogPosition.NONE : new LogPosition(entry.getTerm(), entry.getIndex()));
+    return entry == null ? LogPosition.NONE : new LogPosition(entry.getTerm(), entry.getIndex());
   }
 
   private Map<String, LogReport> collectReports(RaftServer.Division division) throws IOException {

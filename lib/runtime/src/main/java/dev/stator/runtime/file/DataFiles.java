@@ -12,7 +12,7 @@ public final class DataFiles {
   public static final String VERSION = "stator-version";
 
   private static final List<String> OF_PROCESS =
-      List.of("identity", "catalog", "member", "metadata", "map", "secured");
+      List.of("identity", "catalog", "member", "metadata", "map", "secured", "counters");
   private static final List<String> OF_REPLICA = List.of("CURRENT", "log-key");
 
   private DataFiles() {}

@@ -87,6 +87,8 @@ public final class RpcRules {
         .allow("PlanRecovery", ADMIN)
         .audited("StartRecovery", ADMIN)
         .allow("AbandonedReplicas", STORAGE_NODE);
+    new Service(rules, "MemberCounterService", CONTROL_PLANE)
+        .allow("ExchangeCounters", STORAGE_NODE);
     new Service(rules, "CapacityService", CONTROL_PLANE).allow("ReportUsage", ROUTER);
     new Service(rules, "DaxService", CONTROL_PLANE).allow("AnnounceDaxRouter", ROUTER);
     new Service(rules, "BalancerService", CONTROL_PLANE).allow("BalancerStatus", ROUTER, ADMIN);
@@ -121,6 +123,7 @@ public final class RpcRules {
         .allow("SurveyNode", ADMIN)
         .audited("FetchCachedMap", ADMIN)
         .allow("NodeGeneration", CONTROL_PLANE);
+    new Service(rules, "NodeCounterService", STORAGE_NODE).allow("ReadCounter", CONTROL_PLANE);
     new Service(rules, "DataTaskService", STORAGE_NODE).allow("RunTask", CONTROL_PLANE);
     new Service(rules, "FeedService", STORAGE_NODE)
         .allow("ReadFeed", ROUTER)

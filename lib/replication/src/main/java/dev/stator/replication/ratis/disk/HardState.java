@@ -140,6 +140,25 @@ public final class HardState {
     save(state.with(restriction));
   }
 
+  /** Saves {@code next} unless the restriction has changed since the caller read it. */
+  public synchronized boolean replaceRestriction(VoteRestriction read, VoteRestriction next)
+      throws IOException {
+    boolean unchanged = restriction().equals(read);
+    if (unchanged) {
+      saveRestriction(next);
+    }
+    return unchanged;
+  }
+
+  /**
+   * Restricts the vote of a replica whose files are an old copy. A sole voter has no peer to ask.
+   */
+  public synchronized void restrictOutdated(String nodeId) throws IOException {
+    if (!closed && !isSoleVoter(nodeId)) {
+      saveRestriction(restriction().and(VoteRestriction.UNBOUNDED));
+    }
+  }
+
   /** Rewrites the files that are missing or damaged. */
   public synchronized void scrub() throws IOException {
     if (!closed) {

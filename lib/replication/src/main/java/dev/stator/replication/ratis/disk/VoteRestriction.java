@@ -14,6 +14,10 @@ public record VoteRestriction(LogPosition required, LogPosition fsynced) {
   public static final VoteRestriction NONE =
       new VoteRestriction(LogPosition.NONE, LogPosition.NONE);
 
+  /** For a replica that may have acknowledged any entry, in any term. */
+  static final VoteRestriction UNBOUNDED =
+      new VoteRestriction(new LogPosition(Long.MAX_VALUE, Long.MAX_VALUE), LogPosition.NONE);
+
   public boolean allows(LogPosition lastEntry) {
     return lastEntry.compareTo(required) >= 0;
   }
