@@ -2,6 +2,8 @@ package dev.stator.storage;
 
 import dev.stator.model.write.Outcome;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.storage.bulkput.receipt.ReceiptFeature;
+import dev.stator.storage.bulkput.receipt.ReceiptSweeper;
 import dev.stator.storage.cachetail.TailFeature;
 import dev.stator.storage.dedup.DedupFeature;
 import dev.stator.storage.feature.FeatureModule;
@@ -81,7 +83,10 @@ public final class Features {
               FeatureModule.of(
                   _ -> new StampFeature(), ReplicaCalls::new, _ -> FeatureService.NONE))
           .with(
-              "vector", FeatureModule.of(VectorFeature::new, VectorCalls::new, VectorService::new));
+              "vector", FeatureModule.of(VectorFeature::new, VectorCalls::new, VectorService::new))
+          .with(
+              "receipt",
+              FeatureModule.of(_ -> new ReceiptFeature(), (_, next) -> next, ReceiptSweeper::new));
 
   /**
    * The one exception to the order: released logs have this feature's rows last in a schema change.

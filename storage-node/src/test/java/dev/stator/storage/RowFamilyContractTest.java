@@ -279,7 +279,7 @@ class RowFamilyContractTest {
       }
     }
 
-    /** Leaves locks and incomplete commits all over the table. */
+    /** Leaves receipts, locks and incomplete commits all over the table. */
     private void openTransactions(TestReplica replica) {
       for (int user = 0; user < 40; user++) {
         var id = new TransactionId(TransactionId.ledgerKey("a", "r", "token" + user), user);
@@ -303,6 +303,7 @@ class RowFamilyContractTest {
                 null,
                 ItemWrite.Returns.NONE);
         replica.apply(
+            Commands.bulkRecord(check, 1, user),
             Commands.command(new TransactionCommand.Prepare(id, Long.MAX_VALUE, List.of(check))),
             Commands.command(
                 new TransactionCommand.Decide(

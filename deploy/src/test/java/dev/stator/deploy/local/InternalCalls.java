@@ -67,7 +67,7 @@ final class InternalCalls {
           adopt adopt_begin adopt_cancel adopt_outcomes adopt_rows adopt_settled expire feed.limit
           freeze indexes_shipped list_expiries prepare_split raise_semantics_version raise_shard_floor
           reindex roll_shards skip_sequence_numbers split split_done
-          transaction.expire_ledger trim_streams verify
+          transaction.expire_ledger trim_receipts trim_streams verify
           """);
 
   /**

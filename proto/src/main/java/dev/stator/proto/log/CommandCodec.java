@@ -1,6 +1,9 @@
 package dev.stator.proto.log;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.bulkput.RecordIds;
+import dev.stator.model.bulkput.RecordRanges;
+import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.expression.UpdateExpression.Form;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
@@ -9,7 +12,9 @@ import dev.stator.model.write.SdkAttempt;
 import dev.stator.proto.wire.Command;
 import dev.stator.proto.wire.DropTableCommand;
 import dev.stator.proto.wire.ItemWriteCommand;
+import dev.stator.proto.wire.RecordIdsMessage;
 import dev.stator.proto.wire.SetTableCommand;
+import dev.stator.proto.wire.TrimReceiptsCommand;
 import dev.stator.proto.wire.UpdateOperation;
 import dev.stator.proto.wire.VerifyCommand;
 import java.nio.ByteBuffer;
@@ -36,7 +41,7 @@ public final class CommandCodec {
     return bytes < 0 || bytes > LogCommand.BYTES_MAX ? null : Wire.encode(message);
   }
 
-  private static Command toMessage(LogCommand command) {
+  private static Command.Builder envelope(LogCommand command) {
     var message = Command.newBuilder();
     if (!command.requestId().isEmpty()) {
       message.setRequestId(Wire.string(command.requestId()));
@@ -48,6 +53,19 @@ public final class CommandCodec {
       case SdkAttempt.Retry() -> message.setRetry(true);
       case SdkAttempt.Unknown() -> {}
     }
+    var ids = command.recordIds();
+    if (ids != null) {
+      message
+          .getRecordIdsBuilder()
+          .setJobNumber(ids.jobNumber())
+          .addAllNumbers(ids.numbers())
+          .setKeepsOldImages(ids.keepsOldImages());
+    }
+    return message;
+  }
+
+  private static Command toMessage(LogCommand command) {
+    var message = envelope(command);
     switch (command.body()) {
       case LogCommand.WriteItem(var write) -> message.setItemWrite(toMessage(write));
       case LogCommand.SetTable(var schema, var mapVersion, var timedShardIds) ->
@@ -120,6 +138,12 @@ public final class CommandCodec {
               .setTableId(tableId)
               .setTableVersion(tableVersion)
               .setRows(Wire.string(LoadRows.pack(rows)));
+      case LogCommand.TrimReceipts(var tableId, var settled) ->
+          message
+              .getTrimReceiptsBuilder()
+              .setTableId(tableId)
+              .setJobNumber(settled.jobNumber())
+              .addAllBounds(settled.records().bounds());
       case RepairIndex repair -> message.setRepairIndex(IndexRowsCodec.toMessage(repair));
       case LogCommand.Reindex(var indexId, var itemsMax) ->
           message.getReindexBuilder().setIndexId(indexId).setItemsMax(itemsMax);
@@ -214,19 +238,40 @@ public final class CommandCodec {
                   message.getPutItems().getTableId(),
                   message.getPutItems().getTableVersion(),
                   Wire.bytes(message.getPutItems().getRows()));
+          case TRIM_RECEIPTS -> trimReceipts(message.getTrimReceipts());
           case REPAIR_INDEX -> IndexRowsCodec.fromMessage(message.getRepairIndex());
           case REINDEX ->
               new LogCommand.Reindex(
                   message.getReindex().getIndexId(), message.getReindex().getItemsMax());
           case BODY_NOT_SET -> throw UnreadableMessageException.unknownKind("command");
         };
+    return withEnvelope(message, body);
+  }
+
+  private static LogCommand withEnvelope(Command message, LogCommand.Body body) {
     return new LogCommand(
         Wire.bytes(message.getRequestId()),
         message.getNotAfterMillis(),
         message.getRangeEpoch(),
         attempt(message),
         message.getEntryItemBytesMax(),
-        body);
+        body,
+        message.hasRecordIds() ? recordIds(message.getRecordIds(), body) : null);
+  }
+
+  private static RecordIds recordIds(RecordIdsMessage message, LogCommand.Body body) {
+    int items = body instanceof PutItems puts ? puts.rows().size() : 1;
+    if (message.getNumbersCount() != items) {
+      throw new UnreadableMessageException("A command needs one record number for each item");
+    }
+    return new RecordIds(
+        message.getJobNumber(), message.getNumbersList(), message.getKeepsOldImages());
+  }
+
+  private static LogCommand.TrimReceipts trimReceipts(TrimReceiptsCommand message) {
+    return new LogCommand.TrimReceipts(
+        message.getTableId(),
+        new SettledRecords(message.getJobNumber(), RecordRanges.ofBounds(message.getBoundsList())));
   }
 
   private static SdkAttempt attempt(Command message) {

@@ -1,6 +1,8 @@
 package dev.stator.proto.log;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.bulkput.RecordIds;
+import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.KeyRange;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempt which attempt of an SDK call an item write belongs to
  * @param entryItemBytesMax an item write is skipped if the earlier writes of its entry have read
  *     and written this many bytes of items; 0 for no limit
+ * @param recordIds null unless the command is a write of a bulk put that uses receipts
  */
 public record LogCommand(
     Bytes requestId,
@@ -34,16 +37,34 @@ public record LogCommand(
     long rangeEpoch,
     SdkAttempt attempt,
     int entryItemBytesMax,
-    Body body) {
+    Body body,
+    @Nullable RecordIds recordIds) {
   /** The size of the largest command that the log accepts. */
   public static final int BYTES_MAX = 1 << 20;
 
   /** The {@link #entryItemBytesMax} that routers set. It bounds the memory that apply needs. */
   public static final int ENTRY_ITEM_BYTES_MAX = 4 << 20;
 
+  /** A command without record IDs. */
+  public LogCommand(
+      Bytes requestId,
+      long notAfterMillis,
+      long rangeEpoch,
+      SdkAttempt attempt,
+      int entryItemBytesMax,
+      Body body) {
+    this(requestId, notAfterMillis, rangeEpoch, attempt, entryItemBytesMax, body, null);
+  }
+
   /** A command with an unknown attempt and no entry limit. */
   public LogCommand(Bytes requestId, long notAfterMillis, long rangeEpoch, Body body) {
     this(requestId, notAfterMillis, rangeEpoch, SdkAttempt.UNKNOWN, 0, body);
+  }
+
+  /** Like {@link Body#minSemanticsVersion}, for the whole command. */
+  public int minSemanticsVersion() {
+    return Math.max(
+        body.minSemanticsVersion(), recordIds == null ? 1 : SettledRecords.SINCE_VERSION);
   }
 
   /** What a command does. */
@@ -51,6 +72,7 @@ public record LogCommand(
       permits RaiseSemanticsVersion,
           WriteItem,
           PutItems,
+          TrimReceipts,
           SetTable,
           DropTable,
           SetTableAccess,
@@ -134,6 +156,14 @@ public record LogCommand(
     @Override
     public int minSemanticsVersion() {
       return 2;
+    }
+  }
+
+  /** Deletes the receipts of bulk put records, and rejects these records from now on. */
+  public record TrimReceipts(int tableId, SettledRecords settled) implements Body {
+    @Override
+    public int minSemanticsVersion() {
+      return SettledRecords.SINCE_VERSION;
     }
   }
 
@@ -273,7 +303,19 @@ public record LogCommand(
    *
    * @param outcomes encoded like a row of outcomes
    */
-  public record MergeOutcomes(long jobId, long n, Bytes outcomes) implements Body {}
+  public record MergeOutcomes(long jobId, long n, Bytes outcomes) implements Body {
+    /** The first byte of a page of bulk put receipts. Other pages hold deduplication records. */
+    public static final byte RECEIPTS_FORMAT = 0x40;
+
+    public static boolean holdsReceipts(Bytes page) {
+      return !page.isEmpty() && page.get(0) == RECEIPTS_FORMAT;
+    }
+
+    @Override
+    public int minSemanticsVersion() {
+      return holdsReceipts(outcomes) ? SettledRecords.SINCE_VERSION : 1;
+    }
+  }
 
   /**
    * Extends the partition's range by that of its frozen neighbour. Must be alone in its entry.

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
  * be written. The outcome is {@link Outcome.ItemsPut}, or that of the first item if none is
  * written.
  *
- * <p>One request ID covers all items. The command has an effect only in the partition that has its
+ * <p>With {@linkplain LogCommand#recordIds record IDs}, each item has its own receipt. Otherwise
+ * one request ID covers all items. The command has an effect only in the partition that has its
  * first key, and deduplication records follow that key through splits and merges. A sender that
  * repeats the same command there therefore learns the original outcome.
  *

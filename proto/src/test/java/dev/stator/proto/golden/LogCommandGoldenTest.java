@@ -13,6 +13,9 @@ import static dev.stator.proto.golden.Samples.TABLE_ID;
 import static dev.stator.proto.golden.Samples.VALUE;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.bulkput.RecordIds;
+import dev.stator.model.bulkput.RecordRanges;
+import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.Operand;
@@ -225,7 +228,13 @@ class LogCommandGoldenTest {
         "repair index",
         new RepairIndex(TABLE_ID, 1, List.of(new RepairIndex.Suspect(DIGEST, END))));
     check("refill rows", new LoadRows(TABLE_ID, DIGEST, 7));
-    check("put items", new PutItems(TABLE_ID, 2, List.of(new LoadRows.Row(START, ITEM))));
+    var puts = new PutItems(TABLE_ID, 2, List.of(new LoadRows.Row(START, ITEM)));
+    check("put items", puts);
+    var ids = new RecordIds(3, List.of(4L), true);
+    check("put records", new LogCommand(Bytes.EMPTY, 0, 0, SdkAttempt.UNKNOWN, 0, puts, ids));
+    check(
+        "trim receipts",
+        new LogCommand.TrimReceipts(TABLE_ID, new SettledRecords(3, RecordRanges.ALL)));
   }
 
   private void replicaCommands() throws IOException {

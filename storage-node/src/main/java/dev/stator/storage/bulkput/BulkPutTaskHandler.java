@@ -50,22 +50,29 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
   private final Supplier<ClusterImage> map;
   private final ControlPlaneContact contact;
   private final Throttle.Clock clock;
+  private final Supplier<ConditionParser> newParser;
   private @Nullable ConditionParser conditions;
 
   public BulkPutTaskHandler(NodeContext node) {
     this(
-        () -> LeaderCaller.of(node), () -> node.replicas().map(), node.contact(), System::nanoTime);
+        () -> LeaderCaller.of(node),
+        () -> node.replicas().map(),
+        node.contact(),
+        System::nanoTime,
+        () -> ServiceLoader.load(ConditionParser.class).findFirst().orElseThrow());
   }
 
   BulkPutTaskHandler(
       Supplier<LeaderCaller> newCaller,
       Supplier<ClusterImage> map,
       ControlPlaneContact contact,
-      Throttle.Clock clock) {
+      Throttle.Clock clock,
+      Supplier<ConditionParser> newParser) {
     this.newCaller = newCaller;
     this.map = map;
     this.contact = contact;
     this.clock = clock;
+    this.newParser = newParser;
   }
 
   @Override
@@ -83,16 +90,21 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
   Checkpoint run(BulkPutTask task, TaskContext context, LeaderCaller leaders, TableSchema table)
       throws IOException, InterruptedException {
     try (var results = new PutResults(context.stores(), task, table)) {
-      var checkpoint = new Run(task, context, leaders, table, results).toNextCheckpoint();
+      var run = new Run(task, context, leaders, table, results);
+      var checkpoint = run.toNextCheckpoint();
+      if (task.jobNumber() != 0 && results.hasUncommittedLines()) {
+        // An abandoned task must add no reports. With receipts, repeating its work is harmless.
+        var _ = run.remainingLease();
+      }
       results.commit();
-      return checkpoint;
+      return checkpoint.withReports(results.reportedAhead(), task.attempt());
     }
   }
 
   /** Loads the parser on first use, because most nodes never need it. */
   private synchronized ConditionParser conditions() {
     if (conditions == null) {
-      conditions = ServiceLoader.load(ConditionParser.class).findFirst().orElseThrow();
+      conditions = newParser.get();
     }
     return conditions;
   }
@@ -127,7 +139,9 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
       this.pacing = Pacing.of(task.spec().tier(), clock);
       this.rateLimit = new RateLimit(task.unitsPerSecond(), table.indexes().size(), clock);
       this.checkpoint = task.from();
-      this.sender = new PutSender(leaders, table, results, pacing, this::remainingLease, rateLimit);
+      this.sender =
+          new PutSender(
+              leaders, table, task.jobNumber(), results, pacing, this::remainingLease, rateLimit);
     }
 
     /**
@@ -173,7 +187,13 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
       try (var in = new CountingInput(bucket.get(object.name()));
           var records =
               AwsFormats.readPuts(in, source.format(), Compression.valueOf(source.compression()))) {
-        var loader = new ObjectLoader(records, table, BulkPutTaskHandler.this::conditions, results);
+        var loader =
+            new ObjectLoader(
+                records,
+                task.firstObject() + before.endedObjects(),
+                table,
+                BulkPutTaskHandler.this::conditions,
+                results);
         loader.skip(from.records());
         if (from.records() > 0) {
           endNanos += (1 + RUN_TIME_PER_SKIP_TIME) * (clock.nanoTime() - startNanos);
@@ -207,6 +227,7 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
           to.records() - from.records() + (to.state() == Checkpoint.State.MALFORMED ? 1 : 0);
       var read = new BulkPutCounts(records, 0, to.bytes() - from.bytes(), Map.of());
       checkpoint = before.advance(to, read.plus(results.counts()));
+      results.advanceTo(to);
     }
 
     /** Under a rate limit, a buffer takes about a second. */

@@ -28,6 +28,7 @@ final class ObjectLoader {
   private static final int RECORDS_PER_PAUSE = 256;
 
   private final PutSource source;
+  private final int object;
   private final TableSchema table;
   private final Supplier<ConditionParser> conditions;
   private final PutResults results;
@@ -37,12 +38,17 @@ final class ObjectLoader {
   private long records;
   private Checkpoint.State state = Checkpoint.State.OPEN;
 
+  /**
+   * @param object the object's position among all objects of the job
+   */
   ObjectLoader(
       PutSource source,
+      int object,
       TableSchema table,
       Supplier<ConditionParser> conditions,
       PutResults results) {
     this.source = source;
+    this.object = object;
     this.table = table;
     this.conditions = conditions;
     this.results = results;
@@ -101,12 +107,17 @@ final class ObjectLoader {
       case null -> state = Checkpoint.State.COMPLETE;
       case Row.Item row -> add(records++, row.item(), source.condition());
       case Row.Bad bad when bad.endsFile() -> {
-        results.invalid(
-            null, "The object was not read beyond line " + bad.line() + ": " + bad.reason(), null);
+        results.invalid(null, endOfObjectMessage(bad), null);
         state = Checkpoint.State.MALFORMED;
       }
       case Row.Bad bad -> results.invalid(records++, bad.reason(), null);
     }
+  }
+
+  /** Programs detect an abandoned object by the last sentence, which is DynamoDB's. */
+  private static String endOfObjectMessage(Row.Bad bad) {
+    String reason = bad.reason().endsWith(".") ? bad.reason() : bad.reason() + ".";
+    return "Line " + bad.line() + ": " + reason + " Remainder of the file will not be processed.";
   }
 
   /** Checks what the router checks for PutItem. The partition checks the rest. */
@@ -114,7 +125,7 @@ final class ObjectLoader {
     PendingPut put;
     try {
       var condition = text == null ? null : conditions.get().parse(text, table);
-      put = new PendingPut(index, Keyspace.baseRow(table, item), item, condition);
+      put = new PendingPut(object, index, Keyspace.baseRow(table, item), item, condition);
       IndexKeys.checkItem(table, item);
       VectorChecks.checkItem(table, item);
     } catch (RequestException e) {

@@ -1,6 +1,8 @@
 package dev.stator.storage.bulkput;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.bulkput.RecordIds;
+import dev.stator.model.bulkput.RecordRanges;
 import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.item.Items;
@@ -16,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * One valid record, until it has an outcome. One thread at a time uses it.
  *
- * <p>A put that is sent as a command of its own has a request ID, so that a retry neither repeats
- * it nor fails on its effect. A conditional put asks for the existing item only after its condition
- * has failed once. The item's size is then known, which bounds the replies of a batch.
+ * <p>A put that is sent as a command of its own has a record ID, or else a request ID, so that a
+ * retry neither repeats it nor fails on its effect. A conditional put asks for the existing item
+ * only after its condition has failed once. The item's size is then known, which bounds the replies
+ * of a batch.
  */
 final class PendingPut {
   private static final int REQUEST_ID_BYTES = 16;
 
   final long index;
+  final long number;
   final Bytes rowKey;
   final Bytes item;
   private final @Nullable Condition condition;
@@ -40,10 +44,12 @@ final class PendingPut {
   long notAfterMillis;
 
   /**
+   * @param object the position of the record's object in the job
    * @param index the position of the record in its object
    */
-  PendingPut(long index, Bytes rowKey, Bytes item, @Nullable Condition condition) {
+  PendingPut(int object, long index, Bytes rowKey, Bytes item, @Nullable Condition condition) {
     this.index = index;
+    this.number = RecordRanges.number(object, index);
     this.rowKey = rowKey;
     this.keyPrefix = rowKey.buffer().getLong();
     this.item = item;
@@ -76,8 +82,8 @@ final class PendingPut {
   }
 
   /** Returns null if the command is too large for the log. */
-  @Nullable Bytes encode(TableSchema table) {
-    if (requestId.isEmpty()) {
+  @Nullable Bytes encode(TableSchema table, @Nullable RecordIds id) {
+    if (id == null && requestId.isEmpty()) {
       requestId = randomId();
     }
     var returns =
@@ -97,7 +103,8 @@ final class PendingPut {
             0,
             SdkAttempt.UNKNOWN,
             LogCommand.ENTRY_ITEM_BYTES_MAX,
-            new LogCommand.WriteItem(write)));
+            new LogCommand.WriteItem(write),
+            id));
   }
 
   /** Returns the least write units that the put takes. */

@@ -1,6 +1,7 @@
 package dev.stator.storage.bulkput;
 
 import dev.stator.archive.bulkput.BulkPutTask;
+import dev.stator.archive.bulkput.Checkpoint;
 import dev.stator.archive.bulkput.ReportWriter;
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.model.Bytes;
@@ -12,23 +13,35 @@ import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the results of one task's records, and reports those that are not written. Thread-safe.
  */
 final class PutResults implements AutoCloseable {
+  /** Stands for the index of an error that ends its object. */
+  private static final long END_OF_OBJECT = Long.MAX_VALUE;
+
   private final TableSchema table;
   private final ReportWriter errors;
   private final ReportWriter conditionFailures;
   private final Map<String, Long> units = new HashMap<>();
+
+  /** The reported records of the current object that no checkpoint covers: about one buffer. */
+  private final NavigableSet<Long> reportedAhead;
+
   private String objectName = "";
   private long failed;
   private @Nullable IOException reportFailure;
 
   PutResults(ObjectStores stores, BulkPutTask task, TableSchema table) {
     this.table = table;
+    this.reportedAhead = new TreeSet<>(task.from().reportedAhead());
     this.errors = new ReportWriter(stores, task, BulkPutSpec.OutputType.ERROR);
     this.conditionFailures =
         new ReportWriter(stores, task, BulkPutSpec.OutputType.CONDITION_CHECK_FAILURE);
@@ -42,6 +55,19 @@ final class PutResults implements AutoCloseable {
     objectName = name;
     failed = 0;
     units.clear();
+  }
+
+  /** Notes that the task's checkpoint has reached a position in the current object. */
+  synchronized void advanceTo(Checkpoint.Position position) {
+    if (position.state() == Checkpoint.State.OPEN) {
+      reportedAhead.headSet(position.records()).clear();
+    } else {
+      reportedAhead.clear();
+    }
+  }
+
+  synchronized List<Long> reportedAhead() {
+    return List.copyOf(reportedAhead);
   }
 
   /** Returns the failures and the write units since {@link #beginObject}. */
@@ -97,6 +123,10 @@ final class PutResults implements AutoCloseable {
   }
 
   private void report(ReportWriter writer, ReportWriter.Line line) throws IOException {
+    if (!writer.isRequested()
+        || !reportedAhead.add(Objects.requireNonNullElse(line.index(), END_OF_OBJECT))) {
+      return;
+    }
     try {
       writer.write(line);
     } catch (IOException e) {
@@ -110,6 +140,10 @@ final class PutResults implements AutoCloseable {
       units.merge(name, added, Long::sum);
     }
     return added;
+  }
+
+  synchronized boolean hasUncommittedLines() {
+    return errors.hasUncommittedLines() || conditionFailures.hasUncommittedLines();
   }
 
   /** Makes the reports durable. Fails if a line could not be written. */

@@ -1,6 +1,8 @@
 package dev.stator.storage.bulkput;
 
 import dev.stator.archive.task.DataJobException;
+import dev.stator.model.Bytes;
+import dev.stator.model.bulkput.RecordIds;
 import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.error.ErrorCode;
@@ -14,6 +16,7 @@ import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.PutItems;
 import dev.stator.runtime.concurrent.Parallel;
+import dev.stator.storage.bulkput.receipt.ReceiptFeature;
 import dev.stator.storage.feature.ControlPlaneContact;
 import dev.stator.storage.ingest.LeaderCaller;
 import dev.stator.storage.ingest.Retries;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends puts to their partitions' leaders in batches. A put is repeated until it has an outcome, so
@@ -43,6 +47,7 @@ final class PutSender {
 
   private final LeaderCaller leaders;
   private final TableSchema table;
+  private final long jobNumber;
   private final PutResults results;
   private final Pacing pacing;
   private final ControlPlaneContact.Lease lease;
@@ -54,17 +59,20 @@ final class PutSender {
   private record SingleWrites(List<PendingPut> puts, List<StorageCall> calls) {}
 
   /**
+   * @param jobNumber 0 to use request IDs instead of receipts
    * @param lease limits the deadline of every write
    */
   PutSender(
       LeaderCaller leaders,
       TableSchema table,
+      long jobNumber,
       PutResults results,
       Pacing pacing,
       ControlPlaneContact.Lease lease,
       RateLimit rateLimit) {
     this.leaders = leaders;
     this.table = table;
+    this.jobNumber = jobNumber;
     this.results = results;
     this.pacing = pacing;
     this.lease = lease;
@@ -118,7 +126,8 @@ final class PutSender {
     var rows = new ArrayList<LoadRows.Row>(puts.size());
     puts.forEach(put -> rows.add(put.row()));
     var body = new PutItems(table.tableId(), table.version(), rows);
-    var requestId = PendingPut.randomId();
+    var ids = recordIds(puts);
+    var requestId = ids == null ? PendingPut.randomId() : Bytes.EMPTY;
     charge.beforeSending(puts);
     var retries = new Retries(NO_PROGRESS_TIMEOUT);
     while (true) {
@@ -130,7 +139,8 @@ final class PutSender {
               0,
               SdkAttempt.UNKNOWN,
               LogCommand.ENTRY_ITEM_BYTES_MAX,
-              body);
+              body,
+              ids);
       long startNanos = pacing.clock().nanoTime();
       var reply =
           leaders.call(
@@ -142,7 +152,8 @@ final class PutSender {
           charge.addUsed(results.written(units, indexes));
           return items;
         }
-        case StorageReply.Written(Outcome.Rejected rejected) when isItemError(rejected) -> {
+        case StorageReply.Written(Outcome.Rejected rejected)
+            when ReceiptFeature.failsRecord(rejected) -> {
           return 0;
         }
         default -> retries.pause(partition, failure(reply));
@@ -193,7 +204,7 @@ final class PutSender {
       if (put.notAfterMillis == 0) {
         put.notAfterMillis = notAfterMillis;
       }
-      var command = put.encode(table);
+      var command = put.encode(table, recordIds(List.of(put)));
       if (command == null) {
         results.invalid(
             put.index,
@@ -232,7 +243,8 @@ final class PutSender {
         }
         put.oldImageBytes = failed.size();
       }
-      case StorageReply.Written(Outcome.Rejected rejected) when isItemError(rejected) -> {
+      case StorageReply.Written(Outcome.Rejected rejected)
+          when ReceiptFeature.failsRecord(rejected) -> {
         results.invalid(put.index, rejected.message(), put.item);
         return 0;
       }
@@ -246,9 +258,11 @@ final class PutSender {
     return 0;
   }
 
-  private static boolean isItemError(Outcome.Rejected rejected) {
-    return rejected.error() == ErrorCode.VALIDATION
-        || rejected.error() == ErrorCode.ITEM_COLLECTION_SIZE_LIMIT_EXCEEDED;
+  private @Nullable RecordIds recordIds(List<PendingPut> puts) {
+    return jobNumber == 0
+        ? null
+        : new RecordIds(
+            jobNumber, puts.stream().map(put -> put.number).toList(), results.reportsOldImages());
   }
 
   /**

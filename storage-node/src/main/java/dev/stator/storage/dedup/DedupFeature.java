@@ -114,7 +114,7 @@ public final class DedupFeature implements PartitionFeature {
     return new MergeHooks.WithPages() {
       @Override
       public void export(PartitionStore store, MergeFactsBuilder facts) {
-        facts.pagedRecords(OutcomePages.count(store));
+        facts.addPagedRecords(countRecords(store));
       }
 
       @Override
@@ -126,6 +126,16 @@ public final class DedupFeature implements PartitionFeature {
       @Override
       public Bytes exportPage(PartitionStore store, long skipped) {
         return OutcomePages.read(store, skipped);
+      }
+
+      @Override
+      public long countRecords(PartitionStore store) {
+        return OutcomePages.count(store);
+      }
+
+      @Override
+      public boolean owns(Bytes page) {
+        return !LogCommand.MergeOutcomes.holdsReceipts(page);
       }
 
       @Override

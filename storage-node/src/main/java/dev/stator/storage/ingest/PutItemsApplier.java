@@ -5,7 +5,6 @@ import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
 import dev.stator.model.write.SdkAttempt;
-import dev.stator.proto.log.LoadRows.Row;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.PutItems;
 import dev.stator.storage.partition.ApplyContext;
@@ -50,7 +49,7 @@ final class PutItemsApplier {
     int units = 0;
     IndexEffects indexes = null;
     for (var row : puts.rows()) {
-      var outcome = commands.apply(singleWrite(command, puts, row), entry);
+      var outcome = commands.apply(singleWrite(command, puts, items), entry);
       if (!(outcome instanceof Outcome.Applied applied)) {
         if (items == 0) {
           return outcome;
@@ -72,13 +71,15 @@ final class PutItemsApplier {
     return new Outcome.ItemsPut(items, units, indexes);
   }
 
-  private static LogCommand singleWrite(LogCommand command, PutItems puts, Row row) {
+  private static LogCommand singleWrite(LogCommand command, PutItems puts, int position) {
+    var ids = command.recordIds();
     return new LogCommand(
         Bytes.EMPTY,
         command.notAfterMillis(),
         0,
         SdkAttempt.UNKNOWN,
         command.entryItemBytesMax(),
-        new LogCommand.WriteItem(puts.write(row)));
+        new LogCommand.WriteItem(puts.write(puts.rows().get(position))),
+        ids == null ? null : ids.at(position));
   }
 }

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>MergeRows commands copy the parts from B. Parts that have changed meanwhile are copied
  *       again, for a bounded number of passes.
  *   <li>B logs Freeze, and stops serving.
- *   <li>The parts that still differ are copied, and then B's deduplication records (MergeOutcomes).
+ *   <li>The parts that still differ are copied, and then B's deduplication records and bulk put
+ *       receipts (MergeOutcomes).
  *   <li>MergeCommit extends A's range. Until then, MergeCancel can end the merge and delete the
  *       copy.
  *   <li>B logs Retire after a commit, or Unfreeze after a cancellation, and A logs MergeSettled.
@@ -196,12 +197,9 @@ final class MergeApplier {
     if (why != null || last == null) {
       return new Outcome.Stale(String.valueOf(why));
     }
-    long records = 0;
-    for (var hooks : core.features().mergeHooks(MergeHooks.WithPages.class)) {
-      hooks.importPage(command.outcomes(), entry);
-      records += hooks.recordsIn(command.outcomes());
-    }
-    save(last.copied(records), entry);
+    var hooks = core.features().ownerOf(command.outcomes());
+    hooks.importPage(command.outcomes(), entry);
+    save(last.copied(hooks.recordsIn(command.outcomes())), entry);
     return new Outcome.Done();
   }
 

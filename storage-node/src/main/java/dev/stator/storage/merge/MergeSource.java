@@ -135,7 +135,17 @@ public final class MergeSource {
    * Returns the paged records after the first {@code skipped}. See {@link MergeHooks.WithPages}.
    */
   public Bytes page(long skipped) {
-    return pages(state.features()).exportPage(state.store(), skipped);
+    var store = state.store();
+    var features = state.features().mergeHooks(MergeHooks.WithPages.class);
+    var first = features.getFirst().exportPage(store, skipped);
+    var page = first;
+    long remaining = skipped;
+    for (int i = 1; i < features.size() && isEmpty(page); i++) {
+      remaining -= features.get(i - 1).countRecords(store);
+      page = features.get(i).exportPage(store, remaining);
+    }
+    // Earlier releases can read only the first feature's empty page.
+    return isEmpty(page) ? first : page;
   }
 
   /** Whether a page of this partition has no records. */
@@ -145,11 +155,7 @@ public final class MergeSource {
 
   /** Whether a result of {@link #page} has no records. */
   public static boolean isEmpty(Bytes page, FeatureSet features) {
-    return pages(features).recordsIn(page) == 0;
-  }
-
-  private static MergeHooks.WithPages pages(FeatureSet features) {
-    return features.mergeHooks(MergeHooks.WithPages.class).getFirst();
+    return features.ownerOf(page).recordsIn(page) == 0;
   }
 
   public CopiedFacts facts() {

@@ -168,7 +168,7 @@ final class EntryApplier {
       var command = entryCommands.get(i);
       entry.beginCommand(command, declaredRows[i]);
       outcomes.add(
-          command.body().minSemanticsVersion() > entry.semanticsVersion()
+          command.minSemanticsVersion() > entry.semanticsVersion()
               ? Refusals.NEEDS_UPGRADE
               : commands.apply(command, entry));
       entry.endCommand();

@@ -1,5 +1,6 @@
 package dev.stator.storage.partition;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.proto.log.LogCommand.CopiedFacts;
 import dev.stator.storage.row.CoreFamilies;
@@ -37,9 +38,6 @@ public final class FeatureSet {
       declared.addAll(feature.rowFamilies());
     }
     this.families = new RowFamilies(declared);
-    if (mergeHooks(MergeHooks.WithPages.class).size() > 1) {
-      throw new IllegalArgumentException("The merge commands carry the pages of only one feature");
-    }
   }
 
   private static void requireHooks(PartitionFeature feature, RowFamily family) {
@@ -75,6 +73,14 @@ public final class FeatureSet {
         .filter(kind::isInstance)
         .map(kind::cast)
         .toList();
+  }
+
+  /** Returns the hooks of the feature that has exported a page. */
+  public MergeHooks.WithPages ownerOf(Bytes page) {
+    return mergeHooks(MergeHooks.WithPages.class).stream()
+        .filter(hooks -> hooks.owns(page))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Whether a family that must be empty for a merge has rows. */

@@ -31,9 +31,9 @@ public final class MergeFactsBuilder {
     return position;
   }
 
-  /** Sets how many records {@link MergeHooks.WithPages} exports. */
-  public void pagedRecords(long count) {
-    pagedRecords = count;
+  /** Adds to the number of records that {@link MergeHooks.WithPages} exports. */
+  public void addPagedRecords(long count) {
+    pagedRecords += count;
   }
 
   /** Adds to the bytes that a merge copies besides the items. */

@@ -65,11 +65,18 @@ public interface MergeHooks {
 
   /**
    * The hooks of a feature whose state is too large for one command. It is copied in pages while
-   * the right partition is frozen.
+   * the right partition is frozen. The records of such features follow each other in the order of
+   * the features.
    */
   interface WithPages extends MergeHooks {
     /** Returns the records after the first {@code skipped}. It runs on any thread. */
     Bytes exportPage(PartitionStore store, long skipped);
+
+    /** Returns how many records the pages have in all. It runs on any thread. */
+    long countRecords(PartitionStore store);
+
+    /** Whether a page has this feature's format. */
+    boolean owns(Bytes page);
 
     int recordsIn(Bytes page);
 

@@ -37,6 +37,7 @@ import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.GlobalSongs;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.ingest.LeaderCaller;
+import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.store.resources.StoreSizes;
 import dev.stator.storage.table.TableRows;
@@ -47,6 +48,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,6 +62,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -102,6 +105,7 @@ class BulkPutTaskHandlerTest {
   private Tier tier = Tier.ACCELERATED;
   private long unitsPerSecond;
   private long attempts;
+  private long jobNumber = 1;
 
   /** Answers one command at a time. */
   private Function<Bytes, StorageReply> partition = this::apply;
@@ -111,7 +115,7 @@ class BulkPutTaskHandlerTest {
     resources = StoreResources.open(new StoreSizes(32 << 20, 16 << 20));
     replica = TestReplica.make(root.resolve("replica"), resources);
     replica.nowMillis = System.currentTimeMillis();
-    replica.apply(command(new LogCommand.RaiseSemanticsVersion(3)), Commands.setTable());
+    replica.apply(command(new LogCommand.RaiseSemanticsVersion(4)), Commands.setTable());
     stores = new ObjectStores(ObjectStoreConfig.directory(root.resolve("store")));
     contact.accepted(0);
   }
@@ -151,7 +155,7 @@ class BulkPutTaskHandlerTest {
             new LoadTarget("a", "r", table.name(), "u"),
             new ImportSource("bulk", "", "in", "DYNAMODB_JSON", "NONE", ',', List.of()),
             new ExportSpec.Destination("bulk", "", "out", "", ""),
-            Set.of(BulkPutSpec.OutputType.ERROR),
+            Set.of(BulkPutSpec.OutputType.values()),
             unitsPerSecond,
             tier);
     var leaders =
@@ -162,9 +166,15 @@ class BulkPutTaskHandlerTest {
                 return partition.apply(((StorageCall.Write) call).command());
               }
             });
-    return new BulkPutTaskHandler(() -> leaders, () -> MAP, contact, clock)
+    return new BulkPutTaskHandler(
+            () -> leaders,
+            () -> MAP,
+            contact,
+            clock,
+            () -> (_, _) -> Commands.putIfAbsent("any", 1).condition())
         .run(
-            new BulkPutTask("job", spec, List.of(input), from, ++attempts, unitsPerSecond),
+            new BulkPutTask(
+                "job", spec, List.of(input), from, ++attempts, unitsPerSecond, jobNumber, 0),
             new TaskContext(stores, null, root.resolve("scratch")),
             leaders,
             table);
@@ -244,10 +254,77 @@ class BulkPutTaskHandlerTest {
         runToEnd(Checkpoint.START).counts().units());
   }
 
-  /** One record is a command of its own. */
+  private static String recordIfAbsent(int n) {
+    return record(n).replaceFirst("}$", ",'ConditionExpression':'attribute_not_exists(id)'}");
+  }
+
+  @Test
+  void aRepeatedTaskChangesNoItemAndHasTheSameCountsAndReports() throws Exception {
+    replica.apply(
+        command(Commands.put("k3", 7)), command(Commands.putRandom("k4", 9_000, new Random(1))));
+    writeInput(300, n -> n == 9 ? "{'Item':{}}" : n % 2 == 0 ? record(n) : recordIfAbsent(n));
+    var counts = runToEnd(Checkpoint.START).counts();
+    String reports = reports();
+    stores.bucket("bulk").deleteAll("out/");
+    replica.apply(
+        command(Commands.put("k0", 2)),
+        command(Commands.delete("k1")),
+        command(Commands.delete("k2")),
+        command(Commands.delete("k3")));
+    replica.crash();
+    tier = Tier.STANDARD; // which forms other batches
+
+    var repeated = runToEnd(Checkpoint.START).counts();
+
+    assertEquals(Commands.item("k0", 2), replica.item("k0"));
+    assertEquals(296, stored());
+    assertEquals(counts, repeated);
+    assertEquals(reports, reports());
+    assertTrue(
+        reports
+            .replace('"', '\'')
+            .contains("'newImage':" + record(3) + ",'oldImage':" + record(3).replace('1', '7')),
+        reports);
+  }
+
+  @Test
+  void aTaskThatFailsWithinABufferLeavesNoRecordToBeReportedAgain() throws Exception {
+    unitsPerSecond = 1024;
+    writeInput(1_500, n -> n == 1_100 ? "{'Item':{}}" : n == 1_499 ? "{'Other':1}" : record(n));
+    partition =
+        command ->
+            stored() == 1024 ? new StorageReply.Written(Refusals.NO_SUCH_TABLE) : apply(command);
+    var checkpoint = runTask(Checkpoint.START);
+    assertEquals(1024, checkpoint.position(0).records());
+    partition = this::apply;
+
+    var last = runToEnd(checkpoint);
+
+    assertEquals(2, last.counts().failed());
+    assertEquals(2, reports().lines().count());
+    assertEquals(List.of(), last.reportedAhead());
+    assertTrue(reports().contains(". Remainder of the file will not be processed.\"]"), reports());
+  }
+
+  @Test
+  void aTaskWhoseLeaseHasEndedAddsNoReport() throws Exception {
+    writeInput(20, n -> n == 5 ? "{'Item':{}}" : record(n));
+    partition =
+        command -> {
+          contactNanos.set(6 * SECOND);
+          return apply(command);
+        };
+
+    assertThrows(IOException.class, () -> runTask(Checkpoint.START));
+
+    assertEquals("", reports());
+  }
+
+  /** One record is a command of its own. Job number 0 stands for an unfinalized upgrade. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 20})
-  void aRetryAfterALostReplyKeepsANewerWrite(int records) throws Exception {
+  @CsvSource({"1, 0", "20, 0", "1, 1", "20, 1"})
+  void aRetryAfterALostReplyKeepsANewerWrite(int records, long job) throws Exception {
+    jobNumber = job;
     writeInput(records, BulkPutTaskHandlerTest::record);
     var calls = new AtomicLong();
     partition =

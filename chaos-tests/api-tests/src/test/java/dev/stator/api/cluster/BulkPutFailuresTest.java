@@ -11,6 +11,7 @@ import dev.stator.api.harness.StoreDirectory;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.model.bulkput.BulkPutCounts;
+import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.runtime.pki.SecurityChoice;
 import dev.stator.testing.Soak;
@@ -20,12 +21,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Bulk puts on a secure cluster whose processes are killed and whose partitions are split. */
+/**
+ * Bulk puts on a secure cluster whose processes are killed and whose partitions are split and
+ * merged.
+ */
 @Soak
 class BulkPutFailuresTest {
   private static final int FILES = 2;
@@ -44,7 +46,12 @@ class BulkPutFailuresTest {
           "CreateTable",
           "{`TableName`:`Live`,`BillingMode`:`PAY_PER_REQUEST`,`KeySchema`:[{`AttributeName`:`k`,`KeyType`:`HASH`}],`AttributeDefinitions`:[{`AttributeName`:`k`,`AttributeType`:`S`}]}");
       client.awaitActive("Live");
+      var border = client.segmentStart("Live", 1, 8);
+      client.split(border);
       String arn = start(client, 4096);
+      client.await("the job is writing", () -> counts(client, arn).items() > 0);
+      var left = Objects.requireNonNull(client.admin().image().partitionBelow(border));
+      client.run(new JobSpec.Merge(left.partitionId(), client.partitionOf(border).partitionId()));
 
       client.await("most of a file is written", () -> counts(client, arn).items() > ITEMS / 3);
       client.split(client.segmentStart("Live", 1, 4));
@@ -71,16 +78,12 @@ class BulkPutFailuresTest {
           List.of("0 FULLY_PROCESSED [[0,60000]]", "1 FULLY_PROCESSED [[0,60000]]"),
           output.statuses());
       assertEquals(
-          Set.of("0#60000", "1#60000"),
-          output.errors().stream().map(BulkPutOutput::location).collect(Collectors.toSet()));
-      // A repeated record fails its condition, so the report shows how much was done twice.
-      int repeated = output.conditionFailures().size();
-      System.out.println(
-          repeated + " records were repeated; " + checkpointed + " had a checkpoint");
+          List.of("0#60000", "1#60000"),
+          output.errors().stream().map(BulkPutOutput::location).sorted().toList());
+      // A record that is applied twice would fail its own condition.
+      assertEquals(0, output.conditionFailures().size());
+      assertEquals(ITEMS, counts(client, arn).units().get(BulkPutCounts.TABLE));
       assertTrue(checkpointed > 0);
-      assertTrue(
-          output.conditionFailures().stream()
-              .noneMatch(line -> BulkPutOutput.location(line).equals("0#0")));
       client.assertReplicasEqual();
       assertTrue(client.command(0, "backup", "jobs").contains("BULK_PUT"));
 

@@ -111,9 +111,9 @@ class BulkPutTest {
             .map(line ->
                 BulkPutOutput.location(line)
                     + " "
-                    + line.at("/newImage/p/S").asText()
+                    + line.at("/newImage/Item/p/S").asText()
                     + " "
-                    + line.at("/oldImage/v/N").asText())
+                    + line.at("/oldImage/Item/v/N").asText())
             .sorted()
             .toList());
     // The table has one write unit, which would allow none of this.
@@ -163,7 +163,7 @@ class BulkPutTest {
         List.of("a PARTIALLY_PROCESSED [[0,0]]", "b FULLY_PROCESSED [[0,0]]"), output.statuses());
     assertEquals(
         List.of(
-            "a# The object was not read beyond line 2: The record has the unknown field \"Other\""),
+            "a# Line 2: The record has the unknown field \"Other\". Remainder of the file will not be processed."),
         output.errorTexts());
     assertEquals(List.of(1, 3), keys(table));
     Await.until(

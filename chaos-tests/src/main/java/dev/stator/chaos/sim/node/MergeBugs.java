@@ -59,6 +59,16 @@ final class MergeBugs {
     }
 
     @Override
+    public long countRecords(PartitionStore store) {
+      return real.countRecords(store);
+    }
+
+    @Override
+    public boolean owns(Bytes page) {
+      return real.owns(page);
+    }
+
+    @Override
     public int recordsIn(Bytes page) {
       return real.recordsIn(page);
     }

@@ -2,12 +2,14 @@ package dev.stator.control.data.bulkput;
 
 import dev.stator.archive.bulkput.BulkPutManifest;
 import dev.stator.archive.bulkput.BulkPutPlan;
+import dev.stator.archive.bulkput.ReportWriter;
 import dev.stator.archive.store.ListedObject;
 import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.datajob.DataJobHandler;
 import dev.stator.control.data.datajob.JobContext;
 import dev.stator.model.bulkput.BulkPutSpec;
+import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.datajob.DataJob;
 import java.io.IOException;
@@ -35,6 +37,11 @@ public final class BulkPutJob implements DataJobHandler {
   @Override
   public void run(JobContext context) throws IOException, InterruptedException {
     requireSameGeneration(context);
+    if (context.services().image().clusterVersion() < SettledRecords.SINCE_VERSION) {
+      LOG.warn(
+          "Bulk put {} can write records twice after a restart or failover. Run `stator upgrade finalize` to prevent that.",
+          context.job().id());
+    }
     var source = BulkPutSpec.of(context.job()).source();
     var stores = context.services().stores();
     var plan =
@@ -49,7 +56,7 @@ public final class BulkPutJob implements DataJobHandler {
     }
     progress.publish();
     try {
-      BulkPutManifest.write(stores, context.job(), plan, progress.checkpoints());
+      finishOutput(context, plan, progress);
     } catch (ObjectStoreException e) {
       throw new DataJobException(e.code(), "Manifest is not available. " + e.getMessage());
     }
@@ -66,12 +73,32 @@ public final class BulkPutJob implements DataJobHandler {
 
   /** Restored metadata can hold a job that ended long ago. Its items would replace newer ones. */
   private static void requireSameGeneration(JobContext context) {
-    long started = Long.parseLong(context.job().attribute(BulkPutSpec.GENERATION));
-    if (started != RestorePoint.of(context.services().image()).generation()) {
+    if (isRestored(context)) {
       throw new DataJobException(
           "MetadataRestored",
           "The cluster's metadata was restored from a backup. The manifest, if there is one, lists the processed records.");
     }
+  }
+
+  private static boolean isRestored(JobContext context) {
+    long started = Long.parseLong(context.job().attribute(BulkPutSpec.GENERATION));
+    return started != RestorePoint.of(context.services().image()).generation();
+  }
+
+  /** Deletes repeated reports, and then writes the manifest, for which readers wait. */
+  private static void finishOutput(JobContext context, BulkPutPlan plan, BulkPutProgress progress)
+      throws IOException {
+    var job = context.job();
+    var stores = context.services().stores();
+    try {
+      // The checkpoints of a restored job may have been deleted.
+      if (!isRestored(context)) {
+        ReportWriter.deleteAbandoned(stores, BulkPutSpec.of(job), job.id(), progress.attempts());
+      }
+    } catch (ObjectStoreException e) {
+      LOG.warn("The reports of bulk put {} may list records twice: {}", job.id(), e.getMessage());
+    }
+    BulkPutManifest.write(stores, job, plan, progress.checkpoints());
   }
 
   private static void runTasks(JobContext context, BulkPutTasks tasks, BulkPutProgress progress)
@@ -139,8 +166,7 @@ public final class BulkPutJob implements DataJobHandler {
       if (plan != null) {
         var progress = BulkPutProgress.load(context, plan);
         progress.publish();
-        BulkPutManifest.write(
-            context.services().stores(), context.job(), plan, progress.checkpoints());
+        finishOutput(context, plan, progress);
       }
     } catch (ObjectStoreException e) {
       LOG.warn(

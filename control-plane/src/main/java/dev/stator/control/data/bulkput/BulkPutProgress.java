@@ -4,14 +4,17 @@ import dev.stator.archive.bulkput.BulkPutPlan;
 import dev.stator.archive.bulkput.Checkpoint;
 import dev.stator.control.data.datajob.JobContext;
 import dev.stator.model.bulkput.BulkPutCounts;
+import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.datajob.JobProgress;
 import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The stored checkpoints of a bulk put's groups, and the progress of its tasks. Thread-safe. */
@@ -25,6 +28,9 @@ final class BulkPutProgress {
 
   /** By group, what a running task has processed since the checkpoint. */
   private final Map<Integer, BulkPutCounts> running = new HashMap<>();
+
+  /** The attempts of all stored checkpoints. */
+  private final Set<Long> attempts = new HashSet<>();
 
   private String waitingFor = "";
 
@@ -65,6 +71,7 @@ final class BulkPutProgress {
   private synchronized void set(int group, Checkpoint checkpoint) {
     checkpoints.set(group, checkpoint);
     stored[group]++;
+    attempts.add(checkpoint.attempt());
     running.remove(group);
     waitingFor = "";
   }
@@ -86,6 +93,10 @@ final class BulkPutProgress {
     return List.copyOf(checkpoints);
   }
 
+  synchronized Set<Long> attempts() {
+    return Set.copyOf(attempts);
+  }
+
   boolean isFinished(int group) {
     return checkpoint(group).endedObjects() == plan.groups().get(group).size();
   }
@@ -95,12 +106,16 @@ final class BulkPutProgress {
         .reduce(BulkPutCounts.NONE, BulkPutCounts::plus);
   }
 
-  /** Writes the counts to the job's record. */
+  /** Writes the counts and the settled records to the job's record. */
   void publish() throws IOException, InterruptedException {
     var counts = counts();
     context.progress(total(counts));
     var attributes = new HashMap<>(counts.attributes());
     attributes.put(BulkPutCounts.TOTAL_INPUT_BYTES, Long.toString(plan.bytes()));
+    long jobNumber = SettledRecords.of(context.job()).jobNumber();
+    if (jobNumber != 0) {
+      attributes.putAll(new SettledRecords(jobNumber, plan.coveredBy(checkpoints())).attributes());
+    }
     context
         .services()
         .updateJob(context.job().id(), job -> job.with(attributes).with(context.progress()));

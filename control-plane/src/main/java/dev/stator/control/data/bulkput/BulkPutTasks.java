@@ -7,7 +7,10 @@ import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.JobContext;
+import dev.stator.control.data.datajob.JobFailureLog;
 import dev.stator.model.bulkput.BulkPutSpec;
+import dev.stator.model.bulkput.RecordRanges;
+import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.runtime.concurrent.Parallel;
@@ -91,7 +94,7 @@ final class BulkPutTasks {
         var failure = TaskFailures.permanent(e);
         if (failure != null) {
           // Throwing would interrupt the other tasks, and lose their checkpoints.
-          LOG.error("Bulk put {} failed: {}", context.job().id(), failure.message());
+          JobFailureLog.write(context.job(), failure);
           services.updateJob(context.job().id(), job -> job.aborting(failure));
           return;
         }
@@ -113,6 +116,29 @@ final class BulkPutTasks {
     }
   }
 
+  /**
+   * Returns the job's number, or 0 while the cluster version allows no receipts. A job that is
+   * running during the finalization gets its number with its next task.
+   */
+  private long jobNumber() throws IOException, InterruptedException {
+    var image = services.image();
+    if (image.clusterVersion() < SettledRecords.SINCE_VERSION) {
+      return 0;
+    }
+    var first = new SettledRecords(image.version(), RecordRanges.NONE);
+    var numbered =
+        services.updateJob(
+            context.job().id(),
+            job ->
+                job.ended() || SettledRecords.of(job).jobNumber() != 0
+                    ? job
+                    : job.with(first.attributes()));
+    if (numbered == null || numbered.ended()) {
+      throw new IOException("The bulk put has ended");
+    }
+    return SettledRecords.of(numbered).jobNumber();
+  }
+
   /** The number of concurrent tasks never rises, so their shares stay within the rate limit. */
   private Checkpoint runTask(int group) throws IOException, InterruptedException {
     var job = context.job();
@@ -122,7 +148,14 @@ final class BulkPutTasks {
     long share = spec.unitsPerSecondMax() / Math.min(workers, unfinished.get());
     var task =
         new BulkPutTask(
-            job.id(), spec, plan.groups().get(group), progress.checkpoint(group), attempt, share);
+            job.id(),
+            spec,
+            plan.groups().get(group),
+            progress.checkpoint(group),
+            attempt,
+            share,
+            jobNumber(),
+            plan.firstObject(group));
     return services
         .tasks()
         .runAnywhere(

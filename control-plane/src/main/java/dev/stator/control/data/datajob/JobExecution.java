@@ -60,7 +60,7 @@ final class JobExecution {
     }
   }
 
-  private static String subject(DataJob job) {
+  static String subject(DataJob job) {
     return job.tableName().isEmpty() ? "the cluster" : "table " + job.tableName();
   }
 
@@ -102,7 +102,7 @@ final class JobExecution {
       return false;
     }
     var reason = failure;
-    LOG.error("{} job {} of {} failed: {}", job.kind(), id, subject(job), reason.message());
+    JobFailureLog.write(job, reason);
     services.updateJob(id, each -> each.aborting(reason));
     return true;
   }

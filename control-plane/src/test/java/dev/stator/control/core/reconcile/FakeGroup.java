@@ -96,7 +96,8 @@ public final class FakeGroup {
       case FeedCommand.CloseTime close -> clock = Math.max(clock, close.clockMin());
       case FeedCommand _ -> {}
       case ReplicaCommand _ -> broken.add("the control plane replicated changes");
-      case LoadRows _, PutItems _ -> broken.add("the control plane loaded rows");
+      case LoadRows _, PutItems _, LogCommand.TrimReceipts _ ->
+          broken.add("the control plane loaded rows");
       case LogCommand.WriteItem write -> broken.add("the control plane wrote an item");
       case LogCommand.PrepareSplit _, LogCommand.Split _, LogCommand.SplitDone _ ->
           broken.add("the control plane split a partition by itself");

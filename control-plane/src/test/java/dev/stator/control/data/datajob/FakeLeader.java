@@ -7,6 +7,7 @@ import dev.stator.control.core.clock.ClusterClock;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.metadata.apply.PropertyRules;
+import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.model.cluster.ClusterImage;
@@ -31,7 +32,7 @@ public final class FakeLeader implements ReconcileContext {
         () -> null,
         this,
         null,
-        null,
+        new NodeTasks(() -> image, new NodeReports(() -> 0, () -> 0), null, null),
         new ObjectStores(ObjectStoreConfig.directory(store)),
         new ArchiveKeys(Security.NONE, () -> image),
         new ClusterClock(
@@ -48,6 +49,11 @@ public final class FakeLeader implements ReconcileContext {
   synchronized DataJob put(DataJob job) {
     propose(new MetadataCommand.ChangeProperties(List.of(job.replacing(image))));
     return job;
+  }
+
+  /** Replaces everything in the map except its properties. */
+  synchronized void setMap(ClusterImage map) {
+    image = map.withProperties(image.propertySet());
   }
 
   DataJob current(DataJob job) {

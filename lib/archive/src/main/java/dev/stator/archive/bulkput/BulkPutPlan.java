@@ -7,6 +7,7 @@ import dev.stator.archive.tableimport.ExportCheck;
 import dev.stator.archive.tableimport.ImportObjects;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.model.bulkput.BulkPutSpec;
+import dev.stator.model.bulkput.RecordRanges;
 import dev.stator.model.tableimport.ImportSource;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -52,6 +53,31 @@ public record BulkPutPlan(List<List<ListedObject>> groups) {
           "There is no object under %s. Check S3KeyPrefix.".formatted(url));
     }
     return new BulkPutPlan(ImportObjects.group(objects, object -> object));
+  }
+
+  /** Returns the position of a group's first object among all objects. */
+  public int firstObject(int group) {
+    return groups.subList(0, group).stream().mapToInt(List::size).sum();
+  }
+
+  /**
+   * Returns the records that checkpoints cover. Groups start in order, so there is about one range
+   * for each group in progress.
+   *
+   * @param checkpoints the last checkpoint of each group
+   */
+  public RecordRanges coveredBy(List<Checkpoint> checkpoints) {
+    var ranges = new ArrayList<RecordRanges.Range>();
+    int first = 0;
+    for (int group = 0; group < groups.size(); group++) {
+      int ended = checkpoints.get(group).endedObjects();
+      long records = checkpoints.get(group).position(ended).records();
+      ranges.add(
+          new RecordRanges.Range(
+              RecordRanges.number(first, 0), RecordRanges.number(first + ended, records)));
+      first += groups.get(group).size();
+    }
+    return new RecordRanges(ranges);
   }
 
   public long bytes() {

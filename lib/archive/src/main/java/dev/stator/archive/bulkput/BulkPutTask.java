@@ -11,6 +11,8 @@ import java.util.List;
  * @param attempt names the report files. No other task of the job has the same number, so a late
  *     task cannot replace the reports of another
  * @param unitsPerSecond this task's share of the job's rate limit, or 0 for none
+ * @param jobNumber identifies the job in receipts; 0 while the cluster version allows none
+ * @param firstObject the position of the group's first object among all objects of the job
  */
 public record BulkPutTask(
     String jobId,
@@ -18,7 +20,9 @@ public record BulkPutTask(
     List<ListedObject> objects,
     Checkpoint from,
     long attempt,
-    long unitsPerSecond) {
+    long unitsPerSecond,
+    long jobNumber,
+    int firstObject) {
   public static final TaskType<BulkPutTask, Checkpoint> TYPE =
       new TaskType<>("bulk-put", TaskType.Lane.BULK, BulkPutTask.class, Checkpoint.class);
 }

@@ -9,9 +9,19 @@ import java.util.List;
  * reported.
  *
  * @param objects the objects that were started, in the order of the group
+ * @param reportedAhead the indexes of the next object's records that are in a report although the
+ *     checkpoint does not cover them. The next task does not report them again
+ * @param attempt that of the task which returned the checkpoint; 0 in those of earlier releases
  */
-public record Checkpoint(List<Position> objects, BulkPutCounts counts) {
-  public static final Checkpoint START = new Checkpoint(List.of(), BulkPutCounts.NONE);
+public record Checkpoint(
+    List<Position> objects, BulkPutCounts counts, List<Long> reportedAhead, long attempt) {
+  public static final Checkpoint START =
+      new Checkpoint(List.of(), BulkPutCounts.NONE, List.of(), 0);
+
+  public Checkpoint {
+    // The JSON of earlier releases lacks the list.
+    reportedAhead = reportedAhead == null ? List.of() : List.copyOf(reportedAhead);
+  }
 
   /** Whether and how the reading of an object has ended. */
   public enum State {
@@ -42,6 +52,11 @@ public record Checkpoint(List<Position> objects, BulkPutCounts counts) {
   public Checkpoint advance(Position position, BulkPutCounts added) {
     var positions = new ArrayList<>(objects.subList(0, endedObjects()));
     positions.add(position);
-    return new Checkpoint(positions, counts.plus(added));
+    return new Checkpoint(positions, counts.plus(added), reportedAhead, attempt);
+  }
+
+  /** Returns the checkpoint with what a task has reported. */
+  public Checkpoint withReports(List<Long> ahead, long taskAttempt) {
+    return new Checkpoint(objects, counts, ahead, taskAttempt);
   }
 }

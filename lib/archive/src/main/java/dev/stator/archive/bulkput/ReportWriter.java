@@ -10,6 +10,8 @@ import dev.stator.archive.text.json.JsonItemWriter;
 import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.BulkPutSpec;
 import java.io.IOException;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,32 @@ public final class ReportWriter implements AutoCloseable {
     this.stores = stores;
     this.task = task;
     this.type = type;
+  }
+
+  /**
+   * Deletes the reports of a job's tasks whose checkpoints were not stored. Other tasks have
+   * repeated their work.
+   *
+   * @param kept the attempts of the stored checkpoints. Nothing is deleted if one is unknown
+   */
+  public static void deleteAbandoned(
+      ObjectStores stores, BulkPutSpec spec, String jobId, Set<Long> kept) throws IOException {
+    if (kept.contains(0L)) {
+      return;
+    }
+    String prefix = spec.reportPrefix(jobId);
+    var reportName =
+        Pattern.compile(
+            Pattern.quote(prefix) + "(\\d{1,18})/output/[a-z-]+/output-\\d+\\.json\\.gz");
+    var bucket = stores.bucket(spec.output().bucket(), spec.output().owner());
+    bucket.forEach(
+        prefix,
+        object -> {
+          var name = reportName.matcher(object.name());
+          if (name.matches() && !kept.contains(Long.parseLong(name.group(1)))) {
+            bucket.delete(object.name());
+          }
+        });
   }
 
   public boolean isRequested() {
@@ -97,9 +125,15 @@ public final class ReportWriter implements AutoCloseable {
   private static void writeImage(JsonGenerator json, String name, @Nullable Bytes item)
       throws IOException {
     if (item != null) {
-      json.writeFieldName(name);
+      json.writeObjectFieldStart(name);
+      json.writeFieldName("Item");
       new JsonItemWriter(json, true).item(item);
+      json.writeEndObject();
     }
+  }
+
+  public boolean hasUncommittedLines() {
+    return open != null;
   }
 
   /** Makes all lines durable. */

@@ -107,11 +107,16 @@ public record BulkPutSpec(
   public String reportName(String jobId, long attempt, OutputType type, int file) {
     return String.format(
         Locale.ROOT,
-        "%s-%d/output/%s/output-%05d.json.gz",
-        outputStart(jobId),
+        "%s%d/output/%s/output-%05d.json.gz",
+        reportPrefix(jobId),
         attempt,
         type == OutputType.ERROR ? "errors" : "condition-check-failures",
         file);
+  }
+
+  /** Returns the start of the names of all reports, which the attempt follows. */
+  public String reportPrefix(String jobId) {
+    return outputStart(jobId) + "-";
   }
 
   private String outputStart(String jobId) {

@@ -2,6 +2,7 @@ package dev.stator.router.request.json;
 
 import dev.stator.router.request.validation.Members;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the members of a request as JSON again, in the order of the API model. */
@@ -13,6 +14,17 @@ public final class MembersJson {
     var out = new JsonOutput();
     write(members, out);
     return out.toString();
+  }
+
+  /** Like {@link #of(Members)}, with values by name for absent members of the structure. */
+  public static String of(Members members, Map<String, String> defaults) {
+    var completed = members.as(members.shape());
+    for (var member : members.shape().members()) {
+      if (completed.get(member) == null) {
+        completed.set(member, defaults.get(member.name()));
+      }
+    }
+    return of(completed);
   }
 
   private static void write(@Nullable Object value, JsonOutput out) {

@@ -81,11 +81,12 @@ record BulkPutRequest(
             Objects.requireNonNullElse(members.text("PerformanceTier"), "STANDARD")));
   }
 
-  /** Returns the job attributes that a description repeats. */
-  Map<String, String> echoed() {
+  /** Returns the job attributes that a description repeats, with their defaults. */
+  Map<String, String> echoed(String account) {
+    var defaults = Map.of("S3BucketOwner", account, "InputCompressionType", source.compression());
     var attributes = new HashMap<String, String>();
     for (String name : List.of(BulkOperations.INPUT, BulkOperations.OUTPUT)) {
-      attributes.put(name, MembersJson.of(Objects.requireNonNull(members.members(name))));
+      attributes.put(name, MembersJson.of(Objects.requireNonNull(members.members(name)), defaults));
     }
     String token = token();
     if (token != null) {

@@ -142,7 +142,7 @@ public final class StartBulkPutItems implements OperationHandler {
   private static DataJob newJob(Call call, BulkPutRequest request, TableRecord table) {
     var spec = request.spec(LoadTarget.of(table));
     var attributes = new HashMap<>(spec.attributes());
-    attributes.putAll(request.echoed());
+    attributes.putAll(request.echoed(call.principal().account()));
     var identity = call.principal().identity();
     if (identity != null) {
       attributes.put(

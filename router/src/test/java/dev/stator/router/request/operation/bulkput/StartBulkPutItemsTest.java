@@ -105,6 +105,17 @@ class StartBulkPutItemsTest {
     assertEquals("4", onlyJob().attribute(BulkPutSpec.GENERATION));
   }
 
+  @Test
+  void theDescriptionHasTheDefaultsOfOmittedMembers() {
+    assertTrue(commit(changesOfStart()));
+    String owner = "\"S3BucketOwner\":\"000000000000\"";
+
+    assertContains(
+        onlyJob().attribute(BulkOperations.INPUT), owner, "\"InputCompressionType\":\"NONE\"");
+    assertContains(onlyJob().attribute(BulkOperations.OUTPUT), owner);
+    assertTrue(BulkPutSpec.of(onlyJob()).source().owner().isEmpty(), "the owner is not checked");
+  }
+
   private String start() {
     router.properties = router.properties.with(ObjectStoreProperty.KEY, ObjectStoreProperty.VALUE);
     return router.call(
