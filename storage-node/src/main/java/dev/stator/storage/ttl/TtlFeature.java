@@ -27,7 +27,6 @@ public final class TtlFeature implements PartitionFeature {
 
   private final LongAdder deleted = new LongAdder();
   private volatile NextExpiry nextExpiry = new NextExpiry();
-  private volatile long lagSeconds;
   private TtlIndex index;
 
   @Override
@@ -101,18 +100,6 @@ public final class TtlFeature implements PartitionFeature {
    */
   long deletedItems() {
     return deleted.sum();
-  }
-
-  /**
-   * Returns how long the oldest item of the last scan had been due, or 0 if none was. Callable from
-   * any thread.
-   */
-  public long lagSeconds() {
-    return lagSeconds;
-  }
-
-  void lagSeconds(long seconds) {
-    lagSeconds = seconds;
   }
 
   NextExpiry nextExpiry() {

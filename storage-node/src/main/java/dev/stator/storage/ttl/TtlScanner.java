@@ -1,5 +1,6 @@
 package dev.stator.storage.ttl;
 
+import java.time.Duration;
 import dev.stator.model.write.Expiry;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.partition.PartitionStateMachine;
@@ -36,7 +37,6 @@ public final class TtlScanner {
     var nextExpiry = feature.nextExpiry();
     var store = state.store();
     if (last == null && !nextExpiry.beginScan(clockMillis, state.applied().index())) {
-      feature.lagSeconds(0);
       return null;
     }
     var items = new ArrayList<LogCommand.Expiring>();
@@ -53,8 +53,12 @@ public final class TtlScanner {
         nextExpiry.foundNothingDue(clockMillis, cursor.earliestLaterSeconds());
       }
     }
-    feature.lagSeconds(last == null ? 0 : Math.max(0, clockMillis / 1_000 - oldestSeconds));
     return items.isEmpty() ? null : new LogCommand.Expire(items);
+  }
+
+  /** Returns how long the oldest item found so far had been due, or zero if there is none. */
+  Duration lag() {
+    return Duration.ofSeconds(last == null ? 0 : Math.max(0, clockMillis / 1_000 - oldestSeconds));
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.stator.storage.ttl;
 
+import java.util.Map;
+import dev.stator.runtime.observe.MeasuredLag;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
@@ -40,6 +42,7 @@ public final class TtlSweeper implements FeatureService {
 
   private final NodeContext node;
   private final Set<OpenReplica> running = ConcurrentHashMap.newKeySet();
+  private final Map<OpenReplica, MeasuredLag> lags = new ConcurrentHashMap<>();
   private final BackgroundLoop loop = new BackgroundLoop("ttl-sweeper", this::sweepAll);
   private volatile boolean closed;
 
@@ -61,11 +64,23 @@ public final class TtlSweeper implements FeatureService {
     metrics.gauge(
         "stator_partition_expiry_lag_seconds",
         "Time since the oldest undeleted item expired; 0 on followers",
-        replica -> TtlFeature.of(replica.state()).lagSeconds());
+        this::lagSeconds);
+  }
+
+  private double lagSeconds(OpenReplica replica) {
+    var lag = lags.get(replica);
+    return lag == null ? 0 : (double) lag.current().toSeconds();
+  }
+
+  private MeasuredLag measured(Duration lag) {
+    return new MeasuredLag(lag, node.expiryInterval(), System::nanoTime);
   }
 
   private Duration sweepAll() {
-    for (var replica : node.replicas().all()) {
+    var replicas = node.replicas().all();
+    lags.keySet().retainAll(Set.copyOf(replicas));
+    for (var replica : replicas) {
+      lags.computeIfAbsent(replica, _ -> measured(Duration.ZERO));
       if (running.add(replica)) {
         Thread.ofVirtual().name("ttl-sweep").start(() -> sweep(replica));
       }
@@ -80,12 +95,13 @@ public final class TtlSweeper implements FeatureService {
         var backfill = sweep.backfillStep();
         boolean backfilled = backfill != null && step(replica, backfill);
         var due = sweep.due();
+        lags.put(replica, measured(sweep.lag()));
         boolean removed = due != null && step(replica, due);
         if (!backfilled && !removed) {
           return;
         }
       }
-      TtlFeature.of(replica.state()).lagSeconds(0);
+      lags.remove(replica);
     } catch (StoreClosedException | ReplicaEmptyException e) {
       // The replica is being opened or closed.
     } catch (InterruptedException e) {

@@ -1,5 +1,15 @@
 package dev.stator.storage.node;
 
+import java.util.function.LongSupplier;
+import dev.stator.storage.replica.ReplicaMetrics;
+import dev.stator.testing.Await;
+import dev.stator.storage.ttl.TtlSweeper;
+import dev.stator.storage.feature.NodeContext;
+import dev.stator.storage.serving.WriteRefusal;
+import dev.stator.runtime.clock.RetentionClock;
+import dev.stator.storage.health.ClockGuard;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.Bytes;
@@ -17,6 +27,38 @@ import org.junit.jupiter.api.Test;
 class ExpiryTest extends StorageNodesFixture {
   private static final int ITEMS = 120;
   private static final long CHILD = 2;
+  private static final String LAG = "stator_partition_expiry_lag_seconds";
+
+  @Test
+  void theLagGrowsWhileSweepsFail() {
+    createPartition();
+    String id = leader();
+    var replicas = ((StorageNodeProcess) nodes.get(id)).serving().replicas();
+    var failing = new AtomicBoolean(true);
+    LongSupplier wallClock = () -> {
+      if (failing.get()) {
+        throw new IllegalStateException("injected defect");
+      }
+      return System.currentTimeMillis();
+    };
+    var clock = new ClockGuard(wallClock, System::nanoTime, RetentionClock.inMemory(System::nanoTime));
+    var interval = Duration.ofMillis(200);
+    var node = new NodeContext(id, replicas, null, null, null, null, clock, null, null, null, interval, null, null);
+    try (var sweeper = new TtlSweeper(node)) {
+      sweeper.start();
+      Await.until("the lag grows", () -> lagSeconds(sweeper, node) > 0);
+      failing.set(false);
+      Await.until("the lag is reset", () -> lagSeconds(sweeper, node) == 0);
+    }
+    String[] labels = {"node", "partition"};
+    Await.until("the node's own sweeper has no lag", () -> metrics.get(id).getSampleValue(LAG, labels, new String[] {id, "1"}) == 0);
+  }
+
+  private static double lagSeconds(TtlSweeper sweeper, NodeContext node) {
+    var scrape = new ReplicaMetrics(node.nodeId(), node.replicas());
+    sweeper.collectMetrics(scrape);
+    return scrape.samples().stream().filter(family -> family.name.equals(LAG)).findAny().orElseThrow().samples.getFirst().value;
+  }
 
   @Test
   void itemsGoThoughTheLeaderDoesAndThePartitionSplits() throws Exception {

@@ -1,5 +1,6 @@
 package dev.stator.replication.replica;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -154,6 +155,7 @@ public final class Replica<R> {
     try {
       entry = batch.commands().isEmpty() ? entry : state.encodeEntry(entry);
     } catch (RuntimeException refusal) {
+      UnexpectedExceptions.check("encode-entry", refusal);
       context.executor().execute(receipt::refused);
       return;
     }

@@ -1,5 +1,7 @@
 package dev.stator.router.delivery.feed;
 
+import java.util.function.LongSupplier;
+import dev.stator.runtime.observe.MeasuredLag;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.text.Figures;
 import java.time.Duration;
@@ -10,7 +12,15 @@ public final class BacklogAge {
   private static final Duration WARNING = Duration.ofSeconds(30);
   private static final Duration FAILURE = Duration.ofMinutes(5);
 
+  /** Allows for the poll interval, and for calls that time out. */
+  private static final Duration MEASUREMENT_VALID = Duration.ofMinutes(1);
+
   private BacklogAge() {}
+
+  /** Returns an age that grows if it is not measured again. */
+  public static MeasuredLag measured(Duration age, LongSupplier nanoTime) {
+    return new MeasuredLag(age, MEASUREMENT_VALID, nanoTime);
+  }
 
   /**
    * @param delivery the subject of the message, such as "Delivery to Kinesis"

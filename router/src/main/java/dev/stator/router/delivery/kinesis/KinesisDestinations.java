@@ -49,7 +49,7 @@ public final class KinesisDestinations implements AutoCloseable {
       MemoryAccount memory,
       CollectorRegistry registry) {
     var streams = new SdkKinesisStreams(config, region);
-    var metrics = new KinesisMetrics(registry);
+    var metrics = new KinesisMetrics(registry, System::nanoTime);
     var destinations =
         new KinesisDestinations(
             new Parts(map, properties, feed, assignment, streams, memory, metrics));

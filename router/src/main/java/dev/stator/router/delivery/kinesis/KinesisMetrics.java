@@ -1,5 +1,8 @@
 package dev.stator.router.delivery.kinesis;
 
+import java.util.function.LongSupplier;
+import dev.stator.runtime.observe.ComputedGauge;
+import dev.stator.runtime.observe.MeasuredLag;
 import static dev.stator.runtime.health.Finding.Check.CONSUMERS;
 
 import dev.stator.router.delivery.feed.BacklogAge;
@@ -26,11 +29,11 @@ final class KinesisMetrics {
   private final Counter truncated;
   private final Counter gaps;
   private final Gauge backlogBytes;
-  private final Gauge lagSeconds;
-  private final Map<String, Duration> lagByTable = new HashMap<>();
+  private final LongSupplier nanoTime;
+  private final Map<String, MeasuredLag> lagByTable = new HashMap<>();
   private final Map<String, Integer> destinationsByTable = new HashMap<>();
 
-  private long lossReportedUntilNanos = System.nanoTime();
+  private long lossReportedUntilNanos;
 
   /** The counters of one table. */
   record OfTable(
@@ -39,7 +42,9 @@ final class KinesisMetrics {
       Counter.Child failures,
       Counter.Child truncated) {}
 
-  KinesisMetrics(CollectorRegistry registry) {
+  KinesisMetrics(CollectorRegistry registry, LongSupplier nanoTime) {
+this.nanoTime = nanoTime;
+lossReportedUntilNanos = nanoTime.getAsLong();
     delivered = byTable("stator_kinesis_records", "Records that Kinesis stored", registry);
     rejected =
         byTable("stator_kinesis_rejected_records", "Records that PutRecords rejected", registry);
@@ -56,9 +61,11 @@ final class KinesisMetrics {
         Gauge.build("stator_kinesis_backlog_bytes", "Size of the undelivered changes")
             .labelNames("table")
             .register(registry);
-    lagSeconds =
-        Gauge.build("stator_kinesis_lag_seconds", "Age of the oldest undelivered change")
-            .register(registry);
+    Gauge.build("stator_kinesis_lag_seconds", "Age of the oldest undelivered change").register(registry).setChild(new ComputedGauge(this::lagSeconds));
+  }
+
+  private synchronized double lagSeconds() {
+    return lagByTable.values().stream().mapToLong(lag -> lag.current().toMillis()).max().orElse(0) / 1e3;
   }
 
   private static Counter byTable(String name, String help, CollectorRegistry registry) {
@@ -75,7 +82,7 @@ final class KinesisMetrics {
 
   synchronized void gap() {
     gaps.inc();
-    lossReportedUntilNanos = System.nanoTime() + LOSS_REPORTED.toNanos();
+    lossReportedUntilNanos = nanoTime.getAsLong() + LOSS_REPORTED.toNanos();
   }
 
   /** Returns the problems of the destinations that this router coordinates. */
@@ -84,8 +91,8 @@ final class KinesisMetrics {
     String advice =
         "Check the stream, its capacity and the routers' Kinesis credentials. The routers' logs name the error.";
     lagByTable.forEach((table, lag) ->
-        findings.addAll(BacklogAge.check(CONSUMERS, table, "Delivery to Kinesis", lag, advice)));
-    if (System.nanoTime() - lossReportedUntilNanos < 0) {
+        findings.addAll(BacklogAge.check(CONSUMERS, table, "Delivery to Kinesis", lag.current(), advice)));
+    if (nanoTime.getAsLong() - lossReportedUntilNanos < 0) {
       findings.add(
           CONSUMERS.failure(
               List.of(),
@@ -104,10 +111,8 @@ final class KinesisMetrics {
       lagByTable.remove(table);
     } else {
       backlogBytes.labels(table).set((double) status.backlogBytes());
-      lagByTable.put(table, status.backlogAge());
+      lagByTable.put(table, BacklogAge.measured(status.backlogAge(), nanoTime));
     }
-    lagSeconds.set(
-        lagByTable.values().stream().mapToLong(Duration::toMillis).max().orElse(0) / 1e3);
   }
 
   /** Counts a destination. It can overlap with an ending one of the same table name. */

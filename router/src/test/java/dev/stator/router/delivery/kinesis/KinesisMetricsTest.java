@@ -12,7 +12,20 @@ import org.junit.jupiter.api.Test;
 /** Tests the lifetime of a table's series and findings. */
 class KinesisMetricsTest {
   private final CollectorRegistry registry = new CollectorRegistry();
-  private final KinesisMetrics metrics = new KinesisMetrics(registry);
+  private long nowNanos;
+  private final KinesisMetrics metrics = new KinesisMetrics(registry, () -> nowNanos);
+
+  @Test
+  void theLagGrowsWhileItIsNotMeasured() {
+    assertEquals(List.of(), findings(2));
+    nowNanos += Duration.ofMinutes(1).toNanos();
+    assertEquals(2.0, registry.getSampleValue("stator_kinesis_lag_seconds"));
+
+    nowNanos += Duration.ofMinutes(10).toNanos();
+    assertEquals(602.0, registry.getSampleValue("stator_kinesis_lag_seconds"));
+    assertEquals(1, metrics.findings().size());
+    assertEquals(List.of(), findings(0));
+  }
 
   @Test
   void anEndingDestinationKeepsTheCountersOfItsSuccessor() {

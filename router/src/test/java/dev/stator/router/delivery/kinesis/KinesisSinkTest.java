@@ -48,7 +48,7 @@ class KinesisSinkTest {
   private final List<String> stored = new ArrayList<>();
   private final MemoryAccount memory = new MemoryAccount(64 << 20);
   private final KinesisMetrics.OfTable metrics =
-      new KinesisMetrics(new CollectorRegistry()).of("Orders");
+      new KinesisMetrics(new CollectorRegistry(), System::nanoTime).of("Orders");
   private KinesisDestination destination =
       KinesisDestination.enabling(
           "arn:aws:kinesis:ap-south-1:000000000000:stream/s",

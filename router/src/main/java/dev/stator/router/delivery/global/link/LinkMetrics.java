@@ -1,5 +1,8 @@
 package dev.stator.router.delivery.global.link;
 
+import java.util.function.Supplier;
+import java.util.function.LongSupplier;
+import dev.stator.runtime.observe.ComputedGauge;
 import static dev.stator.runtime.health.Finding.Check.REGIONS;
 
 import dev.stator.model.feed.FeedRecord;
@@ -28,7 +31,8 @@ final class LinkMetrics {
   record Labels(String table, String peer) {}
 
   private final Map<Labels, Meters> meters = new ConcurrentHashMap<>();
-  private final Map<Labels, List<Finding>> findings = new ConcurrentHashMap<>();
+  private final Map<Labels, Supplier<List<Finding>>> findings = new ConcurrentHashMap<>();
+  private final LongSupplier nanoTime;
   private final Histogram latency;
   private final Counter received;
   private final Counter conflicts;
@@ -38,7 +42,8 @@ final class LinkMetrics {
   private final Gauge backlogAge;
   private final Gauge tombstones;
 
-  LinkMetrics(CollectorRegistry registry) {
+  LinkMetrics(CollectorRegistry registry, LongSupplier nanoTime) {
+this.nanoTime = nanoTime;
     latency =
         Histogram.build(
                 "stator_global_replication_latency_seconds",
@@ -93,7 +98,7 @@ final class LinkMetrics {
 
   /** Returns the problems of the links that this router coordinates. */
   List<Finding> findings() {
-    return findings.values().stream().flatMap(List::stream).toList();
+    return findings.values().stream().flatMap(link -> link.get().stream()).toList();
   }
 
   void tombstones(String table, long count) {
@@ -163,11 +168,12 @@ final class LinkMetrics {
       String[] values = {labels.table(), labels.peer()};
       up.labels(values).set(peerAnswers && feed != null && feed.gap() == null ? 1 : 0);
       backlogBytes.labels(values).set(feed == null ? 0 : (double) feed.backlogBytes());
-      backlogAge.labels(values).set(feed == null ? 0 : (double) feed.backlogAge().toMillis() / 1e3);
-      findings.put(labels, judge(peerAnswers, feed));
+      var age = BacklogAge.measured(feed == null ? Duration.ZERO : feed.backlogAge(), nanoTime);
+backlogAge.setChild(new ComputedGauge(() -> (double) age.current().toMillis() / 1e3), values);
+findings.put(labels, () -> judge(peerAnswers, age.current()));
     }
 
-    private List<Finding> judge(boolean peerAnswers, @Nullable FeedStatus feed) {
+    private List<Finding> judge(boolean peerAnswers, Duration age) {
       String replication = "Replication to " + labels.peer();
       String advice =
           "Check 'stator region list', and 'stator doctor' in that region. Replication catches up by itself.";
@@ -176,7 +182,7 @@ final class LinkMetrics {
               REGIONS,
               labels.table(),
               replication,
-              feed == null ? Duration.ZERO : feed.backlogAge(),
+              age,
               advice);
       return behind.isEmpty() && !peerAnswers
           ? List.of(

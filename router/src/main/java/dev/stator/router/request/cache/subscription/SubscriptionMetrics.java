@@ -1,5 +1,6 @@
 package dev.stator.router.request.cache.subscription;
 
+import dev.stator.runtime.observe.ComputedGauge;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
@@ -43,14 +44,7 @@ final class SubscriptionMetrics {
 
   private static void gauge(
       CollectorRegistry registry, String name, String help, DoubleSupplier value) {
-    var child =
-        new Gauge.Child() {
-          @Override
-          public double get() {
-            return value.getAsDouble();
-          }
-        };
-    Gauge.build(name, help).register(registry).setChild(child);
+    Gauge.build(name, help).register(registry).setChild(new ComputedGauge(value));
   }
 
   void invalidatedAfter(long nanos) {

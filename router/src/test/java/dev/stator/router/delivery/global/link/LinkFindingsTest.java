@@ -11,13 +11,25 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LinkFindingsTest {
-  private final LinkMetrics metrics = new LinkMetrics(new CollectorRegistry());
+  private final CollectorRegistry registry = new CollectorRegistry();
+  private long nowNanos;
+  private final LinkMetrics metrics = new LinkMetrics(registry, () -> nowNanos);
 
   private List<String> findings(boolean peerAnswers, long ageSeconds) {
     metrics
         .link("t", "eu")
         .state(peerAnswers, new FeedStatus(0, 1, Duration.ofSeconds(ageSeconds), null, true));
     return metrics.findings().stream().map(Finding::text).toList();
+  }
+
+  @Test
+  void theBacklogAgeGrowsWhileItIsNotMeasured() {
+    assertEquals(List.of(), findings(true, 2));
+    nowNanos += Duration.ofMinutes(11).toNanos();
+
+    assertEquals(602.0, registry.getSampleValue("stator_global_backlog_age_seconds", new String[] {"table", "peer"}, new String[] {"t", "eu"}));
+    assertEquals(1, metrics.findings().size());
+    assertEquals(List.of(), findings(true, 0));
   }
 
   @Test
