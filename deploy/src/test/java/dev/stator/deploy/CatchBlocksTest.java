@@ -14,7 +14,14 @@ import org.junit.jupiter.api.Test;
 class CatchBlocksTest {
   private static final String EXEMPTIONS = "deploy/src/test/resources/catch-exemptions.txt";
   private static final List<String> MODULES =
-      List.of("control-plane", "storage-node", "router", "lib/archive", "lib/replication", "lib/rpc", "lib/runtime");
+      List.of(
+          "control-plane",
+          "storage-node",
+          "router",
+          "lib/archive",
+          "lib/replication",
+          "lib/rpc",
+          "lib/runtime");
 
   /** The formatter puts the end of a block at the indentation of its start. */
   private static final Pattern CATCH_ALL =
@@ -35,12 +42,18 @@ class CatchBlocksTest {
         }
       }
     }
-    assertEquals(List.of(), offenders, "Call UnexpectedExceptions.check, or give a reason in " + EXEMPTIONS);
+    assertEquals(
+        List.of(), offenders, "Call UnexpectedExceptions.check, or give a reason in " + EXEMPTIONS);
   }
 
   private static boolean onlyLogs(String source) {
-    return CATCH_ALL.matcher(source).results()
+    return CATCH_ALL
+        .matcher(source)
+        .results()
         .map(match -> match.group(2))
-        .anyMatch(body -> body.contains("LOG.") && !body.contains("throw ") && !body.contains("UnexpectedExceptions.check("));
+        .anyMatch(body ->
+            body.contains("LOG.")
+                && !body.contains("throw ")
+                && !body.contains("UnexpectedExceptions.check("));
   }
 }

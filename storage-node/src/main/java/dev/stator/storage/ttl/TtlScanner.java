@@ -1,9 +1,9 @@
 package dev.stator.storage.ttl;
 
-import java.time.Duration;
 import dev.stator.model.write.Expiry;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.partition.PartitionStateMachine;
+import java.time.Duration;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 

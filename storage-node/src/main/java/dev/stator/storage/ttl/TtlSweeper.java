@@ -1,13 +1,12 @@
 package dev.stator.storage.ttl;
 
-import java.util.Map;
-import dev.stator.runtime.observe.MeasuredLag;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Proposal;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
+import dev.stator.runtime.observe.MeasuredLag;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.read.ReplicaEmptyException;
@@ -16,6 +15,7 @@ import dev.stator.storage.replica.ReplicaMetrics;
 import dev.stator.storage.serving.WriteRefusal;
 import dev.stator.storage.store.StoreClosedException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;

@@ -1,24 +1,23 @@
 package dev.stator.storage.node;
 
-import java.util.function.LongSupplier;
-import dev.stator.storage.replica.ReplicaMetrics;
-import dev.stator.testing.Await;
-import dev.stator.storage.ttl.TtlSweeper;
-import dev.stator.storage.feature.NodeContext;
-import dev.stator.storage.serving.WriteRefusal;
-import dev.stator.runtime.clock.RetentionClock;
-import dev.stator.storage.health.ClockGuard;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.table.Derived;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.runtime.clock.RetentionClock;
+import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.fixture.Commands;
+import dev.stator.storage.health.ClockGuard;
+import dev.stator.storage.replica.ReplicaMetrics;
+import dev.stator.storage.ttl.TtlSweeper;
+import dev.stator.testing.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -35,15 +34,19 @@ class ExpiryTest extends StorageNodesFixture {
     String id = leader();
     var replicas = ((StorageNodeProcess) nodes.get(id)).serving().replicas();
     var failing = new AtomicBoolean(true);
-    LongSupplier wallClock = () -> {
-      if (failing.get()) {
-        throw new IllegalStateException("injected defect");
-      }
-      return System.currentTimeMillis();
-    };
-    var clock = new ClockGuard(wallClock, System::nanoTime, RetentionClock.inMemory(System::nanoTime));
+    LongSupplier wallClock =
+        () -> {
+          if (failing.get()) {
+            throw new IllegalStateException("injected defect");
+          }
+          return System.currentTimeMillis();
+        };
+    var clock =
+        new ClockGuard(wallClock, System::nanoTime, RetentionClock.inMemory(System::nanoTime));
     var interval = Duration.ofMillis(200);
-    var node = new NodeContext(id, replicas, null, null, null, null, clock, null, null, null, interval, null, null);
+    var node =
+        new NodeContext(
+            id, replicas, null, null, null, null, clock, null, null, null, interval, null, null);
     try (var sweeper = new TtlSweeper(node)) {
       sweeper.start();
       Await.until("the lag grows", () -> lagSeconds(sweeper, node) > 0);
@@ -51,13 +54,21 @@ class ExpiryTest extends StorageNodesFixture {
       Await.until("the lag is reset", () -> lagSeconds(sweeper, node) == 0);
     }
     String[] labels = {"node", "partition"};
-    Await.until("the node's own sweeper has no lag", () -> metrics.get(id).getSampleValue(LAG, labels, new String[] {id, "1"}) == 0);
+    Await.until(
+        "the node's own sweeper has no lag",
+        () -> metrics.get(id).getSampleValue(LAG, labels, new String[] {id, "1"}) == 0);
   }
 
   private static double lagSeconds(TtlSweeper sweeper, NodeContext node) {
     var scrape = new ReplicaMetrics(node.nodeId(), node.replicas());
     sweeper.collectMetrics(scrape);
-    return scrape.samples().stream().filter(family -> family.name.equals(LAG)).findAny().orElseThrow().samples.getFirst().value;
+    return scrape.samples().stream()
+        .filter(family -> family.name.equals(LAG))
+        .findAny()
+        .orElseThrow()
+        .samples
+        .getFirst()
+        .value;
   }
 
   @Test

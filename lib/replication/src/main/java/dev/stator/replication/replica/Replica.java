@@ -1,6 +1,5 @@
 package dev.stator.replication.replica;
 
-import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
@@ -9,6 +8,7 @@ import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.lease.Lease;
 import dev.stator.replication.lease.LeaseRule;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.observe.EntryTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -10,6 +10,7 @@ import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.ReplyBatch;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +97,7 @@ public final class ItemClient {
 
     @Override
     public void onCompleted() {
-      onError(new IllegalStateException("the node ended the stream"));
+      onError(new IOException("the node ended the stream"));
     }
   }
 }

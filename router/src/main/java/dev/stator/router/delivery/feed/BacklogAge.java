@@ -1,11 +1,11 @@
 package dev.stator.router.delivery.feed;
 
-import java.util.function.LongSupplier;
-import dev.stator.runtime.observe.MeasuredLag;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.observe.MeasuredLag;
 import dev.stator.runtime.text.Figures;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Judges the age of a feed consumer's oldest undelivered change. */
 public final class BacklogAge {

@@ -1,13 +1,12 @@
 package dev.stator.router.delivery.kinesis;
 
-import java.util.function.LongSupplier;
-import dev.stator.runtime.observe.ComputedGauge;
-import dev.stator.runtime.observe.MeasuredLag;
 import static dev.stator.runtime.health.Finding.Check.CONSUMERS;
 
 import dev.stator.router.delivery.feed.BacklogAge;
 import dev.stator.router.delivery.feed.FeedStatus;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.observe.ComputedGauge;
+import dev.stator.runtime.observe.MeasuredLag;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of this router's Kinesis deliveries. Thread-safe. */
@@ -43,8 +43,8 @@ final class KinesisMetrics {
       Counter.Child truncated) {}
 
   KinesisMetrics(CollectorRegistry registry, LongSupplier nanoTime) {
-this.nanoTime = nanoTime;
-lossReportedUntilNanos = nanoTime.getAsLong();
+    this.nanoTime = nanoTime;
+    lossReportedUntilNanos = nanoTime.getAsLong();
     delivered = byTable("stator_kinesis_records", "Records that Kinesis stored", registry);
     rejected =
         byTable("stator_kinesis_rejected_records", "Records that PutRecords rejected", registry);
@@ -61,11 +61,14 @@ lossReportedUntilNanos = nanoTime.getAsLong();
         Gauge.build("stator_kinesis_backlog_bytes", "Size of the undelivered changes")
             .labelNames("table")
             .register(registry);
-    Gauge.build("stator_kinesis_lag_seconds", "Age of the oldest undelivered change").register(registry).setChild(new ComputedGauge(this::lagSeconds));
+    Gauge.build("stator_kinesis_lag_seconds", "Age of the oldest undelivered change")
+        .register(registry)
+        .setChild(new ComputedGauge(this::lagSeconds));
   }
 
   private synchronized double lagSeconds() {
-    return lagByTable.values().stream().mapToLong(lag -> lag.current().toMillis()).max().orElse(0) / 1e3;
+    return lagByTable.values().stream().mapToLong(lag -> lag.current().toMillis()).max().orElse(0)
+        / 1e3;
   }
 
   private static Counter byTable(String name, String help, CollectorRegistry registry) {
@@ -91,7 +94,8 @@ lossReportedUntilNanos = nanoTime.getAsLong();
     String advice =
         "Check the stream, its capacity and the routers' Kinesis credentials. The routers' logs name the error.";
     lagByTable.forEach((table, lag) ->
-        findings.addAll(BacklogAge.check(CONSUMERS, table, "Delivery to Kinesis", lag.current(), advice)));
+        findings.addAll(
+            BacklogAge.check(CONSUMERS, table, "Delivery to Kinesis", lag.current(), advice)));
     if (nanoTime.getAsLong() - lossReportedUntilNanos < 0) {
       findings.add(
           CONSUMERS.failure(

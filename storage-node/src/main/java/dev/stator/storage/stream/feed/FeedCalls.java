@@ -13,6 +13,7 @@ import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.VersionedResult;
 import dev.stator.replication.Reading;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.storage.replica.OrderResults;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.serving.Partition;
@@ -209,6 +210,7 @@ public final class FeedCalls {
       if (e.getCause() instanceof StoreException damage) {
         partition.state().damaged(damage);
       }
+      UnexpectedExceptions.check("feed-call", e);
       throw new FailedException(new OrderResult.Refused(String.valueOf(e.getCause())));
     }
   }

@@ -1,8 +1,5 @@
 package dev.stator.router.delivery.global.link;
 
-import java.util.function.Supplier;
-import java.util.function.LongSupplier;
-import dev.stator.runtime.observe.ComputedGauge;
 import static dev.stator.runtime.health.Finding.Check.REGIONS;
 
 import dev.stator.model.feed.FeedRecord;
@@ -11,6 +8,7 @@ import dev.stator.router.delivery.feed.BacklogAge;
 import dev.stator.router.delivery.feed.FeedStatus;
 import dev.stator.router.delivery.global.storage.ReplicaStorage;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.observe.ComputedGauge;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of replication. Every router counts its own traffic; coordinators set the gauges. */
@@ -43,7 +43,7 @@ final class LinkMetrics {
   private final Gauge tombstones;
 
   LinkMetrics(CollectorRegistry registry, LongSupplier nanoTime) {
-this.nanoTime = nanoTime;
+    this.nanoTime = nanoTime;
     latency =
         Histogram.build(
                 "stator_global_replication_latency_seconds",
@@ -169,21 +169,15 @@ this.nanoTime = nanoTime;
       up.labels(values).set(peerAnswers && feed != null && feed.gap() == null ? 1 : 0);
       backlogBytes.labels(values).set(feed == null ? 0 : (double) feed.backlogBytes());
       var age = BacklogAge.measured(feed == null ? Duration.ZERO : feed.backlogAge(), nanoTime);
-backlogAge.setChild(new ComputedGauge(() -> (double) age.current().toMillis() / 1e3), values);
-findings.put(labels, () -> judge(peerAnswers, age.current()));
+      backlogAge.setChild(new ComputedGauge(() -> (double) age.current().toMillis() / 1e3), values);
+      findings.put(labels, () -> judge(peerAnswers, age.current()));
     }
 
     private List<Finding> judge(boolean peerAnswers, Duration age) {
       String replication = "Replication to " + labels.peer();
       String advice =
           "Check 'stator region list', and 'stator doctor' in that region. Replication catches up by itself.";
-      var behind =
-          BacklogAge.check(
-              REGIONS,
-              labels.table(),
-              replication,
-              age,
-              advice);
+      var behind = BacklogAge.check(REGIONS, labels.table(), replication, age, advice);
       return behind.isEmpty() && !peerAnswers
           ? List.of(
               REGIONS.warning(

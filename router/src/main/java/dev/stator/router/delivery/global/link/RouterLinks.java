@@ -57,7 +57,8 @@ public final class RouterLinks implements Links, AutoCloseable {
     var client = new LinkClient(services.channels());
     var links =
         new RouterLinks(
-            new LinkParts(services, states, client, copyLimits, new LinkMetrics(registry, System::nanoTime)));
+            new LinkParts(
+                services, states, client, copyLimits, new LinkMetrics(registry, System::nanoTime)));
     services.tables().listen(links::wake);
     services
         .map()

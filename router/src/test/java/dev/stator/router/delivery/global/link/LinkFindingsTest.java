@@ -27,7 +27,12 @@ class LinkFindingsTest {
     assertEquals(List.of(), findings(true, 2));
     nowNanos += Duration.ofMinutes(11).toNanos();
 
-    assertEquals(602.0, registry.getSampleValue("stator_global_backlog_age_seconds", new String[] {"table", "peer"}, new String[] {"t", "eu"}));
+    assertEquals(
+        602.0,
+        registry.getSampleValue(
+            "stator_global_backlog_age_seconds",
+            new String[] {"table", "peer"},
+            new String[] {"t", "eu"}));
     assertEquals(1, metrics.findings().size());
     assertEquals(List.of(), findings(true, 0));
   }
