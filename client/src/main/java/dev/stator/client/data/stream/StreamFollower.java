@@ -1,5 +1,7 @@
 package dev.stator.client.data.stream;
 
+import dev.stator.client.CommandFailure;
+import dev.stator.model.stream.SequenceNumber;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,6 +19,7 @@ import software.amazon.awssdk.services.dynamodb.model.GetRecordsResponse;
 import software.amazon.awssdk.services.dynamodb.model.Record;
 import software.amazon.awssdk.services.dynamodb.model.Shard;
 import software.amazon.awssdk.services.dynamodb.model.ShardIteratorType;
+import software.amazon.awssdk.services.dynamodb.model.TrimmedDataAccessException;
 
 /**
  * Follows a stream across its shards. A shard is read only after its parent, so each item's changes
@@ -35,6 +38,10 @@ final class StreamFollower {
   private final Predicate<Record> shown;
   private final Map<String, Reading> readings = new HashMap<>();
   private final Set<String> ended = new HashSet<>();
+
+  /** The shards of the first listing. Only these may have trimmed records when reading begins. */
+  private final Set<String> initial = new HashSet<>();
+
   private boolean begun;
   private boolean stopped;
 
@@ -73,6 +80,14 @@ final class StreamFollower {
 
   /** Returns true when the stream has ended, or false when the consumer has stopped. */
   boolean run() throws InterruptedException {
+    try {
+      return follow();
+    } catch (TrimmedDataAccessException e) {
+      throw recordsLost();
+    }
+  }
+
+  private boolean follow() throws InterruptedException {
     boolean anyEnded = false;
     for (int round = 0; !stopped; round++) {
       if ((anyEnded || readings.isEmpty() || round % ROUNDS_PER_LISTING == 0)
@@ -100,16 +115,24 @@ final class StreamFollower {
       // Show only new records: read the open shards from their ends.
       for (var shard : shards) {
         if (shard.sequenceNumberRange().endingSequenceNumber() == null) {
-          begin(shard, ShardIteratorType.LATEST);
+          beginAtLatest(shard.shardId());
         } else {
           ended.add(shard.shardId());
         }
       }
     }
-    begun = true;
     var known = shards.stream().map(Shard::shardId).collect(Collectors.toSet());
+    if (!begun) {
+      initial.addAll(known);
+    }
+    begun = true;
     for (var shard : ready(shards, known)) {
-      begin(shard, ShardIteratorType.TRIM_HORIZON);
+      var id = shard.shardId();
+      var parent = shard.parentShardId();
+      if (parent != null && !initial.contains(id) && !ended.contains(parent)) {
+        throw recordsLost();
+      }
+      readings.put(id, new Reading(id, firstIterator(id), Instant.EPOCH));
     }
     return stream.enabled() || !readings.isEmpty();
   }
@@ -127,13 +150,23 @@ final class StreamFollower {
         .toList();
   }
 
-  private void begin(Shard shard, ShardIteratorType type) throws InterruptedException {
-    var id = shard.shardId();
-    var begun =
-        type == ShardIteratorType.LATEST
-            ? Instant.now().truncatedTo(ChronoUnit.SECONDS)
-            : Instant.EPOCH;
-    readings.put(id, new Reading(id, service.iterator(arn, id, type, null), begun));
+  private void beginAtLatest(String id) throws InterruptedException {
+    var now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    readings.put(
+        id, new Reading(id, service.iterator(arn, id, ShardIteratorType.LATEST, null), now));
+  }
+
+  private String firstIterator(String id) throws InterruptedException {
+    return initial.contains(id)
+        ? service.iterator(arn, id, ShardIteratorType.TRIM_HORIZON, null)
+        : service.iterator(
+            arn, id, ShardIteratorType.AT_SEQUENCE_NUMBER, SequenceNumber.SHARD_START.text());
+  }
+
+  private static CommandFailure recordsLost() {
+    return new CommandFailure(
+        "The stream has trimmed records before they were printed.",
+        "Run the command with --from-start to print the remaining records.");
   }
 
   /** Passes the shard's next records to the consumer. Returns false if there were none. */
@@ -165,13 +198,10 @@ final class StreamFollower {
           reading.shownFrom = reading.begun;
         }
         reading.iterator =
-            service.iterator(
-                arn,
-                reading.shardId,
-                last == null
-                    ? ShardIteratorType.TRIM_HORIZON
-                    : ShardIteratorType.AFTER_SEQUENCE_NUMBER,
-                last);
+            last == null
+                ? firstIterator(reading.shardId)
+                : service.iterator(
+                    arn, reading.shardId, ShardIteratorType.AFTER_SEQUENCE_NUMBER, last);
       }
     }
   }

@@ -56,6 +56,7 @@ final class FakeStream implements DynamoDbStreamsClient {
 
   private int trimmedBefore;
   private int firstShard;
+  private int firstTrimmedShard;
   private int iteratorGeneration;
   private int emptyPages;
   private int hiddenShard;
@@ -116,6 +117,12 @@ final class FakeStream implements DynamoDbStreamsClient {
   synchronized void hide(int shard, int listings) {
     hiddenShard = shard;
     hiddenListings = listings;
+  }
+
+  /** Removes the open shard's records. Positions in its ancestors stay valid. */
+  synchronized void trimOpenShard() {
+    trimmedBefore = records.size();
+    firstTrimmedShard = starts.size() - 1;
   }
 
   synchronized void disable() {
@@ -220,7 +227,7 @@ final class FakeStream implements DynamoDbStreamsClient {
     if (id < firstShard) {
       throw ResourceNotFoundException.builder().statusCode(400).build();
     }
-    if (number < trimmedBefore) {
+    if (id >= firstTrimmedShard && number < trimmedBefore) {
       throw TrimmedDataAccessException.builder().statusCode(400).build();
     }
   }
@@ -234,7 +241,7 @@ final class FakeStream implements DynamoDbStreamsClient {
   }
 
   private int start(int id) {
-    return Math.max(trimmedBefore, starts.get(id));
+    return Math.max(id >= firstTrimmedShard ? trimmedBefore : 0, starts.get(id));
   }
 
   private int end(int id) {

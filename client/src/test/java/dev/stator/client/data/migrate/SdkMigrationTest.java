@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.client.CommandFailure;
 import dev.stator.client.data.migrate.FakeServer.Fault;
 import dev.stator.testing.Seeds;
 import java.io.IOException;
@@ -100,6 +101,18 @@ class SdkMigrationTest extends FakeMigration {
     long start = clock.nanos();
     assertEquals(0, migrate(table, stream).exitCode());
     assertTrue(clock.since(start).toSeconds() < 2);
+  }
+
+  @Test
+  void failsIfStatorTrimmedAChildShardBeforeItWasListed() {
+    server.serverName = "Stator";
+    crashInScan();
+    source.stream.roll();
+    source.put("b", 1);
+    source.put("c", 1);
+    source.stream.trimOpenShard();
+    var failure = assertThrows(CommandFailure.class, () -> migrate(table, stream));
+    assertTrue(failure.getMessage().contains(source.stream.shardId(1)), failure.getMessage());
   }
 
   @Test

@@ -17,6 +17,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** {@code stator stream tail} at a server that says what a test wants. */
@@ -61,10 +63,49 @@ class TailCommandTest {
               "{'Records':[{'eventName':'INSERT','dynamodb':{'ApproximateCreationDateTime':7,"
                   + "'Keys':{'p':{'S':'a'}},'SequenceNumber':'1'}}]}";
         };
+    respond(exchange, 200, json);
+  }
+
+  /** The second listing has a new shard, which has lost its first records or its unread parent. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failsIfRecordsExpiredBeforeTheirShardWasListed(boolean parentExpired) throws IOException {
+    var descriptions = new AtomicInteger();
+    String shard =
+        "{'ShardId':'%s',%s'SequenceNumberRange':{'StartingSequenceNumber':'9'}}"
+            .formatted(SHARD, parentExpired ? "'ParentShardId':'expired'," : "");
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          var request =
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+          var target = exchange.getRequestHeaders().getFirst("X-Amz-Target");
+          if (!parentExpired && request.contains("AT_SEQUENCE_NUMBER")) {
+            respond(exchange, 400, "{'__type':'TrimmedDataAccessException'}");
+          } else if (target.endsWith("DescribeStream") && descriptions.get() > 0) {
+            respond(
+                exchange,
+                200,
+                "{'StreamDescription':{'StreamStatus':'DISABLED','Shards':[" + shard + "]}}");
+          } else {
+            answer(exchange, descriptions);
+          }
+        });
+    server.start();
+    try {
+      assertEquals(1, tail("127.0.0.1:" + server.getAddress().getPort(), new PrintWriter(said)));
+    } finally {
+      server.stop(0);
+    }
+    assertEquals("", shown.toString());
+  }
+
+  private static void respond(HttpExchange exchange, int status, String json) throws IOException {
     byte[] body = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     try (exchange) {
       exchange.getRequestBody().readAllBytes();
-      exchange.sendResponseHeaders(200, body.length);
+      exchange.sendResponseHeaders(status, body.length);
       exchange.getResponseBody().write(body);
     }
   }

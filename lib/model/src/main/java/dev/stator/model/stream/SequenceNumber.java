@@ -16,6 +16,12 @@ public record SequenceNumber(long index, int ordinal) implements Comparable<Sequ
   /** Before every change. */
   public static final SequenceNumber FIRST = new SequenceNumber(0, 0);
 
+  /**
+   * Before every change too, but accepted by GetShardIterator. Unlike TRIM_HORIZON, it makes the
+   * request fail if any record of the shard was trimmed.
+   */
+  public static final SequenceNumber SHARD_START = new SequenceNumber(0, 1);
+
   /** After every change. */
   public static final SequenceNumber LAST = new SequenceNumber(Long.MAX_VALUE, 0);
 

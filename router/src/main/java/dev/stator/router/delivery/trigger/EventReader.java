@@ -12,6 +12,7 @@ import dev.stator.router.delivery.trigger.TriggerLease.LeaseEndedException;
 import dev.stator.router.support.memory.FairMemory;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +63,7 @@ final class EventReader {
     this.shard = shard;
     var place = parts.tracker().checkpoint(shard);
     this.next = place == null ? SequenceNumber.FIRST : place.next();
+    this.drained = place != null && place.done();
   }
 
   /** Returns the position after everything that was read. */
@@ -86,6 +88,7 @@ final class EventReader {
     long kept = 0;
     try {
       var page = parts.source().read(shard, next, reserved > 0 ? records : 0, PAGE_BYTES_MAX);
+      reportGap(page.shard(), batch.isEmpty());
       var taken = take(page, reserved - page.bytes(), batch.isEmpty());
       batch.addAll(taken.events);
       kept = taken.bytes;
@@ -155,21 +158,37 @@ final class EventReader {
   private void advance(ChangePage page, int records) {
     Shard read = page.shard();
     if (read == null) {
-      trimmed("all of it");
       drained = true;
       return;
-    }
-    if (read.isTrimmedFrom(next) && !next.equals(SequenceNumber.FIRST)) {
-      trimmed("what came before " + read.start().text());
     }
     next = after(page, records);
     drained = read.end() != null && next.compareTo(read.end()) >= 0;
   }
 
-  private void trimmed(String what) {
-    var text = "the stream has trimmed " + what + " before it was delivered";
-    parts.tracker().failed(text);
+  /**
+   * Reports the records that expired unread, and skips them.
+   *
+   * @param read null if the shard has expired, so that its last position is unknown
+   * @param allDelivered whether the checkpoint may pass the gap, so that it is reported only once
+   */
+  private void reportGap(@Nullable Shard read, boolean allDelivered) {
+    if (read == null) {
+      report(
+          "the stream has trimmed "
+              + shard
+              + " before it was read to its end; any records after the checkpoint are lost");
+    } else if (read.isTrimmedFrom(next)) {
+      report("the stream has trimmed undelivered records before " + read.start().text());
+      next = read.intactFrom();
+      if (allDelivered) {
+        parts.tracker().moved(shard, place());
+      }
+    }
+  }
+
+  private void report(String gap) {
+    parts.tracker().failed(gap);
     parts.metrics().trimmed(parts.trigger());
-    LOG.warn("Trigger {} at {}: {}", parts.trigger().name(), shard, text);
+    LOG.warn("Trigger {} at {}: {}", parts.trigger().name(), shard, gap);
   }
 }

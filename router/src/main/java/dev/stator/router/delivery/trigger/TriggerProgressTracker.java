@@ -28,7 +28,10 @@ final class TriggerProgressTracker {
   private final TriggerRecord trigger;
   private final Map<ShardId, ShardCheckpoint> checkpoints;
   private final Map<ShardId, ShardCheckpoint> unsaved = new HashMap<>();
-  private final Map<ShardId, Long> savedNanos = new HashMap<>();
+
+  /** Since when a checkpoint has advanced without a delivery, and without being saved. */
+  private final Map<ShardId, Long> passedNanos = new HashMap<>();
+
   private final Set<ShardId> forgotten = new HashSet<>();
   private final Map<ShardId, Long> waitingMillis = new HashMap<>();
   private final CountDownLatch begun = new CountDownLatch(1);
@@ -76,10 +79,18 @@ final class TriggerProgressTracker {
     return Map.copyOf(checkpoints);
   }
 
+  /** Gives a shard a checkpoint at its start, unless it has one. */
+  synchronized void reached(ShardId shard) {
+    if (!checkpoints.containsKey(shard)) {
+      moved(shard, ShardCheckpoint.TRIM_HORIZON);
+    }
+  }
+
   /** Advances a checkpoint past records that were delivered or discarded. */
   synchronized void moved(ShardId shard, ShardCheckpoint checkpoint) {
     checkpoints.put(shard, checkpoint);
     unsaved.put(shard, checkpoint);
+    passedNanos.remove(shard);
   }
 
   /** Advances a checkpoint past a range with nothing to deliver. */
@@ -87,10 +98,8 @@ final class TriggerProgressTracker {
     if (checkpoint.equals(checkpoints.put(shard, checkpoint))) {
       return;
     }
-    long now = System.nanoTime();
-    var last = savedNanos.putIfAbsent(shard, now);
-    if (unsaved.containsKey(shard) || (last != null && now - last > IDLE_SAVE_INTERVAL_NANOS)) {
-      unsaved.put(shard, checkpoint);
+    if (unsaved.replace(shard, checkpoint) == null) {
+      passedNanos.putIfAbsent(shard, System.nanoTime());
     }
   }
 
@@ -98,7 +107,7 @@ final class TriggerProgressTracker {
   synchronized void forget(ShardId shard) {
     checkpoints.remove(shard);
     unsaved.remove(shard);
-    savedNanos.remove(shard);
+    passedNanos.remove(shard);
     waitingMillis.remove(shard);
     forgotten.add(shard);
   }
@@ -133,19 +142,22 @@ final class TriggerProgressTracker {
 
   /** Returns the progress that the control plane has not stored yet. */
   synchronized TriggerProgress progress(boolean givesBack) {
+    // An outdated checkpoint would make expired records that were filtered out look like a gap.
+    long now = System.nanoTime();
+    checkpoints.forEach((shard, checkpoint) -> {
+      var since = passedNanos.get(shard);
+      if (since != null && (givesBack || now - since > IDLE_SAVE_INTERVAL_NANOS)) {
+        unsaved.put(shard, checkpoint);
+        passedNanos.remove(shard);
+      }
+    });
     return new TriggerProgress(
         trigger.triggerId(), trigger.token(), begins, unsaved, forgotten, givesBack);
   }
 
   /** Records that the control plane has stored this progress. */
   synchronized void stored(TriggerProgress progress) {
-    long now = System.nanoTime();
-    progress
-        .moved()
-        .forEach((shard, checkpoint) -> {
-          unsaved.remove(shard, checkpoint);
-          savedNanos.put(shard, now);
-        });
+    progress.moved().forEach(unsaved::remove);
     forgotten.removeAll(progress.forgotten());
     if (progress.begun()) {
       begun.countDown();

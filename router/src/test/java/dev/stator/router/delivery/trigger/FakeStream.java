@@ -32,6 +32,7 @@ final class FakeStream implements StreamSource {
     private final @Nullable ShardId parent;
     private final List<PlacedChange> changes = new ArrayList<>();
     private SequenceNumber start;
+    private SequenceNumber intactFrom = SequenceNumber.FIRST;
     private @Nullable SequenceNumber end;
 
     Held(@Nullable ShardId parent, SequenceNumber start) {
@@ -90,8 +91,15 @@ final class FakeStream implements StreamSource {
   /** Removes what comes before that change. */
   synchronized void trim(long shard, long number) {
     var of = of(id(shard));
-    of.changes.removeIf(change -> change.at().index() < number);
+    while (!of.changes.isEmpty() && of.changes.getFirst().at().index() < number) {
+      of.intactFrom = of.changes.removeFirst().at().next();
+    }
     of.start = SequenceNumber.of(number);
+  }
+
+  /** Removes a closed shard. A disabled stream disappears with its last shard. */
+  synchronized void expire(long shard) {
+    held.remove(id(shard));
   }
 
   synchronized void disable() {
@@ -114,12 +122,15 @@ final class FakeStream implements StreamSource {
       defects--;
       throw new IllegalStateException("a defect");
     }
+    if (!enabled && held.isEmpty()) {
+      throw new RequestException(ErrorCode.RESOURCE_NOT_FOUND, "Stream not found");
+    }
     return held.keySet().stream().map(this::shown).toList();
   }
 
   private Shard shown(ShardId id) {
     var of = of(id);
-    return new Shard(id, of.parent, of.start, of.end);
+    return new Shard(id, of.parent, of.start, of.end, of.intactFrom);
   }
 
   @Override

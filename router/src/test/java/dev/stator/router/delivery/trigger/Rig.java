@@ -45,6 +45,7 @@ final class Rig implements AutoCloseable {
     String filter = "";
     int retriesMax = TriggerOptions.ENDLESS;
     int recordAgeMaxSeconds = TriggerOptions.ENDLESS;
+    boolean begun = true;
     boolean bisect;
     boolean reportFailures;
     @Nullable Path deadLetters;
@@ -72,7 +73,7 @@ final class Rig implements AutoCloseable {
     var spec =
         new TriggerSpec(
             "0", "r", "t", "l", new TriggerTarget.Http(endpoint.url().toString()), options.made());
-    var trigger = new TriggerRecord(1, spec, false, 1, "r", true, options.places, 0);
+    var trigger = new TriggerRecord(1, spec, false, 1, "r", options.begun, options.places, 0);
     var lease = new TriggerLease();
     lease.renew(System.nanoTime(), Duration.ofHours(1));
     tracker = new TriggerProgressTracker(trigger);

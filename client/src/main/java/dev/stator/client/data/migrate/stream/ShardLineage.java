@@ -37,7 +37,7 @@ final class ShardLineage {
       listed = stream.shards();
       for (var shard : listed) {
         if (!known.containsKey(shard.shardId())) {
-          added.putIfAbsent(shard.shardId(), SourceStream.startOf(shard));
+          added.putIfAbsent(shard.shardId(), stream.startOfNew(shard));
         }
       }
       known.values().forEach(shard -> skipAncestors(shard, added));

@@ -5,6 +5,7 @@ import dev.stator.client.data.migrate.clock.MigrationClock;
 import dev.stator.client.data.migrate.state.MigrationState.Cursor;
 import dev.stator.client.data.migrate.state.MigrationState.ShardPosition;
 import dev.stator.client.support.table.Endpoints;
+import dev.stator.model.stream.SequenceNumber;
 import dev.stator.runtime.concurrent.Parallel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,7 +161,17 @@ public final class SourceStream {
     return position.after(last.dynamodb().sequenceNumber(), Math.min(nowMillis(), millisOf(last)));
   }
 
-  static ShardPosition startOf(Shard shard) {
+  /**
+   * Returns the position before all records of a shard that opened during the migration. Its listed
+   * start can be after trimmed records. DynamoDB has removed the parent by then, which is noticed,
+   * but Stator can trim a stream early.
+   */
+  ShardPosition startOfNew(Shard shard) {
+    var listed = startOf(shard);
+    return stator ? listed.at(SequenceNumber.SHARD_START.text(), 0) : listed;
+  }
+
+  private static ShardPosition startOf(Shard shard) {
     String first = shard.sequenceNumberRange().startingSequenceNumber();
     return new ShardPosition(shard.parentShardId(), first, false, false, 0, null);
   }
