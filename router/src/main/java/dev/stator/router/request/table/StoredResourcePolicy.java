@@ -1,5 +1,6 @@
 package dev.stator.router.request.table;
 
+import dev.stator.router.security.policy.CanonicalPolicy;
 import dev.stator.router.security.policy.NamedPolicy;
 import dev.stator.router.security.policy.Policy;
 import dev.stator.router.security.policy.PolicyKind;
@@ -37,12 +38,13 @@ public record StoredResourcePolicy(
     return revisionId + "\n" + ids + "\n" + document;
   }
 
-  /** Returns the revision that follows {@code before}, or {@code before} if nothing differs. */
+  /** Returns the revision that follows {@code before}, or {@code before} if it is equivalent. */
   public StoredResourcePolicy replacing(@Nullable StoredResourcePolicy before) {
     if (before == null) {
       return this;
     }
-    if (document.equals(before.document) && principalIds.equals(before.principalIds)) {
+    if (CanonicalPolicy.areEquivalent(document, before.document)
+        && principalIds.equals(before.principalIds)) {
       return before;
     }
     long revision = Math.max(Long.parseLong(revisionId), Long.parseLong(before.revisionId) + 1);

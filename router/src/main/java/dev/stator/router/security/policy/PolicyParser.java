@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** Checks a policy's structure and compiles its statements. */
 final class PolicyParser {
   private static final String CURRENT_VERSION = "2012-10-17";
-  private static final String FIRST_VERSION = "2008-10-17";
-  private static final List<String> POLICY_ELEMENTS = List.of("Version", "Id", "Statement");
-  private static final List<String> STATEMENT_ELEMENTS =
+  static final String FIRST_VERSION = "2008-10-17";
+
+  /** The elements of a policy and of a statement, in canonical order. */
+  static final List<String> POLICY_ELEMENTS = List.of("Version", "Id", "Statement");
+
+  static final List<String> STATEMENT_ELEMENTS =
       List.of(
           "Sid",
           "Effect",

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.stator.api.harness.Conformance;
 import dev.stator.api.harness.Tables;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.PolicyNotFoundException;
@@ -31,20 +32,26 @@ class ResourcePolicyTest {
 
   @Test
   void revisionsChangeOnlyWithThePolicyAndGuardUpdates() {
-    var arn = arn(tables.create("p:S"));
+    var name = tables.create("p:S");
+    var arn = arn(name);
     assertThrows(PolicyNotFoundException.class, () -> get(arn));
     assertThrows(PolicyNotFoundException.class, () -> put(arn, policy("Scan"), "1"));
     var first = put(arn, policy("Scan"), "NO_POLICY");
     assertEquals(first, put(arn, policy("Scan"), null));
-    assertThrows(PolicyNotFoundException.class, () -> put(arn, policy("Query"), "NO_POLICY"));
+    var present =
+        assertThrows(PolicyNotFoundException.class, () -> put(arn, policy("Query"), "NO_POLICY"));
+    assertEquals(
+        "Resource-based policy not found for the provided ResourceArn: Requested policy update expecting none to be present for table %s, but a policy exists with revision id %s."
+            .formatted(name, first),
+        present.awsErrorDetails().errorMessage());
 
     var second = put(arn, policy("Query"), first);
     assertNotEquals(first, second);
     assertThrows(PolicyNotFoundException.class, () -> put(arn, policy("Scan"), first));
     var outdated = assertThrows(PolicyNotFoundException.class, () -> delete(arn, first));
     assertEquals(
-        "Resource-based policy not found for the provided ResourceArn: Requested update for policy with revision id %s, but the policy associated to target %s has revision id %s."
-            .formatted(first, arn, second),
+        "Resource-based policy not found for the provided ResourceArn: Requested update for policy with revision id %s, but the policy associated to target table %s has revision id %s."
+            .formatted(first, name, second),
         outdated.awsErrorDetails().errorMessage());
     assertEquals(policy("Query"), get(arn));
     assertEquals(second, dynamo.getResourcePolicy(r -> r.resourceArn(arn)).revisionId());
@@ -114,13 +121,35 @@ class ResourcePolicyTest {
     invalid(
         INVALID + "The maximum policy size of 20480 bytes is exceeded.",
         () -> put(arn, largest + " ", null));
-    assertEquals(largest, get(arn));
+    assertEquals(policy("Scan"), get(arn));
+  }
+
+  @Test
+  void anEquivalentPolicyKeepsItsRevisionAndReadsBackInCanonicalForm() {
+    var arn = arn(tables.create("p:S"));
+    var revision =
+        put(
+            arn,
+            """
+            {"Statement": {"Resource": ["*"], "Action": ["dynamodb:Scan"], "Principal": "*", "Effect": "Allow"},
+             "Version": "2012-10-17"}
+            """,
+            null);
+    assertEquals(policy("Scan"), get(arn));
+    assertEquals(revision, put(arn, policy("Scan"), null));
+  }
+
+  @Test
+  void aPolicyWhoseCanonicalFormExceedsTheLimitCanBeReadAndPutAgain() {
+    var arn = arn(tables.create("p:S"));
+    var accounts = IntStream.range(1000, 2000).mapToObj(i -> "\"11112222" + i + "\"").toList();
+    var policy = policy("Scan").replaceFirst("\"\\*\"", "{\"AWS\":" + accounts + "}");
+    assertEquals(put(arn, policy, null), put(arn, get(arn), null));
   }
 
   private static String policy(String action) {
     return """
-    {"Version": "2012-10-17",
-     "Statement": [{"Effect": "Allow", "Principal": "*", "Action": "dynamodb:%s", "Resource": "*"}]}
+    {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":"*","Action":"dynamodb:%s","Resource":"*"}]}\
     """
         .formatted(action);
   }

@@ -10,6 +10,7 @@ import dev.stator.router.request.table.StoredResourcePolicy;
 import dev.stator.router.request.table.TableArn;
 import dev.stator.router.security.access.AccessCheck;
 import dev.stator.router.security.access.Resource;
+import dev.stator.router.security.policy.CanonicalPolicy;
 import dev.stator.router.security.policy.MalformedPolicyException;
 import dev.stator.router.security.policy.Policy;
 import dev.stator.router.security.policy.PolicyKind;
@@ -44,8 +45,7 @@ public final class PolicyDocuments {
   }
 
   static StoredResourcePolicy validate(Call call, String document, boolean stream) {
-    if (document.length() > BYTES_MAX
-        || document.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
+    if (isTooLarge(document)) {
       throw invalid("The maximum policy size of " + BYTES_MAX + " bytes is exceeded.");
     }
     Policy policy;
@@ -60,8 +60,17 @@ public final class PolicyDocuments {
           "The following action names are invalid: "
               + actions.stream().map(PolicyText::quote).collect(Collectors.joining(",")));
     }
+    // The canonical form can be longer, and what GetResourcePolicy returns must be accepted again.
+    var canonical = CanonicalPolicy.of(document);
     return new StoredResourcePolicy(
-        Long.toString(call.nowMillis()), principalIds(call, policy), document);
+        Long.toString(call.nowMillis()),
+        principalIds(call, policy),
+        isTooLarge(canonical) ? document : canonical);
+  }
+
+  private static boolean isTooLarge(String document) {
+    return document.length() > BYTES_MAX
+        || document.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX;
   }
 
   /** An open cluster has no users, so the names in its policies are not bound. */

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param value the policy's cluster property; null if there is no policy
  */
 record PolicyTarget(TableRecord table, String streamLabel, @Nullable String value) {
+  /** The ExpectedRevisionId that requires a resource without a policy. */
+  static final String NO_POLICY = "NO_POLICY";
+
   static PolicyTarget of(Call call, ClusterImage image, String operation) {
     var resource = ResourceArn.checked(call.members().text("ResourceArn"));
     var arn = resource.table(call.principal(), operation);
@@ -85,14 +88,22 @@ record PolicyTarget(TableRecord table, String streamLabel, @Nullable String valu
     var problem =
         actual == null
             ? "%s and ExpectedRevisionId: %s".formatted(arn(), expected)
-            : "Requested update for policy with revision id %s, but the policy associated to target %s has revision id %s."
-                .formatted(expected, arn(), actual.revisionId());
+            : revisionMismatch(expected, actual.revisionId());
     return replaceWith(
         actual,
         Reply.error(
             new RequestException(
                 ErrorCode.POLICY_NOT_FOUND,
                 "Resource-based policy not found for the provided ResourceArn: " + problem)));
+  }
+
+  private String revisionMismatch(String expected, String actual) {
+    var target = streamLabel.isEmpty() ? "table " + table.name() : arn();
+    return expected.equals(NO_POLICY)
+        ? "Requested policy update expecting none to be present for %s, but a policy exists with revision id %s."
+            .formatted(target, actual)
+        : "Requested update for policy with revision id %s, but the policy associated to target %s has revision id %s."
+            .formatted(expected, target, actual);
   }
 
   static Reply revisionReply(@Nullable StoredResourcePolicy policy) {

@@ -6,9 +6,8 @@ import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
 import dev.stator.router.support.property.PropertyStore;
 
-/** PutResourcePolicy: attaches or replaces a policy. The same policy keeps its revision ID. */
+/** PutResourcePolicy: attaches or replaces a policy. An equivalent policy keeps its revision ID. */
 public final class PutResourcePolicy implements OperationHandler {
-  private static final String NO_POLICY = "NO_POLICY";
 
   @Override
   public Reply handle(Call call) {
@@ -28,7 +27,8 @@ public final class PutResourcePolicy implements OperationHandler {
     }
     var before = target.policy();
     var expected = request.text("ExpectedRevisionId");
-    if (expected != null && !expected.equals(before == null ? NO_POLICY : before.revisionId())) {
+    if (expected != null
+        && !expected.equals(before == null ? PolicyTarget.NO_POLICY : before.revisionId())) {
       return target.rejectRevision(expected);
     }
     var after = given.replacing(before);
