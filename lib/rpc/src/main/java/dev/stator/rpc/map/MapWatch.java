@@ -50,6 +50,9 @@ public final class MapWatch implements AutoCloseable {
   /** Members send a heartbeat every second. */
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(4);
 
+  /** Long enough to switch away from two silent members. */
+  private static final Duration OWN_CHANGE_TIMEOUT = Duration.ofSeconds(10);
+
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
@@ -169,6 +172,29 @@ public final class MapWatch implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Waits for the version of a change that this process has made, so that its next request sees it.
+   * The change is committed, so a timeout is only logged.
+   *
+   * @return whether the map has that version
+   */
+  public boolean awaitOwnChange(long version) {
+    try {
+      await(next -> next.version() >= version, OWN_CHANGE_TIMEOUT);
+      return true;
+    } catch (TimeoutException e) {
+      if (!closed) {
+        LOG.warn(
+            "A change is committed in version {} of the cluster map, but this process still has version {}. Check its connection to the control plane.",
+            version,
+            image.version());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
   }
 
   @Override

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Creates, changes and deletes tables through the control plane.
  *
  * <p>The control plane answers as soon as it has recorded a change, and the response reports that
- * state. The response is delayed until the change is complete, for at most two seconds: programs
- * written for a local emulator do not wait for their tables, and small tables are ready in
- * milliseconds. Creating or deleting an index is not awaited, because the emulator also rejects
- * conflicting requests during that time.
+ * state. The response is delayed until this router's map shows the change, and then for at most two
+ * seconds until the change is complete: programs written for a local emulator do not wait for their
+ * tables, and small tables are ready in milliseconds. Creating or deleting an index is not awaited,
+ * because the emulator also rejects conflicting requests during that time.
  */
 public final class ControlPlaneTables implements TableChanges {
   private static final Duration COMPLETION_TIMEOUT = Duration.ofSeconds(2);
@@ -37,12 +37,14 @@ public final class ControlPlaneTables implements TableChanges {
   @Override
   public TableChange create(NewTable table) {
     var change = controlPlane.createTable(table);
-    if (change instanceof TableChange.Accepted(_, var version)) {
+    if (change instanceof TableChange.Accepted(_, var version) && map.awaitOwnChange(version)) {
       await(image -> {
         var now = image.table(table.account(), table.region(), table.name());
-        return image.version() >= version
-            && (now == null || now.status() != TableRecord.Status.CREATING);
+        return now == null || now.status() != TableRecord.Status.CREATING;
       });
+    } else if (change instanceof TableChange.Exists) {
+      // The caller's next step is usually DescribeTable.
+      await(image -> image.table(table.account(), table.region(), table.name()) != null);
     }
     return change;
   }
@@ -50,12 +52,12 @@ public final class ControlPlaneTables implements TableChanges {
   @Override
   public TableChange update(ChangedTable table) {
     var change = controlPlane.updateTable(table);
-    if (change instanceof TableChange.Accepted(var changed, var version)) {
+    if (change instanceof TableChange.Accepted(var changed, var version)
+        && map.awaitOwnChange(version)) {
       boolean indexes = !globalIndexes(changed).equals(globalIndexes(table.before()));
       await(image -> {
         var now = image.table(changed.account(), changed.region(), changed.name());
-        return image.version() >= version
-            && (indexes || now == null || now.status() != TableRecord.Status.UPDATING);
+        return indexes || now == null || now.status() != TableRecord.Status.UPDATING;
       });
     }
     return change;
@@ -80,10 +82,8 @@ public final class ControlPlaneTables implements TableChanges {
   public TableChange delete(TableArn table, long revision, int tableId) {
     var change =
         controlPlane.deleteTable(table.account(), table.region(), table.name(), revision, tableId);
-    if (change instanceof TableChange.Accepted(_, var version)) {
-      await(image ->
-          image.version() >= version
-              && image.table(table.account(), table.region(), table.name()) == null);
+    if (change instanceof TableChange.Accepted(_, var version) && map.awaitOwnChange(version)) {
+      await(image -> image.table(table.account(), table.region(), table.name()) == null);
     }
     return change;
   }

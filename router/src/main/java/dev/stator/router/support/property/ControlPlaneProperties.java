@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 /** Changes cluster properties through the control plane. */
 public final class ControlPlaneProperties implements PropertyStore.Writer {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration MAP_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration CONFLICT_TIMEOUT = Duration.ofSeconds(1);
 
   private final PropertiesClient properties;
   private final MapWatch map;
@@ -34,14 +34,17 @@ public final class ControlPlaneProperties implements PropertyStore.Writer {
     } catch (RefusedException e) {
       throw new RequestException(ErrorCode.LIMIT_EXCEEDED, String.valueOf(e.getMessage()));
     }
-    long version = applied.orElse(basis.version() + 1);
+    if (applied.isPresent()) {
+      map.awaitOwnChange(applied.getAsLong());
+      return true;
+    }
     try {
-      map.await(image -> image.version() >= version, MAP_TIMEOUT);
+      map.await(image -> image.version() > basis.version(), CONFLICT_TIMEOUT);
     } catch (TimeoutException e) {
-      // As at AWS, descriptions are only eventually consistent.
+      // The next attempt conflicts and waits again.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return applied.isPresent();
+    return false;
   }
 }

@@ -21,7 +21,7 @@ public final class PropertyStore {
   /** Sends changes to the control plane. */
   public interface Writer {
     /**
-     * Applies the changes atomically, and waits briefly for the map to show the outcome.
+     * Applies the changes atomically, and waits for the map to show the outcome.
      *
      * @param basis the map that the changes were computed from
      * @return false on a conflict
