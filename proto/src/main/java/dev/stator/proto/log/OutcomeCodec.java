@@ -40,8 +40,9 @@ public final class OutcomeCodec {
         var put = OutcomeMessage.ItemsPut.newBuilder().setItems(items).setUnits(units);
         message.setItemsPut(indexes == null ? put : put.setIndexes(toMessage(indexes)));
       }
-      case Outcome.ConditionFailed(var existing, var size) -> {
-        var failed = OutcomeMessage.ConditionFailed.newBuilder().setSize(size);
+      case Outcome.ConditionFailed(var existing, var size, var tableUnits) -> {
+        var failed =
+            OutcomeMessage.ConditionFailed.newBuilder().setSize(size).setTableUnits(tableUnits);
         if (existing != null) {
           failed.setExisting(Wire.string(existing));
         }
@@ -92,6 +93,7 @@ public final class OutcomeCodec {
     var message =
         OutcomeMessage.IndexEffectsMessage.newBuilder()
             .addAllLocalUnits(indexes.localUnits())
+            .setTableUnits(indexes.tableUnits())
             .setCollectionBytes(indexes.collectionBytes());
     for (var global : indexes.globalUnits()) {
       message.addGlobalUnits(
@@ -118,7 +120,9 @@ public final class OutcomeCodec {
       case CONDITION_FAILED -> {
         var failed = message.getConditionFailed();
         yield new Outcome.ConditionFailed(
-            failed.hasExisting() ? Wire.bytes(failed.getExisting()) : null, failed.getSize());
+            failed.hasExisting() ? Wire.bytes(failed.getExisting()) : null,
+            failed.getSize(),
+            failed.getTableUnits());
       }
       case REJECTED -> fromMessage(message.getRejected());
       case MOVED -> new Outcome.Moved(message.getMoved().getRangeEpoch());
@@ -161,7 +165,8 @@ public final class OutcomeCodec {
             ? List.of()
             : message.getVectorBytesList().stream()
                 .map(vector -> new IndexEffects.VectorBytes(vector.getIndexId(), vector.getBytes()))
-                .toList());
+                .toList(),
+        message.getTableUnits());
   }
 
   private static Outcome fromMessage(OutcomeMessage.Rejected message) {

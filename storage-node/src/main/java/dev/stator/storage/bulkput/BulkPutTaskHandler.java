@@ -137,7 +137,7 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
       this.results = results;
       this.bucket = context.stores().bucket(source.bucket(), source.owner());
       this.pacing = Pacing.of(task.spec().tier(), clock);
-      this.rateLimit = new RateLimit(task.unitsPerSecond(), table.indexes().size(), clock);
+      this.rateLimit = new RateLimit(task.unitsPerSecond(), table, clock);
       this.checkpoint = task.from();
       this.sender =
           new PutSender(

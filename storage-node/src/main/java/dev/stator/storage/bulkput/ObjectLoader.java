@@ -134,6 +134,6 @@ final class ObjectLoader {
     }
     buffer.add(put);
     bufferedBytes += put.rowKey.length() + item.length() + (text == null ? 0 : text.heapBytes());
-    bufferedUnits += put.unitsMin();
+    bufferedUnits += put.unitsMin(table);
   }
 }

@@ -3,12 +3,12 @@ package dev.stator.storage.bulkput;
 import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.RecordIds;
 import dev.stator.model.bulkput.RecordRanges;
-import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.item.Items;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.SdkAttempt;
+import dev.stator.model.write.VectorMetering;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.LogCommand;
@@ -108,7 +108,7 @@ final class PendingPut {
   }
 
   /** Returns the least write units that the put takes. */
-  long unitsMin() {
-    return (long) CapacityUnits.write(0, Items.size(item));
+  long unitsMin(TableSchema table) {
+    return VectorMetering.tableUnits(table, item, Items.size(item));
   }
 }

@@ -7,7 +7,6 @@ import dev.stator.archive.store.ObjectStores;
 import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.BulkPutCounts;
 import dev.stator.model.bulkput.BulkPutSpec;
-import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
@@ -91,7 +90,7 @@ final class PutResults implements AutoCloseable {
         conditionFailures,
         new ReportWriter.Line(
             objectName, put.index, "The conditional request failed", put.item, outcome.existing()));
-    return add(BulkPutCounts.TABLE, (long) CapacityUnits.write(outcome.size(), outcome.size()));
+    return add(BulkPutCounts.TABLE, outcome.units());
   }
 
   /** Returns the write units in the table and its indexes. */

@@ -3,7 +3,6 @@ package dev.stator.storage.bulkput;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.RecordIds;
-import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.table.TableSchema;
@@ -234,7 +233,7 @@ final class PutSender {
       throws IOException {
     switch (reply) {
       case StorageReply.Written(Outcome.Applied applied) -> {
-        long units = (long) CapacityUnits.write(applied.sizeBefore(), applied.sizeAfter());
+        long units = applied.units();
         return results.written(units, applied.indexes());
       }
       case StorageReply.Written(Outcome.ConditionFailed failed) -> {

@@ -1,5 +1,6 @@
 package dev.stator.storage.bulkput;
 
+import dev.stator.model.table.TableSchema;
 import dev.stator.runtime.concurrent.Throttle;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,19 +14,21 @@ final class RateLimit {
 
   private final @Nullable Throttle throttle;
   private final long batchUnitsMax;
+  private final TableSchema table;
 
   /**
    * @param unitsPerSecond 0 for no limit
-   * @param indexes the number of the table's indexes
    */
-  RateLimit(long unitsPerSecond, int indexes, Throttle.Clock clock) {
+  RateLimit(long unitsPerSecond, TableSchema table, Throttle.Clock clock) {
+    this.table = table;
     this.throttle = unitsPerSecond == 0 ? null : new Throttle(() -> unitsPerSecond, clock);
-    this.batchUnitsMax = Math.max(1, unitsPerSecond / BATCHES_PER_SECOND / (1 + indexes));
+    this.batchUnitsMax =
+        Math.max(1, unitsPerSecond / BATCHES_PER_SECOND / (1 + table.indexes().size()));
   }
 
   /** Returns the least units of a put, or 0 if there is no limit. */
   long estimate(PendingPut put) {
-    return throttle == null ? 0 : put.unitsMin();
+    return throttle == null ? 0 : put.unitsMin(table);
   }
 
   /** Whether a batch with this sum of estimates must take no further put. */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * then per outcome {@code requestId(16) until(8) keyHash(8) sizeBefore(4) sizeAfter(4) version(8)
  * parts(1) { length(4) image }*}, if the table has indexes {@code collectionBytes(8) locals(1) {
  * units(4) }*}, if global indexes consumed capacity {@code globals(1) { indexId(4) units(4) }*}, if
- * vector indexes were charged {@code vectors(1) { indexId(8) bytes(4) }*}, and for a first attempt
- * {@code nonce(8)}.
+ * vector indexes were charged {@code vectors(1) { indexId(8) bytes(4) }*}, from version 4 in a
+ * table with vector indexes {@code tableUnits(4)}, and for a first attempt {@code nonce(8)}.
  *
  * <p>The bytes are replicated state and are compared between releases, so they are encoded by hand.
  * A row has format 2 only if one of its outcomes records its attempt, so logs of earlier releases
@@ -35,6 +35,7 @@ final class OutcomeRow {
   private static final int FIRST_ATTEMPT = 16;
   private static final int RETRY = 32;
   private static final int HAS_VECTOR_BYTES = 64;
+  private static final int HAS_TABLE_UNITS = 128;
 
   private OutcomeRow() {}
 
@@ -112,7 +113,8 @@ final class OutcomeRow {
     }
     return HAS_INDEXES
         | (indexes.globalUnits().isEmpty() ? 0 : HAS_GLOBAL_UNITS)
-        | (indexes.vectorBytes().isEmpty() ? 0 : HAS_VECTOR_BYTES);
+        | (indexes.vectorBytes().isEmpty() ? 0 : HAS_VECTOR_BYTES)
+        | (indexes.tableUnits() == 0 ? 0 : HAS_TABLE_UNITS);
   }
 
   /** Returns the encoded size of one outcome. */
@@ -146,7 +148,8 @@ final class OutcomeRow {
     return 9
         + 4 * indexes.localUnits().size()
         + (global == 0 ? 0 : 1 + 8 * global)
-        + (vector == 0 ? 0 : 1 + 12 * vector);
+        + (vector == 0 ? 0 : 1 + 12 * vector)
+        + (indexes.tableUnits() == 0 ? 0 : 4);
   }
 
   private static void putIndexes(ByteBuffer row, @Nullable IndexEffects indexes) {
@@ -162,6 +165,9 @@ final class OutcomeRow {
       if (!indexes.vectorBytes().isEmpty()) {
         row.put((byte) indexes.vectorBytes().size());
         indexes.vectorBytes().forEach(each -> row.putLong(each.indexId()).putInt(each.bytes()));
+      }
+      if (indexes.tableUnits() != 0) {
+        row.putInt(indexes.tableUnits());
       }
     }
   }
@@ -213,7 +219,8 @@ final class OutcomeRow {
     for (int rest = (parts & HAS_VECTOR_BYTES) != 0 ? row.get() : 0; rest > 0; rest--) {
       vector.add(new IndexEffects.VectorBytes(row.getLong(), row.getInt()));
     }
-    return new IndexEffects(local, global, collectionBytes, vector);
+    int tableUnits = (parts & HAS_TABLE_UNITS) != 0 ? row.getInt() : 0;
+    return new IndexEffects(local, global, collectionBytes, vector, tableUnits);
   }
 
   private static SdkAttempt attempt(ByteBuffer row, int parts) {

@@ -1,14 +1,19 @@
 package dev.stator.storage.heat;
 
 import dev.stator.model.capacity.CapacityUnits;
+import dev.stator.model.item.NumberCodec;
 import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Computes capacity units from replies. A call that was not served costs nothing. */
 final class CallCost {
+  /** The type and the longest encoding of a number in a list. */
+  private static final int ELEMENT_BYTES_MAX = 1 + NumberCodec.ENCODED_BYTES_MAX;
+
   private CallCost() {}
 
   /**
@@ -33,11 +38,9 @@ final class CallCost {
   /** Returns the cost of one write outside a transaction. */
   static double units(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Applied applied ->
-          CapacityUnits.write(applied.sizeBefore(), applied.sizeAfter())
-              + localIndexUnits(applied.indexes());
+      case Outcome.Applied applied -> applied.units() + localIndexUnits(applied.indexes());
       case Outcome.ItemsPut put -> put.units() + localIndexUnits(put.indexes());
-      case Outcome.ConditionFailed failed -> CapacityUnits.write(failed.size(), 0);
+      case Outcome.ConditionFailed failed -> failed.units();
       default -> 0;
     };
   }
@@ -53,10 +56,20 @@ final class CallCost {
   }
 
   /** Estimates the cost of each access before the call runs. */
-  static double estimate(StorageCall call, int accesses) {
-    return call instanceof StorageCall.Write(_, var command)
-        ? Math.max(1, command.length() / 1024.0 / accesses)
-        : CapacityUnits.read(0, !isEventualRead(call));
+  static double estimate(StorageCall call, List<Access> accesses) {
+    if (!(call instanceof StorageCall.Write(_, var command))) {
+      return CapacityUnits.read(0, !isEventualRead(call));
+    }
+    double bytes = (double) command.length() / accesses.size();
+    for (var access : accesses) {
+      for (var index : access.order().table().vectorIndexes()) {
+        // Assume the longest numbers, so that the estimate does not throttle calls that fit.
+        double charged = Float.BYTES * index.dimensions();
+        double uncharged = (double) ELEMENT_BYTES_MAX * index.dimensions() - charged;
+        bytes = Math.max(Math.min(bytes, charged), bytes - uncharged);
+      }
+    }
+    return Math.max(1, bytes / 1024);
   }
 
   static boolean isEventualRead(StorageCall call) {

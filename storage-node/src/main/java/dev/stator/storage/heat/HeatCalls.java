@@ -130,7 +130,7 @@ final class HeatCalls implements CallHandler {
       }
     }
     // Debit an estimate now, or all concurrent calls would be admitted on the same balance.
-    double estimate = CallCost.estimate(call, accesses.size());
+    double estimate = CallCost.estimate(call, accesses);
     accesses.forEach(access -> limits.debit(access.id(), write, estimate));
     return next.call(call).thenApply(reply -> settle(call, accesses, estimate, reply));
   }

@@ -1,7 +1,6 @@
 package dev.stator.storage.ingest;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
 import dev.stator.model.write.SdkAttempt;
@@ -59,7 +58,7 @@ final class PutItemsApplier {
       // Admission cannot weigh the replaced items, so their copies count against the entry's limit.
       entry.budget().charge(row.key(), copies * applied.sizeBefore());
       items++;
-      units += (int) CapacityUnits.write(applied.sizeBefore(), applied.sizeAfter());
+      units += applied.units();
       var effects = applied.indexes();
       if (effects != null) {
         indexes = indexes == null ? effects : indexes.plus(effects);

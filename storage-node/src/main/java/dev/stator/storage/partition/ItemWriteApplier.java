@@ -86,9 +86,7 @@ public final class ItemWriteApplier {
         yield outcome(write, unchanged, mutations.plan(unchanged, entry));
       }
       case Decision.ConditionFailed() ->
-          new Outcome.ConditionFailed(
-              write.returns().onConditionFailure() ? item : null,
-              before == null ? 0 : before.size());
+          MutationCommitter.conditionFailed(table, write, before, entry);
       case Decision.Rejected(var error, var message) -> new Outcome.Rejected(error, message);
     };
   }

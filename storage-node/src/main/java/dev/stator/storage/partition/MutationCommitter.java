@@ -2,9 +2,12 @@ package dev.stator.storage.partition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.write.ItemWrite;
+import dev.stator.model.write.Outcome;
 import dev.stator.model.write.VectorMetering;
 import dev.stator.storage.row.CoreFamilies;
 import dev.stator.storage.row.RowFormat;
+import dev.stator.storage.row.RowFormat.Row;
 import dev.stator.storage.table.StoredCount;
 import dev.stator.storage.table.TableCounters;
 import java.util.List;
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * into the entry's batch.
  */
 public final class MutationCommitter {
+  private static final int TABLE_UNITS_VERSION = 4;
+
   private final List<PartitionFeature> features;
   private final TableCounters counters;
 
@@ -41,8 +46,29 @@ public final class MutationCommitter {
       feature.onMutation(mutation, plan, entry);
     }
     plan.vectorIndexes(
-        VectorMetering.of(mutation.table(), mutation.itemBefore(), mutation.itemAfter()));
+        VectorMetering.of(mutation.table(), mutation.itemBefore(), mutation.itemAfter()),
+        Math.max(
+            tableUnits(mutation.table(), mutation.before(), entry),
+            tableUnits(mutation.table(), mutation.after(), entry)));
     return plan;
+  }
+
+  /** Returns the outcome of a write whose condition is false for {@code before}. */
+  public static Outcome conditionFailed(
+      TableSchema table, ItemWrite write, @Nullable Row before, ApplyContext entry) {
+    return new Outcome.ConditionFailed(
+        before != null && write.returns().onConditionFailure() ? before.item() : null,
+        before == null ? 0 : before.size(),
+        tableUnits(table, before, entry));
+  }
+
+  /** Returns 0 if the units follow from the size. Outcomes are stored, so this needs version 4. */
+  private static int tableUnits(TableSchema table, @Nullable Row row, ApplyContext entry) {
+    return row == null
+            || table.vectorIndexes().isEmpty()
+            || entry.semanticsVersion() < TABLE_UNITS_VERSION
+        ? 0
+        : VectorMetering.tableUnits(table, row.item(), row.size());
   }
 
   /** Applies the change, unless the returned plan has a refusal. */

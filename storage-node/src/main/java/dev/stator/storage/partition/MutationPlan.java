@@ -18,6 +18,7 @@ public final class MutationPlan {
   private List<IndexDelta> localIndexes = List.of();
   private List<IndexDelta> globalIndexes = List.of();
   private List<IndexEffects.VectorBytes> vectorBytes = List.of();
+  private int tableUnits;
   private long collectionBytes;
   private @Nullable Stamp stamp;
 
@@ -57,8 +58,9 @@ public final class MutationPlan {
     globalIndexes = deltas;
   }
 
-  void vectorIndexes(List<IndexEffects.VectorBytes> bytes) {
+  void vectorIndexes(List<IndexEffects.VectorBytes> bytes, int unitsOfTable) {
     vectorBytes = bytes;
+    tableUnits = unitsOfTable;
   }
 
   /** Reports the stamp of a change in a global table. */
@@ -78,7 +80,10 @@ public final class MutationPlan {
 
   /** Returns the capacity that the indexes consume, or null if the table has none. */
   public @Nullable IndexEffects indexEffects() {
-    if (localIndexes.isEmpty() && globalIndexes.isEmpty() && vectorBytes.isEmpty()) {
+    if (localIndexes.isEmpty()
+        && globalIndexes.isEmpty()
+        && vectorBytes.isEmpty()
+        && tableUnits == 0) {
       return null;
     }
     return new IndexEffects(
@@ -88,7 +93,8 @@ public final class MutationPlan {
             .map(delta -> new IndexEffects.GlobalUnits(delta.indexId(), delta.units()))
             .toList(),
         collectionBytes,
-        vectorBytes);
+        vectorBytes,
+        tableUnits);
   }
 
   List<IndexCount> localIndexGrowth() {

@@ -112,6 +112,7 @@ final class ExecuteApplier {
           table,
           write,
           before,
+          entry,
           (effect, item) -> {
             var mutation =
                 Participant.mutation(

@@ -31,6 +31,9 @@ final class Ledger {
    */
   private static final long LATE_COMMIT_MILLIS = LedgerRow.TOKEN_MILLIS / 2;
 
+  /** Earlier versions record only the size of an item after the write. */
+  private static final int REPLAY_SIZE_VERSION = 4;
+
   private final PartitionStore store;
   private final EntryRows rows;
 
@@ -108,7 +111,10 @@ final class Ledger {
         write(key, stored, row.abort(attempt, command.notAfterMillis()), entry);
         return each;
       }
-      itemSizes.add(applied.sizeAfter());
+      itemSizes.add(
+          entry.semanticsVersion() >= REPLAY_SIZE_VERSION
+              ? applied.replaySize()
+              : applied.sizeAfter());
     }
     var commit = new CommitRecord(attempt, command.fingerprint(), itemSizes, List.of());
     var outcomes = Bytes.wrap(OutcomeCodec.encode(each));

@@ -123,6 +123,7 @@ final class Participant {
         table,
         write,
         before,
+        entry,
         (effect, item) -> lock(prepare, table, key, before, effect, item, entry));
   }
 
@@ -160,6 +161,7 @@ final class Participant {
       TableSchema table,
       ItemWrite write,
       @Nullable Row before,
+      ApplyContext entry,
       BiFunction<StoredLock.Effect, Bytes, Outcome> accepted) {
     var item = before == null ? null : before.item();
     return switch (ItemDecider.decide(table, write, item)) {
@@ -169,9 +171,7 @@ final class Participant {
           accepted.apply(StoredLock.Effect.RESTAMP, Bytes.EMPTY);
       case Decision.Unchanged() -> accepted.apply(StoredLock.Effect.NONE, Bytes.EMPTY);
       case Decision.ConditionFailed() ->
-          new Outcome.ConditionFailed(
-              write.returns().onConditionFailure() ? item : null,
-              before == null ? 0 : before.size());
+          MutationCommitter.conditionFailed(table, write, before, entry);
       case Decision.Rejected(var error, var message) -> new Outcome.Rejected(error, message);
     };
   }

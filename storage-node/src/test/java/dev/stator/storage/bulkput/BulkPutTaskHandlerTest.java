@@ -24,7 +24,11 @@ import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.export.ExportSpec;
 import dev.stator.model.load.LoadTarget;
+import dev.stator.model.table.Derived;
+import dev.stator.model.table.DistanceFunction;
+import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.table.VectorIndex;
 import dev.stator.model.tableimport.ImportSource;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
@@ -45,6 +49,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -237,6 +242,30 @@ class BulkPutTaskHandlerTest {
     assertEquals(List.of(40L, 1L, 39L), List.of(counts.items(), counts.failed(), stored()));
     assertEquals(39, counts.units().get(BulkPutCounts.TABLE));
     assertTrue(reports().contains("\"itemIndex\":" + bad + "}"), reports());
+  }
+
+  @Test
+  void aVectorCountsFourBytesPerDimensionInTheUnitsAndTheRateLimit() throws Exception {
+    var index =
+        new VectorIndex(
+            1,
+            "Near",
+            "v",
+            200,
+            DistanceFunction.COSINE,
+            IndexProjection.ALL,
+            null,
+            List.of(),
+            false);
+    table = Commands.TABLE.changed(Derived.NOTHING.withVectorIndexes(List.of(index)));
+    replica.apply(command(new LogCommand.RaiseSemanticsVersion(4)));
+    replica.apply(Commands.set(table));
+    unitsPerSecond = 100;
+    var vector = Collections.nCopies(200, "{'N':'0.123456789012345678'}");
+    writeInput(200, n -> "{'Item':{'id':{'S':'k%d'},'v':{'L':%s}}}".formatted(n, vector));
+
+    assertEquals(200L, runToEnd(Checkpoint.START).counts().units().get("table"));
+    assertEquals(2.0, (double) nanos.get() / SECOND, 0.5);
   }
 
   @Test

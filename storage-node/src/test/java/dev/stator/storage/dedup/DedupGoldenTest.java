@@ -33,6 +33,19 @@ class DedupGoldenTest {
         List.of(new OutcomeRow.Remembered(1, 2, 3, 4, applied, new SdkAttempt.First(8))),
         OutcomeRow::encode,
         OutcomeRow::decode);
+    var metered =
+        new Outcome.Applied(
+            null,
+            null,
+            1,
+            2,
+            3,
+            new IndexEffects(List.of(), List.of(), 0, vectors.vectorBytes(), 6));
+    golden.check(
+        "outcome with table units",
+        List.of(new OutcomeRow.Remembered(1, 2, 3, 4, metered, new SdkAttempt.First(8))),
+        OutcomeRow::encode,
+        OutcomeRow::decode);
     golden.requireEveryCaseOf(SdkAttempt.class);
     golden.verify();
   }

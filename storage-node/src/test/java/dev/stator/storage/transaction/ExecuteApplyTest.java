@@ -125,6 +125,23 @@ class ExecuteApplyTest {
     assertEquals(List.of(), TransactionFeature.of(replica.current()).openTransactions());
   }
 
+  /** At version 3, an Execute must store the same ledger row as the release of that version. */
+  @ParameterizedTest
+  @CsvSource({
+    "ONE_ROUND, 4, true",
+    "TWO_ROUNDS, 4, true",
+    "TWO_PHASE, 3, true",
+    "ONE_ROUND, 3, false"
+  })
+  void aReplayIsSizedOnTheDeletedItem(Protocol protocol, int version, boolean sized) {
+    replica.apply(Commands.command(new LogCommand.RaiseSemanticsVersion(version)));
+    replica.apply(Commands.command(Commands.put("x", 1)));
+    run(protocol, "a", Commands.delete("x"));
+    assertEquals(
+        new TransactionResult.Replayed(List.of(sized ? Items.size(Commands.item("x", 1)) : 0)),
+        run(protocol, "a", Commands.delete("x")));
+  }
+
   @ParameterizedTest
   @EnumSource
   void allProtocolsHonourATokenForTenMinutes(Protocol first) {

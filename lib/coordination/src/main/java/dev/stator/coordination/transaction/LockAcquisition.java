@@ -117,7 +117,7 @@ final class LockAcquisition {
     var itemSizes = new ArrayList<Integer>(locked.size());
     var locks = new ArrayList<LockRef>(locked.size());
     for (int i = 0; i < locked.size(); i++) {
-      itemSizes.add(locked.get(i).sizeAfter());
+      itemSizes.add(locked.get(i).replaySize());
       locks.add(new LockRef(rowKey(i), locked.get(i).version()));
     }
     return new CommitRecord(

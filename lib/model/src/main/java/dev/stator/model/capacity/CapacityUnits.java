@@ -39,8 +39,8 @@ public final class CapacityUnits {
     return unitsOf(Math.max(sizeBefore, sizeAfter), WRITE_UNIT_BYTES);
   }
 
-  public static double transactionalWrite(long sizeBefore, long sizeAfter) {
-    return 2.0 * write(sizeBefore, sizeAfter);
+  public static double transactionalWrite(double plainUnits) {
+    return 2 * plainUnits;
   }
 
   private static long unitsOf(long sizeBytes, int unitBytes) {

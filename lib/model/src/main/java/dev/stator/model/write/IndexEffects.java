@@ -12,16 +12,28 @@ import java.util.List;
  * @param globalUnits write units of the global indexes, omitting those with none
  * @param collectionBytes size of the item collection after the write, index rows included
  * @param vectorBytes metered bytes of the vector indexes, omitting those with none
+ * @param tableUnits write units of a table with vector indexes, or 0 if they follow from the item's
+ *     sizes. See {@link VectorMetering#tableUnits}
  */
 public record IndexEffects(
     List<Integer> localUnits,
     List<GlobalUnits> globalUnits,
     long collectionBytes,
-    List<VectorBytes> vectorBytes) {
+    List<VectorBytes> vectorBytes,
+    int tableUnits) {
   public IndexEffects {
     localUnits = List.copyOf(localUnits);
     globalUnits = List.copyOf(globalUnits);
     vectorBytes = List.copyOf(vectorBytes);
+  }
+
+  /** Without units of the table. */
+  public IndexEffects(
+      List<Integer> localUnits,
+      List<GlobalUnits> globalUnits,
+      long collectionBytes,
+      List<VectorBytes> vectorBytes) {
+    this(localUnits, globalUnits, collectionBytes, vectorBytes, 0);
   }
 
   /** For a write that changes no vector index. */
@@ -30,7 +42,9 @@ public record IndexEffects(
     this(localUnits, globalUnits, collectionBytes, List.of());
   }
 
-  /** Adds the units of a later write of the same table. The collection size is that write's. */
+  /**
+   * Adds the index units of a later write of the same table. The collection size is that write's.
+   */
   public IndexEffects plus(IndexEffects later) {
     var local = new ArrayList<Integer>(localUnits.size());
     for (int i = 0; i < localUnits.size(); i++) {

@@ -1,6 +1,7 @@
 package dev.stator.model.write;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.TokenClaim;
@@ -36,6 +37,18 @@ public sealed interface Outcome {
         long version) {
       this(before, after, sizeBefore, sizeAfter, version, null);
     }
+
+    /** Returns the write units in the table, outside a transaction. */
+    public int units() {
+      return indexes != null && indexes.tableUnits() != 0
+          ? indexes.tableUnits()
+          : (int) CapacityUnits.write(sizeBefore, sizeAfter);
+    }
+
+    /** Returns the size that the replay of a transaction is charged for reading. */
+    public int replaySize() {
+      return Math.max(sizeBefore, sizeAfter);
+    }
   }
 
   /**
@@ -53,8 +66,19 @@ public sealed interface Outcome {
    * @param existing the encoded item that failed the condition: null when there is none, or when
    *     not asked for
    * @param size DynamoDB's size of that item, 0 when there is none
+   * @param tableUnits see {@link IndexEffects#tableUnits}
    */
-  record ConditionFailed(@Nullable Bytes existing, int size) implements Outcome {}
+  record ConditionFailed(@Nullable Bytes existing, int size, int tableUnits) implements Outcome {
+    /** In a table without vector indexes. */
+    public ConditionFailed(@Nullable Bytes existing, int size) {
+      this(existing, size, 0);
+    }
+
+    /** Returns the write units in the table, outside a transaction. */
+    public int units() {
+      return tableUnits != 0 ? tableUnits : (int) CapacityUnits.write(size, 0);
+    }
+  }
 
   /** The write is invalid for this item or table; nothing changed. */
   record Rejected(ErrorCode error, String message) implements Outcome {}

@@ -31,7 +31,7 @@ class CapacityUnitsTest {
     assertEquals(1, CapacityUnits.write(0, 1024));
     assertEquals(2, CapacityUnits.write(0, 1025));
     assertEquals(3, CapacityUnits.write(2049, 10));
-    assertEquals(6, CapacityUnits.transactionalWrite(10, 2049));
+    assertEquals(6, CapacityUnits.transactionalWrite(CapacityUnits.write(10, 2049)));
     assertEquals(400, CapacityUnits.write(Limits.ITEM_BYTES_MAX, 0));
   }
 }

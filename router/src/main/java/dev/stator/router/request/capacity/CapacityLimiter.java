@@ -10,6 +10,7 @@ import dev.stator.model.item.Items;
 import dev.stator.model.throughput.TableLimits;
 import dev.stator.model.throughput.ThroughputLimit;
 import dev.stator.model.write.ItemWrite;
+import dev.stator.model.write.VectorMetering;
 import dev.stator.router.request.history.TrafficRecorder;
 import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.plan.DataPlan;
@@ -123,7 +124,11 @@ public final class CapacityLimiter {
         switch (plan) {
           case GetPlan get -> CapacityUnits.read(0, transactional || get.consistent());
           case RangePlan range -> CapacityUnits.read(0, range.read().consistent());
-          case WritePlan write -> CapacityUnits.write(0, enforced ? Items.size(write.keyed()) : 0);
+          case WritePlan write ->
+              enforced
+                  ? VectorMetering.tableUnits(
+                      write.table().schema(), write.keyed(), Items.size(write.keyed()))
+                  : CapacityUnits.write(0, 0);
         };
     return transactional ? 2 * units : units;
   }

@@ -1,7 +1,6 @@
 package dev.stator.router.request.pipeline;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.AttributePath;
@@ -46,9 +45,8 @@ final class ItemWrites {
         };
     return switch (storage.write(plan.table().schema(), plan.rowKey(), command, memory)) {
       case Outcome.Applied applied -> applied(plan, applied);
-      case Outcome.ConditionFailed(var existing, var size) ->
-          new WriteResult.ConditionFailed(
-              existing, ConsumedUnits.of(CapacityUnits.write(size, size)));
+      case Outcome.ConditionFailed failed ->
+          new WriteResult.ConditionFailed(failed.existing(), ConsumedUnits.of(failed.units()));
       case Outcome.Rejected(var error, var message) ->
           new WriteResult.Rejected(error, message, REJECTED_WRITE_UNITS);
       case Outcome.Expired(var clockMillis) when clockMillis != 0 -> throw expired(clockMillis);
@@ -120,13 +118,13 @@ final class ItemWrites {
           case UPDATED_NEW -> updatedAttributes(plan, applied.after());
         };
     var indexes = applied.indexes();
-    double tableUnits = CapacityUnits.write(applied.sizeBefore(), applied.sizeAfter());
+
     return new WriteResult.Applied(
         attributes,
         applied.version(),
         indexes == null ? 0 : indexes.collectionBytes(),
         applied.sizeAfter(),
-        ConsumedUnits.of(tableUnits, plan.table().schema(), indexes));
+        ConsumedUnits.of(applied.units(), plan.table().schema(), indexes));
   }
 
   /** Returns the parts of an image at the paths that an update names, or null if there are none. */

@@ -307,7 +307,7 @@ final class TransactionWriter {
   /** The item is charged twice, and its index rows once. */
   private static WriteResult.Applied committed(WritePlan plan, Outcome.Applied applied) {
     var indexes = applied.indexes();
-    double units = CapacityUnits.transactionalWrite(applied.sizeBefore(), applied.sizeAfter());
+    double units = CapacityUnits.transactionalWrite(applied.units());
     return new WriteResult.Applied(
         null,
         applied.version(),
@@ -336,7 +336,7 @@ final class TransactionWriter {
    * @throws RequestException for an error that has no reason code, such as a table that was deleted
    */
   private static CancellationReason reason(Outcome outcome) {
-    if (outcome instanceof Outcome.ConditionFailed(var existing, _)) {
+    if (outcome instanceof Outcome.ConditionFailed(var existing, _, _)) {
       return CancellationReason.conditionFailed(existing);
     }
     if (!(outcome instanceof Outcome.Rejected rejected)) {

@@ -1,7 +1,6 @@
 package dev.stator.router.request.routing;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.table.TableSchema;
@@ -154,8 +153,7 @@ final class ReplicaWriter {
     switch (outcome) {
       case Outcome.Applied write -> {
         applied++;
-        double ofTable = CapacityUnits.write(write.sizeBefore(), write.sizeAfter());
-        units = units.plus(ConsumedUnits.of(ofTable, table, write.indexes()));
+        units = units.plus(ConsumedUnits.of(write.units(), table, write.indexes()));
         client.trackGsiWrite(table, row.rowKey(), write);
       }
       case Outcome.Stale _ -> superseded++;

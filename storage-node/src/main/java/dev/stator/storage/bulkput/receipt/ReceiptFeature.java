@@ -84,7 +84,7 @@ public final class ReceiptFeature implements PartitionFeature {
     if (earlier != null) {
       return earlier instanceof Outcome.ConditionFailed failed
               && !write.returns().onConditionFailure()
-          ? new Outcome.ConditionFailed(null, failed.size())
+          ? new Outcome.ConditionFailed(null, failed.size(), failed.tableUnits())
           : earlier;
     }
     var outcome = next.apply(command, entry);
@@ -95,7 +95,8 @@ public final class ReceiptFeature implements PartitionFeature {
                   null, null, applied.sizeBefore(), applied.sizeAfter(), 0, applied.indexes());
           case Outcome.ConditionFailed failed -> {
             var row = ids.keepsOldImages() ? entry.row(write.rowKey()) : null;
-            yield new Outcome.ConditionFailed(row == null ? null : row.item(), failed.size());
+            yield new Outcome.ConditionFailed(
+                row == null ? null : row.item(), failed.size(), failed.tableUnits());
           }
           case Outcome.Rejected rejected when failsRecord(rejected) -> rejected;
           default -> null;

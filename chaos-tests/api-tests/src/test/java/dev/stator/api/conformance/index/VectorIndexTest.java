@@ -11,7 +11,9 @@ import dev.stator.api.harness.StoreDirectory;
 import dev.stator.api.harness.Tables;
 import dev.stator.testing.Await;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
@@ -76,6 +78,45 @@ class VectorIndexTest {
         call("UpdateItem", update(shared, "stored", "SET h = v, a = :a", SHORT)));
     assertContains(
         VECTOR, call("GetItem", shared, "'ConsistentRead':true,'Key':{'p':{'S':'stored'}}"));
+  }
+
+  @Test
+  void anIndexedVectorCountsFourBytesPerDimensionInWriteUnits() {
+    String table = tables.newName();
+    call("CreateTable", table, DEFINITION.replace("'Dimensions':2", "'Dimensions':1024"));
+    tables.awaitActive(table);
+    String vector = "{'L':" + Collections.nCopies(1024, "{'N':'0.123456789012345678'}") + "}";
+    String name = "'TableName':'" + table + "',";
+    String item = "'Item':" + item("a", vector);
+    String key = name + "'Key':{'p':{'S':'a'}}";
+    assertUnits(5, "PutItem", name + item);
+    assertUnits(3, "GetItem", key + ",'ConsistentRead':true");
+    assertUnits(5, "UpdateItem", update(table, "a", "SET a = :a", SHORT));
+    assertUnits(
+        5,
+        "ExecuteStatement",
+        "'Statement':'UPDATE \\'%s\\' SET a = 1 WHERE p = ?','Parameters':[{'S':'a'}]"
+            .formatted(table));
+    assertUnits(5, "DeleteItem", key);
+    assertUnits(
+        5, "BatchWriteItem", "'RequestItems':{'%s':[{'PutRequest':{%s}}]}".formatted(table, item));
+    assertUnits(
+        10,
+        "TransactWriteItems",
+        "'TransactItems':[{'ConditionCheck':{%s,'ConditionExpression':'attribute_exists(p)'}}]"
+            .formatted(key));
+    String delete =
+        "'ClientRequestToken':'%s','TransactItems':[{'Delete':{%s}}]"
+            .formatted(UUID.randomUUID(), key);
+    assertUnits(10, "TransactWriteItems", delete);
+    // A replay costs read units, which use the full size of the deleted item.
+    assertUnits(6, "TransactWriteItems", delete);
+  }
+
+  private void assertUnits(int units, String operation, String members) {
+    assertContains(
+        "'CapacityUnits':" + units + ".0",
+        call(operation, members + ",'ReturnConsumedCapacity':'TOTAL'"));
   }
 
   @Test

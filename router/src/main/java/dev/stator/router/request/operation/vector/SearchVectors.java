@@ -82,7 +82,8 @@ public final class SearchVectors implements OperationHandler {
     out.endArray();
     if (ConsumedCapacity.isRequested(request)) {
       out.name("ConsumedCapacity").beginObject();
-      out.name("VectorSearchRequestBytes").number((double) result.meteredBytes()).endObject();
+      out.name("VectorSearchRequestBytes").number((double) result.meteredBytes());
+      out.name("VectorSearchUnits").number((double) result.meteredBytes()).endObject();
     }
     return Reply.ok(out.endObject());
   }

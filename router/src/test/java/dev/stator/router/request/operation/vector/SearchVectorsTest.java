@@ -120,7 +120,8 @@ class SearchVectorsTest {
     }
     assertTrue(
         search("all", 1, ",'ProjectionExpression':'absent','ReturnConsumedCapacity':'TOTAL'")
-            .endsWith("'ConsumedCapacity':{'VectorSearchRequestBytes':9000.0}}"));
+            .endsWith(
+                "'ConsumedCapacity':{'VectorSearchRequestBytes':9000.0,'VectorSearchUnits':9000.0}}"));
   }
 
   @Test
