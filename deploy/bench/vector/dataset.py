@@ -12,6 +12,7 @@ BUCKETS = 100
 FILTERED_BUCKET = 7
 CLUSTERS = 256
 LATENT_DIMENSIONS = 32
+REPEATED_VECTORS = 20
 CHUNK_ROWS = 20_000
 SCALE = 10_000
 TEXTS = numpy.array([str(value / SCALE) for value in range(-SCALE, SCALE + 1)], dtype=object)
@@ -49,18 +50,31 @@ class Dataset:
         self.vectors[keys] = self.draw(len(keys))
         return list(map(int, keys))
 
+    def make_awkward(self) -> Sequence[int]:
+        """Gives 5% of the items each zeros, duplicates, near-duplicates and mixed lengths, and returns their keys."""
+        count = self.items // 20
+        keys = self._random.permutation(self.items)[: 4 * count]
+        zeros, duplicates, near, scaled = keys.reshape(4, count)
+        self.vectors[zeros] = 0
+        for group in (duplicates, near):
+            self.vectors[group] = self.draw(REPEATED_VECTORS)[self._random.integers(REPEATED_VECTORS, size=count)]
+        noise = self._random.integers(-10, 11, size=(count, self.dimensions))
+        self.vectors[near] = numpy.clip(self.vectors[near] + noise, -SCALE, SCALE)
+        self.vectors[scaled] = numpy.rint(self.vectors[scaled] * self._random.uniform(0.1, 1, size=(count, 1)))
+        return list(map(int, keys))
+
     def exact(self, items: int, filtered: bool = False) -> list[set[int]]:
-        """Returns the nearest keys for each query, among the first `items`."""
+        """Returns the nearest keys for each query, among the first `items`, with all that tie for the last place."""
         keys = numpy.arange(FILTERED_BUCKET, items, BUCKETS) if filtered else numpy.arange(items)
         queries = unit(self.queries)
         chunks = (keys[first : first + CHUNK_ROWS] for first in range(0, len(keys), CHUNK_ROWS))
         similarities = numpy.hstack([(queries @ unit(self.vectors[chunk]).T).astype(numpy.float32) for chunk in chunks])
-        return [set(map(int, keys[numpy.argsort(-row)[:TOP_K]])) for row in similarities]
+        return [set(map(int, keys[row >= numpy.sort(row)[-TOP_K]])) for row in similarities]
 
 
 def unit(rows: Any) -> Any:
     floats = rows.astype(numpy.float64)
-    return floats / numpy.linalg.norm(floats, axis=1, keepdims=True)
+    return floats / numpy.maximum(numpy.linalg.norm(floats, axis=1, keepdims=True), 1e-30)
 
 
 def text(vector: Any, separator: str) -> str:
@@ -68,4 +82,4 @@ def text(vector: Any, separator: str) -> str:
 
 
 def recall(found: Sequence[set[int]], exact: Sequence[set[int]]) -> float:
-    return sum(len(a & b) for a, b in zip(found, exact, strict=True)) / sum(map(len, exact))
+    return sum(len(a & b) for a, b in zip(found, exact, strict=True)) / (TOP_K * len(exact))

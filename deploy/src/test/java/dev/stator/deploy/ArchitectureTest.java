@@ -224,8 +224,11 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyTheVectorIndexFilesImportLucene() {
-    assertImportedOnlyBy("org.apache.lucene..", "dev.stator.storage.vector.index");
+  void onlyTheVectorIndexFilesAndGraphsImportLucene() {
+    assertImportedOnlyBy(
+        "org.apache.lucene..",
+        "dev.stator.storage.vector.index",
+        "dev.stator.storage.vector.graph");
   }
 
   @Test

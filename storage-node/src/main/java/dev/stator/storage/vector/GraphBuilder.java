@@ -1,6 +1,8 @@
 package dev.stator.storage.vector;
 
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.storage.vector.graph.CheckedGraph;
+import dev.stator.storage.vector.graph.GraphSearch;
 import dev.stator.storage.vector.index.IndexFiles;
 import dev.stator.storage.vector.index.IndexSnapshot;
 import dev.stator.storage.vector.index.Segment;
@@ -10,14 +12,21 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The long background work on one index: merges that build graphs, and checksum verification. It
  * runs on the node's build threads, one task at a time. Thread-safe.
  */
 final class GraphBuilder {
-  /** The heap that a node of a graph takes while the graph is built. */
-  private static final int NODE_BYTES = 400;
+  private static final Logger LOG = LoggerFactory.getLogger(GraphBuilder.class);
+
+  /**
+   * The most heap that a node takes while its graph is built. Earlier releases reserved 400 bytes,
+   * so their largest graphs can be rebuilt.
+   */
+  private static final int NODE_BYTES = 300;
 
   private static final long SEGMENT_BYTES_MAX = 8L << 30;
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -38,6 +47,7 @@ final class GraphBuilder {
   private volatile boolean lacksSpace;
 
   private long reservedBytes;
+  private int loggedWidth = GraphSearch.CANDIDATES_MIN;
 
   GraphBuilder(LocalIndex index, MergePlanner planner, VectorResources resources) {
     this.index = index;
@@ -123,11 +133,28 @@ final class GraphBuilder {
       boolean merged = files.merge(this::plan);
       if (reservedBytes > 0) {
         files.commit();
+        logWiderSearches(files);
       }
       return merged;
     } finally {
       resources.memory.release(reservedBytes);
       reservedBytes = 0;
+    }
+  }
+
+  private void logWiderSearches(IndexFiles files) throws IOException {
+    try (var snapshot = files.snapshot()) {
+      int width = snapshot == null ? 0 : snapshot.searchWidthMax();
+      if (width > loggedWidth) {
+        loggedWidth = width;
+        LOG.warn(
+            "A graph of vector index {} of table {} has a low recall with {} candidates, so its"
+                + " searches {} and are slower. See docs/develop/vector-search.md#recall",
+            index.source().definition().name(),
+            index.source().table().name(),
+            GraphSearch.CANDIDATES_MIN,
+            width == CheckedGraph.FAILED ? "compare all vectors" : "keep " + width);
+      }
     }
   }
 

@@ -82,7 +82,7 @@ final class MergePlanner {
     if (flatItems >= (idle && !graphs.isEmpty() ? IDLE_FLAT_ITEMS_MIN : graphItemsMin())) {
       addWhileFitting(chosen, flat.reversed(), itemsMax);
     }
-    addWhileFitting(chosen, graphs.stream().filter(MergePlanner::isSparse).toList(), itemsMax);
+    addWhileFitting(chosen, graphs.stream().filter(MergePlanner::needsRewrite).toList(), itemsMax);
     if (chosen.isEmpty() && idle && graphs.size() > 1) {
       chosen.add(graphs.getFirst());
     }
@@ -94,7 +94,7 @@ final class MergePlanner {
     }
     boolean buildsGraph = items(chosen) >= graphItemsMin();
     boolean useful =
-        chosen.stream().anyMatch(MergePlanner::isSparse)
+        chosen.stream().anyMatch(MergePlanner::needsRewrite)
             || (buildsGraph && (chosen.size() > 1 || !chosen.getFirst().hasGraph()));
     if (useful) {
       return new Segment.Merge(chosen, buildsGraph);
@@ -113,6 +113,10 @@ final class MergePlanner {
         items += segment.items();
       }
     }
+  }
+
+  private static boolean needsRewrite(Segment segment) {
+    return segment.unchecked() || isSparse(segment);
   }
 
   /** Whether over a quarter of a segment is deleted. */

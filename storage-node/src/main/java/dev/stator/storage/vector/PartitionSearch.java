@@ -6,6 +6,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.proto.vector.VectorMatches;
 import dev.stator.proto.vector.VectorSearch;
 import dev.stator.storage.row.CoreFamilies;
+import dev.stator.storage.vector.graph.GraphSearch;
 import dev.stator.storage.vector.index.IndexSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,9 +28,6 @@ final class PartitionSearch {
 
   /** A node runs one larger scan at a time, so that its other indexes stay fast. */
   private static final long SMALL_SCAN_BYTES_MAX = 8 << 20;
-
-  /** The fewest candidates that a graph search keeps. More raise the recall and the cost. */
-  private static final int CANDIDATES_MIN = 64;
 
   private static final int CANDIDATES_MAX = 1 << 17;
 
@@ -101,7 +99,7 @@ final class PartitionSearch {
 
   /** Filtering by key reads all keys, so only a repeated search does it. */
   private boolean searchIndex(IndexSnapshot snapshot, List<KeyRange> ranges) throws IOException {
-    int first = Math.max(CANDIDATES_MIN, 2 * search.topK());
+    int first = Math.max(GraphSearch.CANDIDATES_MIN, 2 * search.topK());
     for (int count = first; count <= CANDIDATES_MAX; count *= 4) {
       var candidates =
           snapshot.nearest(vector, count, search.condition(), count == first ? null : ranges);

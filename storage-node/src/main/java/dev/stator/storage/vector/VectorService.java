@@ -6,8 +6,10 @@ import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.replica.ReplicaMetrics;
 import dev.stator.storage.serving.Partition;
+import dev.stator.storage.vector.index.IndexSnapshot;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Gives the replicas of a node what their vector indexes need, and reports the metrics. */
 public final class VectorService implements FeatureService {
@@ -71,7 +73,15 @@ public final class VectorService implements FeatureService {
     metrics.node(
         "stator_vector_items_without_graph",
         "Entries of open vector indexes that are not in a graph, and are searched exactly",
-        (double) indexes.stream().mapToLong(VectorService::itemsWithoutGraph).sum());
+        sum(indexes, IndexSnapshot::itemsWithoutGraph));
+    metrics.node(
+        "stator_vector_items_with_wider_search",
+        "Entries of open vector indexes whose graph needs a wider or an exact search for its recall",
+        sum(indexes, IndexSnapshot::itemsWithWiderSearch));
+    metrics.node(
+        "stator_vector_items_in_unchecked_graphs",
+        "Entries of open vector indexes in graphs of an earlier release that are yet to be rebuilt",
+        sum(indexes, IndexSnapshot::itemsInUncheckedGraphs));
     metrics.node(
         "stator_vector_graph_builds",
         "Vector indexes whose segments are being merged or verified",
@@ -106,10 +116,14 @@ public final class VectorService implements FeatureService {
         resources.rebuilds.doubleValue());
   }
 
-  private static long itemsWithoutGraph(LocalIndex index) {
+  private static double sum(List<LocalIndex> indexes, ToLongFunction<IndexSnapshot> counter) {
+    return (double) indexes.stream().mapToLong(index -> count(index, counter)).sum();
+  }
+
+  private static long count(LocalIndex index, ToLongFunction<IndexSnapshot> counter) {
     var files = index.files();
     try (var snapshot = files == null ? null : files.snapshot()) {
-      return snapshot == null ? 0 : snapshot.itemsWithoutGraph();
+      return snapshot == null ? 0 : counter.applyAsLong(snapshot);
     } catch (IOException e) {
       return 0;
     }

@@ -18,7 +18,7 @@ class MergePlannerTest {
   private long inserted;
 
   private void add(int items, int deleted, boolean hasGraph) {
-    segments.add(new Segment("s" + names++, items, deleted, hasGraph));
+    segments.add(new Segment("s" + names++, items, deleted, hasGraph, false));
   }
 
   /** Runs merges until none is planned. Each one inserts what is not in its largest graph. */
@@ -82,6 +82,15 @@ class MergePlannerTest {
     merge(all -> planner.large(all, 50_000, true), 50_000);
     assertEquals(0, segments.stream().mapToInt(Segment::deleted).sum());
     assertEquals(50_020, segments.stream().mapToInt(Segment::items).sum());
+  }
+
+  @Test
+  void uncheckedGraphsAreRebuiltWithinTheMemoryLimit() {
+    for (int items : List.of(50_000, 40_000, 3_000)) {
+      segments.add(new Segment("old" + items, items, 0, true, true));
+    }
+    merge(all -> planner.large(all, 50_000, false), 50_000);
+    assertTrue(segments.stream().noneMatch(Segment::unchecked), segments::toString);
   }
 
   @Test

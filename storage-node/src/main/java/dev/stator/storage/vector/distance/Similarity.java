@@ -64,6 +64,18 @@ public enum Similarity {
         : -DistanceFunction.EUCLIDEAN.score(left, right);
   }
 
+  /** Returns the length of a prepared vector. It is finite, and 0 for the zero vector. */
+  public float length(float[] prepared) {
+    if (this == COSINE) {
+      return prepared[0] == Float.MAX_VALUE ? 0 : 1;
+    }
+    double squares = 0;
+    for (float value : prepared) {
+      squares += (double) value * value;
+    }
+    return (float) Math.min(Math.sqrt(squares), Float.MAX_VALUE);
+  }
+
   /** Whether {@link #inPlace} can be used. Without SIMD, comparing a copy is faster. */
   public static boolean comparesInPlace() {
     return Kernels.BEST instanceof SimdKernel;

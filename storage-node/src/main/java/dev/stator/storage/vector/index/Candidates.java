@@ -2,9 +2,10 @@ package dev.stator.storage.vector.index;
 
 import dev.stator.model.table.VectorIndex;
 import dev.stator.storage.vector.distance.Similarity;
+import dev.stator.storage.vector.graph.Comparison;
+import dev.stator.storage.vector.graph.GraphSearch;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -12,25 +13,13 @@ import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.search.TopKnnCollector;
-import org.apache.lucene.search.knn.KnnSearchStrategy;
 import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
-import org.apache.lucene.util.SparseFixedBitSet;
-import org.apache.lucene.util.hnsw.HnswGraph;
-import org.apache.lucene.util.hnsw.HnswGraphSearcher;
-import org.apache.lucene.util.hnsw.NeighborQueue;
-import org.apache.lucene.util.hnsw.RandomVectorScorer;
 import org.jspecify.annotations.Nullable;
 
 /** The nearest entries of an {@link IndexSnapshot}, best first. Valid while that is open. */
 public final class Candidates {
-  /** The vectors that a graph search compares for each candidate that it keeps. An estimate. */
-  private static final int COMPARISONS_PER_CANDIDATE = 20;
-
-  private static final int ENTRY_POINTS = 4;
-
   private static final int BATCH_ENTRIES = 16;
   private static final int SHARE_MIN = 16;
   private static final int DEVIATIONS = 3;
@@ -105,18 +94,16 @@ public final class Candidates {
     // Every document has a vector, so its number is also the vector's ordinal.
     var scorer = new Comparison(similarity, segment.getFloatVectorValues(Fields.VECTOR), target);
     Bits accepted = part.selected == null ? segment.getLiveDocs() : part.selected;
-    if (prefersGraph(segment, part.matching, wanted)) {
-      var graph = GraphFormat.graph(segment);
-      var collector = new TopKnnCollector(wanted, part.matching, entryPoints(graph, scorer));
-      HnswGraphSearcher.search(scorer, collector, graph, accepted);
-      comparisons += collector.visitedCount();
+    var reader = GraphReader.of(segment.getVectorReader());
+    long width = reader == null ? 0 : (long) wanted * reader.width() / GraphSearch.CANDIDATES_MIN;
+    if (reader != null && prefersGraph(segment, part.matching, width)) {
+      var search = new GraphSearch(reader.graph(), scorer, similarity, target);
+      var hits = search.nearest((int) width, accepted, part.matching);
+      comparisons += search.comparisons();
       // Otherwise the search has found too little, or has cost more than an exact one.
-      if (!collector.earlyTerminated() && collector.numCollected() == wanted) {
-        var hits = collector.topDocs().scoreDocs;
-        for (var hit : hits) {
-          offer(hit.score, part.index, hit.doc);
-        }
-        return hits[wanted - 1].score;
+      if (hits.size() == width) {
+        hits.subList(0, wanted).forEach(hit -> offer(hit.score(), part.index, hit.node()));
+        return hits.get(wanted - 1).score();
       }
     }
     compareAll(part, scorer, accepted);
@@ -124,9 +111,10 @@ public final class Candidates {
   }
 
   /** A graph search also visits the entries that do not match, in proportion to their number. */
-  private static boolean prefersGraph(SegmentReader segment, int matching, int wanted) {
-    double expected = (double) COMPARISONS_PER_CANDIDATE * wanted * segment.maxDoc() / matching;
-    return GraphFormat.hasGraph(segment.getSegmentInfo().info) && expected < matching;
+  private static boolean prefersGraph(SegmentReader segment, int matching, long width) {
+    double expected =
+        (double) GraphSearch.COMPARISONS_PER_CANDIDATE * width * segment.maxDoc() / matching;
+    return expected < matching;
   }
 
   private void compareAll(Part part, Comparison scorer, @Nullable Bits accepted)
@@ -150,27 +138,6 @@ public final class Candidates {
         offer(scores[i], part.index, batch[i]);
       }
     }
-  }
-
-  /**
-   * Descends the upper levels. Lucene would follow only the nearest node, which sometimes ends in
-   * another cluster than that of the nearest entries, and then none of them is found.
-   */
-  private KnnSearchStrategy entryPoints(HnswGraph graph, RandomVectorScorer scorer)
-      throws IOException {
-    var searcher =
-        new HnswGraphSearcher(
-            new NeighborQueue(ENTRY_POINTS, true), new SparseFixedBitSet(graph.size()));
-    int[] nodes = {graph.entryNode()};
-    for (int level = graph.numLevels() - 1; level > 0; level--) {
-      var nearest = searcher.searchLevel(scorer, ENTRY_POINTS, level, nodes, graph);
-      comparisons += nearest.visitedCount();
-      nodes = nearest.popUntilNearestKNodes();
-    }
-    var seeds = new SparseFixedBitSet(graph.size());
-    Arrays.stream(nodes).forEach(seeds::set);
-    return new KnnSearchStrategy.Seeded(
-        new BitSetIterator(seeds, nodes.length), nodes.length, new KnnSearchStrategy.Hnsw(0));
   }
 
   private void offer(float score, int segment, int doc) {

@@ -79,8 +79,9 @@ final class ExplicitMerges extends MergePolicy {
       if (!context.getMergingSegments().contains(info)) {
         int deleted = context.numDeletedDocs(info);
         boolean hasGraph = GraphFormat.hasGraph(info.info);
-        idle.put(
-            new Segment(info.info.name, info.info.maxDoc() - deleted, deleted, hasGraph), info);
+        boolean unchecked = GraphFormat.hasUncheckedGraph(info.info);
+        int items = info.info.maxDoc() - deleted;
+        idle.put(new Segment(info.info.name, items, deleted, hasGraph, unchecked), info);
       }
     }
     var plan = planner.plan(List.copyOf(idle.keySet()));

@@ -4,11 +4,13 @@ import dev.stator.model.Bytes;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.VectorIndex;
+import dev.stator.storage.vector.graph.GraphSearch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
@@ -154,10 +156,31 @@ public final class IndexSnapshot implements AutoCloseable {
   }
 
   public long itemsWithoutGraph() {
-    return segments.stream()
-        .filter(segment -> !GraphFormat.hasGraph(segment.getSegmentInfo().info))
-        .mapToLong(SegmentReader::numDocs)
-        .sum();
+    return itemsOf(segment -> !GraphFormat.hasGraph(segment.getSegmentInfo().info));
+  }
+
+  /** Counts the entries in graphs that an earlier release has built. */
+  public long itemsInUncheckedGraphs() {
+    return itemsOf(segment -> GraphFormat.hasUncheckedGraph(segment.getSegmentInfo().info));
+  }
+
+  /** Counts the entries in graphs that need a wider search than usual, or an exact one. */
+  public long itemsWithWiderSearch() {
+    return itemsOf(segment -> searchWidth(segment) > GraphSearch.CANDIDATES_MIN);
+  }
+
+  /** Returns the most candidates that the check of any graph has found necessary. */
+  public int searchWidthMax() {
+    return segments.stream().mapToInt(IndexSnapshot::searchWidth).max().orElse(0);
+  }
+
+  private static int searchWidth(SegmentReader segment) {
+    var graph = GraphReader.of(segment.getVectorReader());
+    return graph == null ? 0 : graph.width();
+  }
+
+  private long itemsOf(Predicate<SegmentReader> counted) {
+    return segments.stream().filter(counted).mapToLong(SegmentReader::numDocs).sum();
   }
 
   /** Reads the segments' files, and throws if a checksum is wrong or the index is closed. */

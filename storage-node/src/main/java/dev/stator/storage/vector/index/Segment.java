@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param items its entries that have not been deleted or replaced
  * @param deleted its other entries
  * @param hasGraph false for a flat segment, which is always searched exactly
+ * @param unchecked whether it has a graph of an earlier release, whose recall is unknown
  */
-public record Segment(String name, int items, int deleted, boolean hasGraph) {
+public record Segment(String name, int items, int deleted, boolean hasGraph, boolean unchecked) {
   /** Segments to be rewritten as one, which gets a graph if {@code buildsGraph}. */
   public record Merge(List<Segment> segments, boolean buildsGraph) {
     public long items() {

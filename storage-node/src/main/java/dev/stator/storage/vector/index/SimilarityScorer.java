@@ -1,6 +1,7 @@
 package dev.stator.storage.vector.index;
 
 import dev.stator.storage.vector.distance.Similarity;
+import dev.stator.storage.vector.graph.Comparison;
 import java.io.IOException;
 import org.apache.lucene.codecs.hnsw.FlatVectorsScorer;
 import org.apache.lucene.index.FloatVectorValues;
@@ -24,7 +25,7 @@ final class SimilarityScorer implements FlatVectorsScorer {
     };
   }
 
-  private static Similarity similarity(VectorSimilarityFunction tag) {
+  static Similarity similarity(VectorSimilarityFunction tag) {
     return switch (tag) {
       case COSINE -> Similarity.COSINE;
       case EUCLIDEAN -> Similarity.EUCLIDEAN;

@@ -1,4 +1,4 @@
-package dev.stator.storage.vector.index;
+package dev.stator.storage.vector.graph;
 
 import dev.stator.storage.vector.distance.Similarity;
 import java.io.IOException;
@@ -11,7 +11,8 @@ import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 import org.jspecify.annotations.Nullable;
 
 /** Compares one vector with those of a segment. Used by one thread. */
-final class Comparison extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
+public final class Comparison
+    extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
   private static final int CACHE_LINE_BYTES = 64;
   private static final int PREFETCH_BYTES_MAX = 4096;
 
@@ -26,7 +27,8 @@ final class Comparison extends UpdateableRandomVectorScorer.AbstractUpdateableRa
   @SuppressWarnings("UnusedVariable") // It keeps the compiler from removing the prefetching reads.
   private int prefetchedSum;
 
-  Comparison(Similarity similarity, FloatVectorValues vectors, float[] target) throws IOException {
+  public Comparison(Similarity similarity, FloatVectorValues vectors, float[] target)
+      throws IOException {
     super(vectors);
     this.similarity = similarity;
     this.vectors = vectors;
