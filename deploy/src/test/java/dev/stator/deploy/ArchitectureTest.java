@@ -38,6 +38,7 @@ class ArchitectureTest {
           "cachetail",
           "heat",
           "ingest",
+          "bulkput.receipt",
           "globaltable",
           "vector");
 

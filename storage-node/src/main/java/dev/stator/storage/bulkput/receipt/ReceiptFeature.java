@@ -3,6 +3,9 @@ package dev.stator.storage.bulkput.receipt;
 import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.write.Decision;
+import dev.stator.model.write.ItemDecider;
+import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.bulkput.receipt.ReceiptRows.ReceiptKey;
@@ -82,10 +85,7 @@ public final class ReceiptFeature implements PartitionFeature {
     }
     var earlier = receipts().find(key);
     if (earlier != null) {
-      return earlier instanceof Outcome.ConditionFailed failed
-              && !write.returns().onConditionFailure()
-          ? new Outcome.ConditionFailed(null, failed.size(), failed.tableUnits())
-          : earlier;
+      return answer(earlier, write);
     }
     var outcome = next.apply(command, entry);
     var receipt =
@@ -98,13 +98,44 @@ public final class ReceiptFeature implements PartitionFeature {
             yield new Outcome.ConditionFailed(
                 row == null ? null : row.item(), failed.size(), failed.tableUnits());
           }
-          case Outcome.Rejected rejected when failsRecord(rejected) -> rejected;
+          case Outcome.Rejected rejected when failsRecord(rejected) ->
+              new Outcome.Rejected(rejected.error(), "");
           default -> null;
         };
     if (receipt != null) {
       receipts().put(key, ReceiptRows.encodeOutcome(receipt), entry.batch());
     }
     return outcome;
+  }
+
+  private Outcome answer(Outcome receipt, ItemWrite write) {
+    return switch (receipt) {
+      case Outcome.ConditionFailed failed when !write.returns().onConditionFailure() ->
+          new Outcome.ConditionFailed(null, failed.size(), failed.tableUnits());
+      case Outcome.Rejected(var error, _) ->
+          error == ErrorCode.VALIDATION
+              ? new Outcome.Rejected(error, validationMessage(write))
+              : Refusals.COLLECTION_TOO_LARGE;
+      default -> receipt;
+    };
+  }
+
+  /** A receipt has no message, because it is part of the digest and a release can reword it. */
+  private String validationMessage(ItemWrite write) {
+    var table = core.tables().get(write.tableId());
+    var unconditional =
+        new ItemWrite(
+            write.tableId(),
+            write.tableVersion(),
+            write.rowKey(),
+            write.operation(),
+            null,
+            write.returns());
+    return table != null
+            && ItemDecider.decide(table, unconditional, null)
+                instanceof Decision.Rejected(_, var message)
+        ? message
+        : "The item was not valid for an index that has since been deleted";
   }
 
   /** Whether a rejection is the final outcome of its record. */

@@ -99,6 +99,19 @@ class ReceiptFeatureTest {
   }
 
   @Test
+  void aRejectionIsRepeatedWithItsMessageWhichIsNotStored() {
+    var tooLarge = Commands.putRandom("a", 410_000, new Random(1));
+    var first =
+        assertInstanceOf(Outcome.Rejected.class, replica.applyOne(bulkRecord(tooLarge, JOB, 0)));
+
+    assertEquals(first, replica.applyOne(bulkRecord(tooLarge, JOB, 0)));
+    byte[] key = new ReceiptRows.ReceiptKey(TABLE.tableId(), JOB, 0).encode();
+    assertEquals(
+        new Outcome.Rejected(first.error(), ""),
+        replica.store().get(key, ReceiptRows::decodeOutcome));
+  }
+
+  @Test
   void aLaterJobReplacesTheReceiptsOfAnEarlierOneAndRejectsItsRecords() {
     replica.apply(bulkRecord(put("a", 1), JOB, 0), bulkRecord(put("a", 2), JOB + 1, 0));
     done(

@@ -3,13 +3,13 @@ package dev.stator.storage.bulkput.receipt;
 import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.RecordRanges;
 import dev.stator.model.bulkput.SettledRecords;
+import dev.stator.model.error.ErrorCode;
 import dev.stator.model.write.IndexEffects;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.merge.MergeSource;
-import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.store.resources.StoreSizes;
 import dev.stator.testing.GoldenBytes;
@@ -34,7 +34,7 @@ class ReceiptGoldenTest {
         List.<Outcome>of(
             new Outcome.Applied(null, null, 7, 8, 0, indexes),
             new Outcome.ConditionFailed(Commands.item("a", 1), 9),
-            Refusals.COLLECTION_TOO_LARGE)) {
+            new Outcome.Rejected(ErrorCode.VALIDATION, ""))) {
       golden.check(
           outcome.getClass().getSimpleName(),
           outcome,
