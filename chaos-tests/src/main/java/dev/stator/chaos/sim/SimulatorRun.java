@@ -22,7 +22,7 @@ public final class SimulatorRun {
         --seeds N      run N seeds
         --seed S       first seed; without --minutes or --seeds, run only this seed
         --threads N    seeds to run in parallel (default: number of cores)
-        --semantics V  semantics version of the partitions (default: 1 for odd seeds, the latest for even seeds)
+        --semantics V  semantics version of the partitions (default: chosen by the seed)
         --defect NAME  enable a bug that the checks must find: RETRY_TWICE, ONE_REPLICA_DIFFERS,
                        ACKNOWLEDGED_DROPPED, STALE_LEADER, CHILD_STARTS_EMPTY,
                        MOVED_KEY_WRITTEN, CHILD_RESURRECTED, OUTCOMES_LOST_AT_SPLIT,

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class Trial {
   private static final int STEPS_WITH_MERGES = 2_400;
   private static final int SETTLING_STEPS_MAX = 40_000;
   private static final long OPERATION_INTERVAL_NANOS = 1_000_000;
+  private static final int INDEXED_VERSION_MIN = 3;
   private static final long PARTITION = 1;
   private static final List<String> INITIAL_NODES = List.of("n1", "n2", "n3");
   private static final List<String> SPARE_NODES = List.of("n4", "n5");
@@ -100,9 +102,13 @@ public final class Trial {
     simulation.onCrash(this::restart);
   }
 
-  /** Version 1 can diverge when it closes a trimmed shard, so seeds that trim use the latest. */
+  /**
+   * Spreads the seeds over all supported versions. Seeds with indexes omit two with known errors:
+   * version 1 can diverge when it closes a trimmed shard, and both can restore a deleted index row.
+   */
   static int defaultSemanticsVersion(long seed) {
-    return isIndexed(seed) ? ClusterVersion.LATEST : ClusterVersion.OLDEST;
+    int oldest = isIndexed(seed) ? INDEXED_VERSION_MIN : ClusterVersion.OLDEST;
+    return new SplittableRandom(seed).nextInt(oldest, ClusterVersion.LATEST + 1);
   }
 
   private static boolean isIndexed(long seed) {

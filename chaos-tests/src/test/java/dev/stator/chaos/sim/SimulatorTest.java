@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
@@ -15,6 +16,8 @@ import dev.stator.testing.Tier;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -77,12 +80,22 @@ class SimulatorTest {
     assertNoViolation(584_154_874, 3);
   }
 
-  /** Fixed seeds, because a few others reach version 1's known error in closing a trimmed shard. */
-  @Test
-  void indexesAndTtlMatchTheModelAtVersion1() throws IOException {
+  /** Fixed seeds, because a few others reach the known errors of these versions. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void indexesAndTtlMatchTheModelAtEarlyVersions(int version) throws IOException {
     for (long seed = 0; seed < 32; seed += 2) {
-      assertNoViolation(seed, 1);
+      assertNoViolation(seed, version);
     }
+  }
+
+  @Test
+  void theSeedsIncludeEverySupportedVersion() {
+    var versions =
+        LongStream.range(Seeds.get(), Seeds.get() + SEEDS).mapToObj(Trial::defaultSemanticsVersion);
+    assertEquals(
+        IntStream.rangeClosed(ClusterVersion.OLDEST, ClusterVersion.LATEST).boxed().toList(),
+        versions.distinct().sorted().toList());
   }
 
   private static void assertNoViolation(long seed, int semanticsVersion) throws IOException {

@@ -3,6 +3,7 @@ package dev.stator.storage.stream.feed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.coordination.transaction.Recovery;
 import dev.stator.coordination.transaction.Request;
 import dev.stator.coordination.transaction.SinglePartitionCoordinator;
@@ -101,7 +102,7 @@ class RandomFeedTest {
       readers.add(register(true));
       for (int i = 0; i < STEPS; i++) {
         if (i == STEPS / 3) {
-          partitions.applyToAll(new LogCommand.RaiseSemanticsVersion(3));
+          partitions.applyToAll(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST));
         }
         step();
       }
