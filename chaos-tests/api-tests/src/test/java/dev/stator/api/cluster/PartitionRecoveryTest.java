@@ -9,6 +9,7 @@ import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.runtime.pki.SecurityChoice;
 import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.nio.file.Files;
@@ -22,12 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/operate/recovery/partition.md with real processes. */
-@Soak
+@Slow
 class PartitionRecoveryTest {
   private static final String TABLE = "Items";
 
   @TempDir Path directory;
 
+  @Soak
   @Test
   void twoNodesLoseTheirDisksUnderWritesAndReturnEmpty() throws Exception {
     try (var fixture =

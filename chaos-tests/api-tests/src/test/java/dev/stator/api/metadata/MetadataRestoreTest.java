@@ -23,6 +23,7 @@ import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.SecurityFiles;
 import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
+import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/operate/recovery/metadata.md: all members are lost, long after the last backup. */
-@Soak
+@Slow
 class MetadataRestoreTest {
   @TempDir Path directory;
 
@@ -84,6 +85,7 @@ class MetadataRestoreTest {
     assertTrue(promotion.toString().contains(rejected), promotion::toString);
   }
 
+  @Soak
   @Test
   void aSecureClusterAlsoKeepsItsIdentitiesAndKeys() throws IOException {
     try (var cluster = new RestoredCluster(3, SecurityChoice.GENERATED)) {
