@@ -110,7 +110,7 @@ class Api:
     def scan(self, table: str, **members: Any) -> list[Json]:
         items: list[Json] = []
         while True:
-            page = self.call("Scan", TableName=table, Limit=25, **members)
+            page = self.call("Scan", TableName=table, **({"Limit": 25} | members))
             items += page["Items"]
             if "LastEvaluatedKey" not in page:
                 return items

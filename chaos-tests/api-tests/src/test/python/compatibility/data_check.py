@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from . import archive, dataset, features, identities
+from . import archive, dataset, features, identities, jobs, vectors
 from .api import Api
 from .assertions import Json, expect, expect_equal, wait_until
 from .database import START_COMMANDS, Database, in_canonical_order
@@ -26,6 +26,10 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
         features.check(database, expected, same_caller=not secure)
     if "identities" in expected:
         identities.check(database.api, expected["identities"])
+    if "jobs" in expected:
+        jobs.check(database, expected)
+    if "vectors" in expected:
+        vectors.check(database.api, expected["vectors"])
     check_time_to_live(database, expected)
     orders = check_new_writes(database, expected)
     check_trigger(database.api, receiver, expected)

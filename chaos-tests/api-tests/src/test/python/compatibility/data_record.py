@@ -6,7 +6,7 @@ import re
 import signal
 from pathlib import Path
 
-from . import archive, dataset, features, identities, receiver
+from . import archive, dataset, features, identities, jobs, receiver, vectors
 from .api import Api, parse
 from .assertions import Json, expect, expect_equal, wait_until
 from .database import DATA, START_COMMANDS, Database, in_canonical_order
@@ -16,9 +16,9 @@ from .processes import Stator
 # The fixture's clock starts at 2020-01-01 UTC. By the real clock, its stream records and TTL values are
 # already too old, so a check that depends on the real date fails at once instead of years later.
 RECORDED_AT = 1_577_836_800
-RESTARTED_AT = RECORDED_AT + 5 * 60  # Transaction tokens of the second run are valid for 10 minutes from here.
-EXPIRES_AT = RECORDED_AT + 8 * 60
-REOPEN_AT = RECORDED_AT + 9 * 60  # Within the 15 minutes for which the recorded shard iterators are valid.
+RESTARTED_AT = RECORDED_AT + 12 * 60  # Transaction tokens of the second run are valid for 10 minutes from here.
+EXPIRES_AT = RESTARTED_AT + 5 * 60
+REOPEN_AT = EXPIRES_AT + 30  # Within the 15 minutes for which the recorded shard iterators are valid.
 TAIL_MARKER = "written-after-the-last-flush"
 
 
@@ -32,6 +32,10 @@ def record(stator: Stator, layout: str, file: Path, mismatched_labels: bool) -> 
     delivered = add_triggers(database)
     stored = features.write(database)
     secured = {"identities": identities.write(database.api)} if layout == "secure" else {}
+    dimensions = 8 if layout == "secure" else 32  # Encrypted files do not compress.
+    documents = vectors.create(database.api, dimensions)
+    finished = jobs.write(database)
+    documents |= vectors.load(database.api, dimensions)
     database.verify()
     server.stop()
 
@@ -42,8 +46,14 @@ def record(stator: Stator, layout: str, file: Path, mismatched_labels: bool) -> 
     stored["descriptions"] = features.describe(database, stored)
     flushed = store_files()
     features.write_log_tail(database.api)
+    finished["bulkPuts"].append(jobs.put_stock(database, "tail"))
+    finished["descriptions"] = jobs.describe(database, finished)
+    documents = vectors.write_log_tail(database.api, documents)
+    vectors.check_items(database.api, documents)
+    print("Recall of the vector index:", vectors.recall(database.api, documents))
     orders = write_log_tail(database.api, orders)
     expected: Json = read_contents(database) | {"deliveredEvents": delivered, "features": stored} | secured
+    expected |= {"jobs": finished, "vectors": documents}
     database.server.kill()
 
     expect_equal("Orders", in_canonical_order(orders), expected["items"]["Orders"])
@@ -189,10 +199,11 @@ def write_log_tail(api: Api, orders: list[Json]) -> list[Json]:
 
 def read_contents(database: Database) -> Json:
     api = database.api
+    tables = [table for table in api.call("ListTables")["TableNames"] if table != vectors.TABLE]
     return {
         "reopenAt": REOPEN_AT,
         "port": api.port,
-        "items": {table: database.items(table) for table in api.call("ListTables")["TableNames"]},
+        "items": {table: database.items(table) for table in tables},
         "indexRows": database.wait_for_indexes(),
         "records": {table: api.records_by_shard(table) for table in ("Orders", "Sessions")},
         "shardIterators": api.shard_iterators("Orders"),
@@ -212,8 +223,9 @@ def expect_tail_only_in_raft_logs(flushed: dict[Path, bytes], encrypted: bool) -
     expect(stores.items() <= flushed.items(), "A store changed while the tail was written. Repeat the recording.")
     marked = [file for file in DATA.rglob("*") if file.is_file() and TAIL_MARKER.encode() in file.read_bytes()]
     logs = [file for file in marked if file.name.startswith("log_")]
-    # Routers and nodes cache the cluster map, which includes the tag.
+    # Routers and nodes cache the cluster map, which includes the tag. Cluster backups archive its changes.
     others = [file for file in marked if file not in logs and "map" not in file.name]
+    others = [file for file in others if "cluster-backups" not in file.parts]
     expect(not others, f"The tail is also in {others}")
     readable = 1 if encrypted else 4  # The control plane, and three nodes unless they encrypt their logs.
     expect(len({file.parts[1] for file in logs}) == readable, f"{readable} processes must have the tail: {logs}")

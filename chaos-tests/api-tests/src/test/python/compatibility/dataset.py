@@ -52,6 +52,12 @@ ACCOUNTS: Json = {
     "ProvisionedThroughput": {"ReadCapacityUnits": 5, "WriteCapacityUnits": 5},
     "SSESpecification": {"Enabled": True},
 }
+STOCK: Json = {
+    "TableName": "Stock",
+    "AttributeDefinitions": attributes(id="S"),
+    "KeySchema": key_schema("id"),
+    "BillingMode": "PAY_PER_REQUEST",
+}
 ALL_TYPES: Json = {
     "string": {"S": "Zürich \0 東京 \U0001f600"},
     "emptyString": {"S": ""},

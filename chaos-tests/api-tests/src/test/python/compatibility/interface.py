@@ -22,6 +22,16 @@ ROUTER_REQUESTS: list[tuple[str, str, Json]] = [
     ("OPTIONS", "/", {"Origin": "http://localhost", "Access-Control-Request-Method": "POST"}),
 ]
 STATUS_COMMANDS = ["upgrade status", "cluster settings", "cluster members"]
+LOCAL_COMMANDS = [  # These need an object store or the fault lab.
+    ("cluster backup create", ""),
+    ("cluster backup list", ""),
+    ("cluster backup verify", "latest"),
+    ("cluster backup delete", "latest"),
+    ("backup schedule add", "whole --cluster --daily 04:00 --keep-for 30d"),
+    ("fault set", "unprocessed --table Orders --probability 0.3"),
+    ("fault list", ""),
+    ("fault clear", ""),
+]
 EXIT_CODE_COMMANDS = [
     "--version",
     "demo --help",
@@ -191,6 +201,8 @@ class Scenario:
         self.observe_stream_tail(Database(self.stator, server).api)
         self.observe_router_routes("local", Api(8200))
         self.observe_metrics_port("local", server)
+        for subject, arguments in LOCAL_COMMANDS:
+            self.command(subject, f"{arguments} --endpoint 127.0.0.1:8200")
         server.kill()
         for source, own in ("flag", "data=l1"), ("config key", "data=l2 in-memory=false"):
             server = self.roles.start("local", source, f"port=8200 metrics-port=8202 lag=none {own}")

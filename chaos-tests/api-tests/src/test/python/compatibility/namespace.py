@@ -10,6 +10,7 @@ import shutil
 import socket
 import subprocess
 import sys
+import uuid
 from pathlib import Path
 
 WORK_DIRECTORY = Path("/dev/shm/stator-compatibility")
@@ -22,6 +23,14 @@ def require(available: object, problem: str) -> None:
     if not available:
         print(problem, file=sys.stderr)
         sys.exit(EXIT_PREREQUISITE_MISSING)
+
+
+def change_boot_id() -> None:
+    """Makes the processes of this run see a reboot."""
+    boot_id = uuid.uuid4()
+    file = WORK_DIRECTORY / f"boot-{boot_id}"
+    file.write_text(f"{boot_id}\n")
+    subprocess.run(["mount", "--bind", file, "/proc/sys/kernel/random/boot_id"], check=True)
 
 
 def enter() -> None:

@@ -71,6 +71,7 @@ class Stator:
         """Shifts the wall clock of all processes started later. The clock keeps running."""
         libraries = [*Path("/usr").glob("lib*/*/libfaketimeMT.so.1"), *Path("/usr/lib").glob("*/*/libfaketimeMT.so.1")]
         namespace.require(libraries, "libfaketime is missing. Install it: apt-get install libfaketime")
+        namespace.change_boot_id()  # Within one boot, servers would detect the jump and hold back TTL deletions.
         self.clock_offset_seconds = epoch_seconds - int(time.time())
         self.environment |= {
             "LD_PRELOAD": str(libraries[0]),

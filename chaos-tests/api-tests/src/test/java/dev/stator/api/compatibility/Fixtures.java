@@ -16,9 +16,9 @@ import java.util.List;
  * The recorded releases. The checks that start servers are in {@code compat.py}, because their
  * clients must run in the servers' private network namespace.
  */
-final class Fixtures {
+public final class Fixtures {
   private static final Path SOURCES = Checkout.ROOT.resolve("chaos-tests/api-tests/src/test");
-  static final Path DIRECTORY = SOURCES.resolve("resources/compatibility");
+  public static final Path DIRECTORY = SOURCES.resolve("resources/compatibility");
 
   private static final int EXIT_PREREQUISITE_MISSING = 77;
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -30,7 +30,8 @@ final class Fixtures {
     return with("interface.txt");
   }
 
-  static List<String> with(String file) throws IOException {
+  /** Returns the names of the directories that have a file. */
+  public static List<String> with(String file) throws IOException {
     try (var entries = Files.list(DIRECTORY)) {
       return entries
           .filter(entry -> Files.exists(entry.resolve(file)))

@@ -1,13 +1,13 @@
 package dev.stator.api.kubernetes;
 
 import static dev.stator.api.kubernetes.ChartRelease.CHART;
-import static dev.stator.api.kubernetes.ChartRelease.EARLIER_CHART;
 import static dev.stator.api.kubernetes.ChartRelease.EXAMPLES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.api.compatibility.Fixtures;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Slow;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Renders the chart without a cluster. */
 @Slow
@@ -179,13 +180,15 @@ class ChartTemplateTest {
   }
 
   /** "helm upgrade --reuse-values" renders the templates with the earlier chart's defaults. */
-  @Test
-  void theValuesOfTheEarlierChartStillWork(@TempDir Path dir) throws IOException {
+  @ParameterizedTest
+  @MethodSource("releasesWithAChart")
+  void theValuesOfEarlierChartsStillWork(String release, @TempDir Path dir) throws IOException {
     succeed("helm", "package", CHART.toString(), "--destination", dir.toString());
     try (var files = Files.list(dir)) {
       succeed("tar", "-xf", files.findAny().orElseThrow().toString(), "-C", dir.toString());
     }
-    succeed("tar", "-xf", EARLIER_CHART.toString(), "-C", dir.toString(), "stator/values.yaml");
+    Path earlier = Fixtures.DIRECTORY.resolve(release, "chart.tgz");
+    succeed("tar", "-xf", earlier.toString(), "-C", dir.toString(), "stator/values.yaml");
     String notes =
         succeed(
             "helm",
@@ -199,6 +202,10 @@ class ChartTemplateTest {
     assertContains(notes, "accepts every source", "Set router.service.externalTrafficPolicy=Local");
     assertEquals(3 + 3, count(notes, "STATOR_CPU, value: \"1\""));
     assertEquals(3 + 3, count(notes, "STATOR_CPU"));
+  }
+
+  static List<String> releasesWithAChart() throws IOException {
+    return Fixtures.with("chart.tgz");
   }
 
   @Test
