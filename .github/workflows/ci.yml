@@ -4,17 +4,18 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   ci:
-    timeout-minutes: 60
+    timeout-minutes: 75
     runs-on: ubuntu-24.04
     container:
       image: buildpack-deps:bookworm-scm
@@ -22,6 +23,8 @@ jobs:
       options: --privileged --init --volume /dev:/dev
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The last release is built from the history.
       - uses: ./.github/actions/setup
       - run: .ci/run
       - uses: actions/upload-artifact@v5

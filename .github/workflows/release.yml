@@ -9,6 +9,9 @@ permissions:
   contents: read
 
 jobs:
+  tests:
+    uses: ./.github/workflows/ci.yml
+
   packages:
     strategy:
       matrix:
@@ -22,6 +25,9 @@ jobs:
           distribution: temurin
           java-version: "25"
       - run: ./build dist
+      - name: Check that the tag names this version
+        if: github.ref_type == 'tag'
+        run: test "$GITHUB_REF_NAME" = "v$(cat deploy/target/dist/stator/VERSION)"
       - uses: actions/upload-artifact@v5
         with:
           name: packages-${{ matrix.runner }}
@@ -32,13 +38,14 @@ jobs:
 
   draft:
     if: github.ref_type == 'tag'
-    needs: packages
+    needs: [tests, packages]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
     steps:
       - uses: actions/download-artifact@v6
         with:
+          pattern: packages-*
           merge-multiple: true
       - name: Create a draft release
         env:

@@ -34,6 +34,8 @@ jobs:
       options: --privileged --init --cgroupns host --volume /dev:/dev
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The last release is built from the history.
       - uses: ./.github/actions/setup
       - run: .ci/run soak --only "$TESTS"
         env:

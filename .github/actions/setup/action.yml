@@ -1,5 +1,5 @@
 name: Set up
-description: Installs what .ci/run expects in a Debian 12 container. The script installs the rest.
+description: Installs what .ci/run expects in a Debian 12 container, and restores the build of the last release. The script installs the rest.
 runs:
   using: composite
   steps:
@@ -19,3 +19,12 @@ runs:
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
+    - id: last-release
+      shell: bash
+      run: |
+        directory=$(.ci/build-last-release --print-directory)
+        printf 'directory=%s\nname=%s\n' "$directory" "${directory##*/}" >>"$GITHUB_OUTPUT"
+    - uses: actions/cache@v4
+      with:
+        path: ${{ steps.last-release.outputs.directory }}
+        key: ${{ steps.last-release.outputs.name }}-${{ hashFiles('.ci/build-last-release') }}

@@ -4,6 +4,9 @@ import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.proto.upgrade.MemberVersion;
 import dev.stator.rpc.control.ControlPlaneClient;
+import dev.stator.api.harness.StoreDirectory;
+import dev.stator.client.HostPort;
+import dev.stator.testing.cluster.TestClient;
 import dev.stator.testing.Await;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
@@ -83,6 +86,9 @@ final class MixedCluster implements AutoCloseable {
   private void define(String name, String commandLine) {
     var words = new ArrayList<>(List.of(commandLine.split(" ")));
     words.add("--data=" + directory.resolve(name));
+    if (!ROUTERS.contains(name)) {
+      words.add("--object-store=" + objectStore().root());
+    }
     arguments.put(name, words);
   }
 
@@ -101,6 +107,14 @@ final class MixedCluster implements AutoCloseable {
 
   AdminClient admin() {
     return admin;
+  }
+
+  StoreDirectory objectStore() {
+    return new StoreDirectory(directory.resolve("object-store"));
+  }
+
+  TestClient client(String router) {
+    return TestClient.ofLocal(HostPort.parse(address(router)), admin, address("c1"), null);
   }
 
   /** Starts every process and waits until the cluster is healthy. */

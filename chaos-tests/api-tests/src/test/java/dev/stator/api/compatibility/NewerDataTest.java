@@ -1,7 +1,7 @@
 package dev.stator.api.compatibility;
 
 import static dev.stator.api.compatibility.Release.NEW;
-import static dev.stator.api.compatibility.Release.OLD;
+import static dev.stator.api.compatibility.Release.SIMULATED_OLD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,7 +53,7 @@ class NewerDataTest {
         new ArrayList<>(
             List.of(command.replace("CLOSED", "127.0.0.1:" + TestPorts.reserve()).split(" ")));
     arguments.add(data.resolve(subdirectory).toString());
-    var result = TestProcess.run(OLD.command(arguments));
+    var result = TestProcess.run(SIMULATED_OLD.command(arguments));
     assertEquals(1, result.exitCode(), result.output());
     assertTrue(
         result.output().contains("The data directory " + data.resolve(subdirectory)),

@@ -2,15 +2,24 @@ package dev.stator.api.compatibility;
 
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.testing.Checkout;
+import dev.stator.testing.Prerequisites;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.cluster.TestClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
-/**
- * The releases of a mixed cluster. The old one reports a lower newest version. It is this build, or
- * the launcher that the system property {@code stator.test.earlierBuild} names.
- */
+/** The releases of a mixed cluster. */
 enum Release {
+  /**
+   * The last release, as built by {@code .ci/build-last-release}, or the launcher that the system
+   * property {@code stator.test.earlierBuild} names.
+   */
   OLD,
+
+  /** This build, limited to the previous version. It shows how this build treats a newer one. */
+  SIMULATED_OLD,
+
   NEW;
 
   static final int OLD_VERSION = ClusterVersion.LATEST - 1;
@@ -25,13 +34,25 @@ enum Release {
   ProcessBuilder command(List<String> arguments) {
     var builder = TestProcess.stator(arguments.toArray(String[]::new));
     if (this == OLD) {
-      builder
-          .command()
-          .set(0, System.getProperty("stator.test.earlierBuild", Checkout.LAUNCHER.toString()));
+      builder.command().set(0, lastReleaseLauncher());
+    } else if (this == SIMULATED_OLD) {
       builder
           .environment()
           .merge("STATOR_JAVA_OPTS", " -Dstator.test.newestVersion=" + OLD_VERSION, String::concat);
     }
     return builder;
+  }
+
+  private static String lastReleaseLauncher() {
+    String given = System.getProperty("stator.test.earlierBuild");
+    if (given != null) {
+      return given;
+    }
+    String script = Checkout.ROOT.resolve(".ci/build-last-release").toString();
+    String output = TestClient.expect(TestProcess.command(List.of(script, "--print-directory")), 0);
+    var launcher = Path.of(output.lines().toList().getLast(), "bin/stator");
+    Prerequisites.require(
+        Files.isExecutable(launcher), "the last release is not built (run .ci/build-last-release)");
+    return launcher.toString();
   }
 }

@@ -4,6 +4,7 @@ import static dev.stator.api.compatibility.Release.NEW;
 import static dev.stator.api.compatibility.Release.NEW_VERSION;
 import static dev.stator.api.compatibility.Release.OLD;
 import static dev.stator.api.compatibility.Release.OLD_VERSION;
+import static dev.stator.api.compatibility.Release.SIMULATED_OLD;
 import static dev.stator.testing.cluster.TestClient.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.admin.status.StatusReport;
 import dev.stator.proto.upgrade.UpgradeStatus;
 import dev.stator.rpc.control.ControlPlaneClient;
+import dev.stator.model.cluster.JobSpec;
+import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Tier;
 import java.io.IOException;
@@ -24,13 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
 /**
- * Follows the upgrade procedure of docs/reference/compatibility.md with real processes, under
- * writes. Outside the soak tier, the control plane has one member and one server is rolled back.
+ * Follows the upgrade procedure of docs/reference/compatibility.md from the last release, under
+ * writes. Outside the soak tier, the control plane has one member and no router is rolled back.
  */
 @Slow
 class RollingUpgradeTest {
   private MixedCluster cluster;
   private ContinuousWriter writer;
+  private FeatureWorkload features;
 
   @TempDir Path directory;
 
@@ -43,11 +47,16 @@ class RollingUpgradeTest {
           new ContinuousWriter(MixedCluster.ROUTERS.stream().map(cluster::address).toList())) {
         writer = writes;
         assertFalse(StatusReport.collect(cluster.admin()).upgradePending());
+        features = new FeatureWorkload(cluster.client("r1"), cluster.objectStore());
+        features.write("Before");
         upgradeAllBut("n3", "r2");
+        leadFrom("n1");
+        features.write("Mixed");
         finalizeIsRefused();
         rollBackAndUpgradeAgain();
         finalizeSucceeds();
-        oldProcessesAreRefused();
+        features.check();
+        Tier.choose(List.of(SIMULATED_OLD), List.of(SIMULATED_OLD, OLD)).forEach(this::isRefused);
         writer.assertNothingLost();
         expect(cluster.stator(NEW, "cluster", "verify"), 0);
       }
@@ -62,6 +71,14 @@ class RollingUpgradeTest {
     assertTrue(StatusReport.collect(cluster.admin()).upgradePending());
   }
 
+  /** An upgraded node must lead, so that the old replicas apply what the new release proposes. */
+  private void leadFrom(String name) {
+    var client = cluster.client("r1");
+    for (var partition : cluster.admin().image().partitions().values()) {
+      client.run(new JobSpec.Transfer(partition.partitionId(), cluster.nodeId(name)));
+    }
+  }
+
   private void finalizeIsRefused() {
     String older =
         "On an older release: router %s, storage-node %s."
@@ -71,11 +88,11 @@ class RollingUpgradeTest {
   }
 
   private void rollBackAndUpgradeAgain() {
-    for (String name : Tier.choose(List.of("n1"), List.of("r1", "n1", "c1"))) {
-      restart(name, OLD);
-      assertEquals(3, status().blockers().size());
-      restart(name, NEW);
-    }
+    var names = Tier.choose(List.of("n1", "c1"), List.of("r1", "n1", "c1"));
+    names.forEach(name -> restart(name, OLD));
+    Await.until("the old processes are listed", () -> status().blockers().size() == 2 + names.size());
+    features.check();
+    names.reversed().forEach(name -> restart(name, NEW));
   }
 
   private void finalizeSucceeds() {
@@ -97,12 +114,12 @@ class RollingUpgradeTest {
     writer.awaitWrites();
   }
 
-  private void oldProcessesAreRefused() {
+  private void isRefused(Release old) {
     // r2 was down during finalization, so its directory is still at the old version.
-    expect(cluster.server("r2", OLD), 1, "The cluster" + Release.TOO_OLD);
+    expect(cluster.server("r2", old), 1, "The cluster" + Release.TOO_OLD);
 
     var joining =
-        cluster.stator(OLD, "storage-node", "--az=n1", "--data=" + directory.resolve("n4"));
+        cluster.stator(old, "storage-node", "--az=n1", "--data=" + directory.resolve("n4"));
     expect(joining, 1, "The cluster" + Release.TOO_OLD);
     assertEquals(MixedCluster.NODES.size(), cluster.admin().image().nodes().size());
   }

@@ -4,6 +4,7 @@ import static dev.stator.api.packaging.Commands.assertContains;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.stator.testing.LocalStator;
+import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tarball far from where it was built. Every process must accept the AOT cache. */
-@Soak
+@Slow
 class TarballTest {
   private static final String REQUIRE_AOT = "export STATOR_JAVA_OPTS=-XX:AOTMode=on; ";
 
@@ -37,6 +38,7 @@ class TarballTest {
     }
   }
 
+  @Soak
   @Test
   void runsASecureCluster() {
     String start = "exec stator cluster start --secure --dir cluster --routers 1 --port 0";
@@ -48,6 +50,7 @@ class TarballTest {
     }
   }
 
+  @Soak
   @Test
   void runsAnExampleExperiment() {
     String examples = "$(dirname \"$(readlink stator)\")/../share/examples/experiments";
