@@ -62,6 +62,7 @@ def main() -> None:
     namespace.enter()
     try:
         run(arguments, stator)
+        stator.fail_on_unexpected_exceptions()
     except Exception:
         stator.print_logs()
         raise

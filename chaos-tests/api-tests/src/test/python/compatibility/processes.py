@@ -117,6 +117,14 @@ class Stator:
         script = '. "$0/find-jdk" && exec "$JAVA_HOME/bin/java" -cp "$0/../target/stator/lib/*" "$1"'
         return subprocess.check_output(["bash", "-c", script, self.launcher.parent, source], text=True)
 
+    def logs(self) -> list[Path]:
+        return sorted([*Path().glob("*.log"), *Path().glob("*/logs/*.log")])
+
+    def fail_on_unexpected_exceptions(self) -> None:
+        for log in self.logs():
+            _, report, rest = log.read_text(errors="replace").partition("Unexpected exception in the task ")
+            expect(not report, f"{log}: {report}{rest:.3000}")
+
     def print_logs(self) -> None:
-        for log in sorted([*Path().glob("*.log"), *Path().glob("*/logs/*.log")]):
+        for log in self.logs():
             print(f"--- end of {log}", *log.read_text(errors="replace").splitlines()[-12:], sep="\n")
