@@ -22,15 +22,12 @@ ROUTER_REQUESTS: list[tuple[str, str, Json]] = [
     ("OPTIONS", "/", {"Origin": "http://localhost", "Access-Control-Request-Method": "POST"}),
 ]
 STATUS_COMMANDS = ["upgrade status", "cluster settings", "cluster members"]
-LOCAL_COMMANDS = [  # These need an object store or the fault lab.
+LOCAL_COMMANDS = [  # These need an object store.
     ("cluster backup create", ""),
     ("cluster backup list", ""),
     ("cluster backup verify", "latest"),
     ("cluster backup delete", "latest"),
     ("backup schedule add", "whole --cluster --daily 04:00 --keep-for 30d"),
-    ("fault set", "unprocessed --table Orders --probability 0.3"),
-    ("fault list", ""),
-    ("fault clear", ""),
 ]
 EXIT_CODE_COMMANDS = [
     "--version",

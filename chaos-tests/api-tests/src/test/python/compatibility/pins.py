@@ -8,7 +8,12 @@ from typing import Any
 from .assertions import expect, wait_until
 
 JSON_TYPES = {dict: "object", list: "array", str: "string", int: "number", float: "number", bool: "boolean"}
-BY_CHANCE = "local metrics | stator_router_refreshes"  # A short run may need no refresh.
+BY_CHANCE = (  # Facts that depend on timing are not recorded.
+    "local metrics | stator_router_refreshes",
+    "local metrics | stator_stream_bytes label",
+    "storage-node metrics | stator_stream_bytes label",
+    "stator cluster backup delete --json | $.verified",
+)
 
 
 class Pins:

@@ -16,21 +16,6 @@ import java.util.regex.Pattern;
  * change without a version gate then stops an old replica, or makes it differ from the others.
  */
 final class FeatureWorkload {
-  private static final String TABLE =
-      """
-      {`TableName`:`%s`,`BillingMode`:`PAY_PER_REQUEST`,`KeySchema`:[{`AttributeName`:`k`,`KeyType`:`HASH`}],
-      `AttributeDefinitions`:[{`AttributeName`:`k`,`AttributeType`:`S`},{`AttributeName`:`g`,`AttributeType`:`N`}],
-      `StreamSpecification`:{`StreamEnabled`:true,`StreamViewType`:`NEW_AND_OLD_IMAGES`},
-      `GlobalSecondaryIndexes`:[{`IndexName`:`Global`,`KeySchema`:[{`AttributeName`:`g`,`KeyType`:`HASH`}],
-        `Projection`:{`ProjectionType`:`ALL`}}],
-      `VectorIndexes`:[{`IndexName`:`Vectors`,`VectorAttribute`:{`AttributeName`:`v`},`Dimensions`:1,
-        `DistanceFunction`:`EUCLIDEAN`,`Projection`:{`ProjectionType`:`KEYS_ONLY`}}]}
-      """;
-  private static final String BULK_PUT =
-      """
-      {`TableName`:`%1$s`,`OutputS3Configuration`:{`S3Bucket`:`bulk`,`OutputType`:[`ERROR`]},
-      `InputS3Configuration`:{`S3Bucket`:`bulk`,`S3KeyPrefix`:`%1$s/`,`InputFormat`:`DYNAMODB_JSON`}}
-      """;
   private static final Pattern COMPLETED = Pattern.compile("\"COMPLETED\"");
   private static final Pattern KEY = Pattern.compile("key-\\d");
   private static final List<String> KEYS = List.of("key-0", "key-1", "key-3", "key-4");
@@ -46,11 +31,11 @@ final class FeatureWorkload {
 
   /** Creates a table with indexes and a stream, and changes it in several ways. */
   void write(String table) throws IOException {
-    client.call("CreateTable", TABLE.formatted(table));
+    client.call("CreateTable", definition(table));
     client.awaitActive(table);
     String records = "{%s}\n{%s}\n{%s}\n".formatted(item(0), item(1), item(2));
     store.put("bulk", table + "/records", records.replace('`', '"').getBytes(UTF_8));
-    client.call("StartBulkPutItems", BULK_PUT.formatted(table));
+    client.call("StartBulkPutItems", bulkPut(table));
     tables.add(table);
     client.await(
         "the bulk put is complete",
@@ -87,8 +72,30 @@ final class FeatureWorkload {
     client.assertReplicasEqual();
   }
 
+  private static String definition(String table) {
+    return """
+    {`TableName`:`%s`,`BillingMode`:`PAY_PER_REQUEST`,`KeySchema`:[{`AttributeName`:`k`,`KeyType`:`HASH`}],
+    `AttributeDefinitions`:[{`AttributeName`:`k`,`AttributeType`:`S`},{`AttributeName`:`g`,`AttributeType`:`N`}],
+    `StreamSpecification`:{`StreamEnabled`:true,`StreamViewType`:`NEW_AND_OLD_IMAGES`},
+    `GlobalSecondaryIndexes`:[{`IndexName`:`Global`,`KeySchema`:[{`AttributeName`:`g`,`KeyType`:`HASH`}],
+      `Projection`:{`ProjectionType`:`ALL`}}],
+    `VectorIndexes`:[{`IndexName`:`Vectors`,`VectorAttribute`:{`AttributeName`:`v`},`Dimensions`:1,
+      `DistanceFunction`:`EUCLIDEAN`,`Projection`:{`ProjectionType`:`KEYS_ONLY`}}]}
+    """
+        .formatted(table);
+  }
+
+  private static String bulkPut(String table) {
+    return """
+    {`TableName`:`%1$s`,`OutputS3Configuration`:{`S3Bucket`:`bulk`,`OutputType`:[`ERROR`]},
+    `InputS3Configuration`:{`S3Bucket`:`bulk`,`S3KeyPrefix`:`%1$s/`,`InputFormat`:`DYNAMODB_JSON`}}
+    """
+        .formatted(table);
+  }
+
   private static String item(int number) {
-    return "`Item`:{`k`:{`S`:`key-%1$d`},`g`:{`N`:`%1$d`},`v`:{`L`:[{`N`:`%1$d`}]}}".formatted(number);
+    return "`Item`:{`k`:{`S`:`key-%1$d`},`g`:{`N`:`%1$d`},`v`:{`L`:[{`N`:`%1$d`}]}}"
+        .formatted(number);
   }
 
   /** Returns the sorted matches in the response to a request. */

@@ -11,9 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.status.StatusReport;
+import dev.stator.model.cluster.JobSpec;
 import dev.stator.proto.upgrade.UpgradeStatus;
 import dev.stator.rpc.control.ControlPlaneClient;
-import dev.stator.model.cluster.JobSpec;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Tier;
@@ -90,7 +90,8 @@ class RollingUpgradeTest {
   private void rollBackAndUpgradeAgain() {
     var names = Tier.choose(List.of("n1", "c1"), List.of("r1", "n1", "c1"));
     names.forEach(name -> restart(name, OLD));
-    Await.until("the old processes are listed", () -> status().blockers().size() == 2 + names.size());
+    Await.until(
+        "the old processes are listed", () -> status().blockers().size() == 2 + names.size());
     features.check();
     names.reversed().forEach(name -> restart(name, NEW));
   }

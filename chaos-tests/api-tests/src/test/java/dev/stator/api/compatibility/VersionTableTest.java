@@ -35,7 +35,8 @@ final class VersionTableTest {
   static void readTable() throws IOException {
     rows =
         find(PAGE, "(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| (\\d+) \\| (?:\\[(\\w+)])?")
-            .map(row -> new Row(Version.parse(row.group(1)), Integer.parseInt(row.group(2)), row.group(3)))
+            .map(row ->
+                new Row(Version.parse(row.group(1)), Integer.parseInt(row.group(2)), row.group(3)))
             .toList();
   }
 
@@ -53,7 +54,8 @@ final class VersionTableTest {
       var row = rows.get(i);
       var previous = rows.get(i - 1).release();
       assertTrue(
-          row.clusterVersion() == VERSION_WITH_REUSED_NUMBER || row.release().compareTo(previous) > 0,
+          row.clusterVersion() == VERSION_WITH_REUSED_NUMBER
+              || row.release().compareTo(previous) > 0,
           "Give cluster version " + row.clusterVersion() + " a release number above " + previous);
     }
   }
@@ -72,9 +74,13 @@ final class VersionTableTest {
     for (var row : rows.subList(0, rows.size() - 1)) {
       assertNotNull(
           row.fixtures(),
-          "Record the fixtures of cluster version " + row.clusterVersion() + ", and link them in " + PAGE);
+          "Record the fixtures of cluster version "
+              + row.clusterVersion()
+              + ", and link them in "
+              + PAGE);
       var files =
-          new ArrayList<>(List.of("local.tar.xz", "cluster.tar.xz", "interface.txt", "client-options.txt"));
+          new ArrayList<>(
+              List.of("local.tar.xz", "cluster.tar.xz", "interface.txt", "client-options.txt"));
       if (row.clusterVersion() > 1) { // 0.1.0 had no security and no chart.
         files.addAll(List.of("secure.tar.xz", "chart.tgz"));
       }
@@ -85,6 +91,8 @@ final class VersionTableTest {
   }
 
   private static Stream<MatchResult> find(String file, String pattern) throws IOException {
-    return Pattern.compile(pattern).matcher(Files.readString(Checkout.ROOT.resolve(file))).results();
+    return Pattern.compile(pattern)
+        .matcher(Files.readString(Checkout.ROOT.resolve(file)))
+        .results();
   }
 }

@@ -3,7 +3,6 @@ package dev.stator.storage.stream.feed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.model.version.ClusterVersion;
 import dev.stator.coordination.transaction.Recovery;
 import dev.stator.coordination.transaction.Request;
 import dev.stator.coordination.transaction.SinglePartitionCoordinator;
@@ -19,6 +18,7 @@ import dev.stator.model.feed.FeedSubscription;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.StreamView;
 import dev.stator.model.transaction.TransactionId;
+import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.FeedCommand;
