@@ -208,6 +208,10 @@ public final class SplitCoordinator implements FeatureService {
     if (!range.contains(at) || at.equals(range.start())) {
       return new OrderResult.Impossible("The key is not inside the partition's range.");
     }
+    if (at.compareTo(Bytes.ofHex("01")) < 0) { // the split would delete the parent's metadata rows
+      return new OrderResult.Impossible(
+          "Keys that start with 00 are reserved. Choose a later key.");
+    }
     if (state.reader().collectionCutBy(at) != null) {
       return new OrderResult.Impossible(SplitStatsScanner.CUTS_COLLECTION);
     }

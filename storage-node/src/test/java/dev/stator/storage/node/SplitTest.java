@@ -78,6 +78,9 @@ class SplitTest extends StorageNodesFixture {
         new OrderResult.Impossible(
             "The partition holds too little to be split in the middle: say at which key."),
         refusal(Bytes.EMPTY));
+    assertEquals(
+        new OrderResult.Impossible("Keys that start with 00 are reserved. Choose a later key."),
+        refusal(Bytes.ofHex("00000001")));
     split(1, 1, row(7), CHILD);
     assertEquals(
         new OrderResult.Impossible("The key is not inside the partition's range."),
