@@ -27,7 +27,7 @@ public final class LeaderCaller {
 
   private final PartitionLocationCache locations;
   private final Transport transport;
-  private final LeaderFinder leaders = new LeaderFinder();
+  private final LeaderFinder leaders;
 
   /** Sends one call to one node. */
   public interface Transport {
@@ -45,12 +45,23 @@ public final class LeaderCaller {
   }
 
   public LeaderCaller(Supplier<ClusterImage> map, Transport transport) {
+    this(map, transport, new LeaderFinder());
+  }
+
+  private LeaderCaller(Supplier<ClusterImage> map, Transport transport, LeaderFinder leaders) {
+    this.leaders = leaders;
     this.locations = new PartitionLocationCache(map, _ -> {});
     this.transport = transport;
   }
 
   public static LeaderCaller of(NodeContext self) {
     return new LeaderCaller(self.replicas()::map, new NodeTransport(self));
+  }
+
+  /** Like {@link #of}, but every call goes to this node first. */
+  public static LeaderCaller localFirst(NodeContext self) {
+    return new LeaderCaller(
+        self.replicas()::map, new NodeTransport(self), new LeaderFinder(_ -> self.nodeId()));
   }
 
   /** Calls this node's replicas directly, and other nodes over gRPC. */

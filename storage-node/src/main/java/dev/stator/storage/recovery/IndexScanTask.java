@@ -46,7 +46,8 @@ public final class IndexScanTask implements DataTaskHandler<IndexScan, IndexScan
   @Override
   public IndexScan.Result run(IndexScan scan, TaskContext context)
       throws IOException, InterruptedException {
-    var leaders = LeaderCaller.of(node);
+    // During a copy-back, other nodes refuse these reads without naming the leader.
+    var leaders = LeaderCaller.localFirst(node);
     var table = leaders.awaitSchema(scan.table(), TIMEOUT);
     var index =
         SecondaryIndex.global(table).stream()
@@ -55,7 +56,7 @@ public final class IndexScanTask implements DataTaskHandler<IndexScan, IndexScan
             .orElseThrow(() -> new IOException("The index is not in the node's cluster map"));
     var repaired = BitSet.valueOf(scan.repairedBuckets().toArray());
     var sums = new HashMap<Integer, Long>();
-    var repairs = new IndexRepairSender(leaders, table.tableId(), scan.indexId());
+    var repairs = new IndexRepairSender(LeaderCaller.of(node), table.tableId(), scan.indexId());
     long rows = 0;
     for (var from = scan.range().start(); from != null; ) {
       var page = read(leaders, table, scan, from);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.archive.json.ArchiveJson;
+import dev.stator.archive.load.IndexScan;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PartitionRecord;
@@ -15,6 +17,8 @@ import dev.stator.model.global.link.MembershipRules;
 import dev.stator.model.global.link.ReplicationState;
 import dev.stator.model.global.link.Watermarks;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.Keyspace;
+import dev.stator.model.load.LoadTarget;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.Refill;
@@ -34,10 +38,13 @@ import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.recovery.CopyBack;
 import dev.stator.proto.wire.PromoteSurvivorRequest;
 import dev.stator.proto.wire.ReplicaRecoveryServiceGrpc;
+import dev.stator.rpc.node.DataTaskClient;
 import dev.stator.storage.fixture.Commands;
+import dev.stator.storage.fixture.GlobalSongs;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.testing.Await;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -240,6 +247,36 @@ class SurvivorPromotionTest extends StorageNodesFixture {
 
     publish(partition());
     Await.until("reads are served", () -> ask(1, row) instanceof StorageReply.Found);
+  }
+
+  /** The copy-back starts only after the index repair, so the repair must not wait for it. */
+  @Test
+  void anIndexRepairReadsAnIndexThatWaitsForOtherRegions() throws InterruptedException {
+    createPartition();
+    var schema = GlobalSongs.table(1);
+    var table = new TableRecord("a", "r", schema, TableRecord.Status.ACTIVE, 0, "uuid", "{}");
+    var copy = CopyBack.of(table, new Refill(1, 100, KeyRange.ALL, 0, List.of(), ""));
+    propose(new LogCommand.SetTable(schema));
+    var leaderLast = new ArrayList<>(nodes.keySet());
+    String leader = leader();
+    leaderLast.remove(leader);
+    leaderLast.add(leader);
+    publish(
+        ClusterProperties.EMPTY.with(copy.property(), copy.put().value()),
+        Map.of(ClusterCodec.tableKey(table), table),
+        new PartitionRecord(1, Bytes.EMPTY, null, 1, leaderLast, "na", true));
+    var rows = Keyspace.ranges(schema.rows(GlobalSongs.byGenre())).getFirst();
+    var scan = new IndexScan(LoadTarget.of(table), GlobalSongs.BY_GENRE, true, rows, Bytes.EMPTY);
+
+    var outcome =
+        DataTaskClient.run(
+            channels.to(nodes.get(leader()).serviceAddress()),
+            IndexScan.TASK.name(),
+            ArchiveJson.write(scan),
+            "",
+            DataTaskClient.Listener.NONE);
+
+    assertInstanceOf(DataTaskClient.Outcome.Done.class, outcome, outcome::toString);
   }
 
   private void promote() {
