@@ -32,7 +32,20 @@ public final class CanonicalPolicy {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return text.toString();
+    return escapeUnpairedSurrogates(text.toString());
+  }
+
+  /** Encoding one as UTF-8 would replace it with a question mark, which is a wildcard. */
+  private static String escapeUnpairedSurrogates(String json) {
+    var escaped = new StringBuilder(json.length());
+    for (int codePoint : json.codePoints().toArray()) {
+      if (Character.getType(codePoint) == Character.SURROGATE) {
+        escaped.append("\\u").append(Integer.toHexString(codePoint));
+      } else {
+        escaped.appendCodePoint(codePoint);
+      }
+    }
+    return escaped.toString();
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /** The canonical form of resource-based policies. Documents use ' for the double quote. */
@@ -30,6 +31,13 @@ class CanonicalPolicyTest {
   void theCanonicalFormIsStable() {
     assertEquals(CANONICAL, CanonicalPolicy.of(GIVEN));
     assertEquals(CANONICAL, CanonicalPolicy.of(CANONICAL));
+  }
+
+  @Test
+  void anEscapedSurrogateDoesNotBecomeAWildcardWhenItIsStored() {
+    var given = CANONICAL.replace("é", "\\udc00\\\\\\ud800😀\\ud800");
+    byte[] stored = CanonicalPolicy.of(given).getBytes(StandardCharsets.UTF_8);
+    assertEquals(given, new String(stored, StandardCharsets.UTF_8));
   }
 
   @Test
