@@ -603,6 +603,8 @@ groups:
           sum by (cluster, namespace, trigger, table) (increase(stator_trigger_trims_total{job=~".*stator.*"}[15m])) > 0
           or
           sum by (cluster, namespace, trigger, table) (stator_trigger_trims_total{job=~".*stator.*"} unless stator_trigger_trims_total{job=~".*stator.*"} offset 15m) > 0
+          or
+          sum by (cluster, namespace, trigger, table) (stator_trigger_changes_given_up_total{job=~".*stator.*"} unless stator_trigger_changes_given_up_total{job=~".*stator.*"} offset 15m) > 0
         labels:
           severity: warning
         annotations:

@@ -958,6 +958,21 @@ tests:
         eval_time: 70m
         exp_samples: []
 
+  - name: StatorTriggerRecordsLost when a resumed trigger discards records before its first scrape
+    interval: 1m
+    input_series:
+      - series: stator_trigger_changes_given_up_total{job="stator", instance="db1:7302", why="age", trigger="t1", table="Music"}
+        values: _x40 1+0x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorTriggerRecordsLost"}
+        eval_time: 45m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorTriggerRecordsLost", alertstate="firing", severity="warning", trigger="t1", table="Music"}
+            value: 1
+      - expr: ALERTS{alertname="StatorTriggerRecordsLost"}
+        eval_time: 70m
+        exp_samples: []
+
   - name: StatorTriggerRecordsLost after a trim
     interval: 1m
     input_series:
