@@ -601,6 +601,10 @@ public record LogCommand(
           other,
           skewPeriods);
     }
+
+    public CopiedFacts withShards(List<Bytes> otherShards, long otherSequence) {
+      return new CopiedFacts(clock, outcomes, counts, tables, droppedTables, indexSources, unshipped, otherShards, otherSequence, changeBytes, semanticsVersion, feedConsumers, feedShards, stampBounds, skewPeriods);
+    }
   }
 
   /**

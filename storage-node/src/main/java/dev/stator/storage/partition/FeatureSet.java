@@ -100,6 +100,15 @@ public final class FeatureSet {
         .anyMatch(hooks -> hooks.delaysMerge(survivor, neighbour));
   }
 
+  /** See {@link MergeHooks#forRecoveredSurvivor}. */
+  public CopiedFacts forRecoveredSurvivor(PartitionStore survivor, CopiedFacts facts, long sequenceGap) {
+    var adapted = facts;
+    for (var hooks : mergeHooks(MergeHooks.class)) {
+      adapted = hooks.forRecoveredSurvivor(survivor, adapted, sequenceGap);
+    }
+    return adapted;
+  }
+
   /** See {@link MergeHooks#forRefilledSurvivor}. */
   public CopiedFacts forRefilledSurvivor(PartitionStore survivor, CopiedFacts facts) {
     var adapted = facts;

@@ -37,6 +37,11 @@ public interface MergeHooks {
     return false;
   }
 
+  /** Adapts the neighbour's facts to a survivor whose lost entries may have committed this merge already. Runs on its leader. */
+  default CopiedFacts forRecoveredSurvivor(PartitionStore survivor, CopiedFacts facts, long sequenceGap) {
+    return facts;
+  }
+
   /** Adapts the neighbour's facts to a survivor that has lost its rows. Runs on its leader. */
   default CopiedFacts forRefilledSurvivor(PartitionStore survivor, CopiedFacts facts) {
     return facts;

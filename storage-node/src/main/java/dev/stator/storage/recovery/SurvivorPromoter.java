@@ -46,9 +46,6 @@ import org.slf4j.LoggerFactory;
 public final class SurvivorPromoter {
   private static final Logger LOG = LoggerFactory.getLogger(SurvivorPromoter.class);
 
-  /** Exceeds the number of entries by which a survivor can lag. */
-  static final long LOST_ENTRIES_MAX = 1L << 30;
-
   private final String nodeId;
   private final Replicas replicas;
   private final StoreResources resources;
@@ -315,9 +312,8 @@ public final class SurvivorPromoter {
         "Promoting the replica on " + nodeId + " failed: " + Faults.describe(cause));
   }
 
-  /** The gap grows with each recovery, because a survivor may have missed the previous one. */
   static LogCommand.SkipSequenceNumbers skipLostEntries(long term) {
-    return new LogCommand.SkipSequenceNumbers(term / PartitionRecovery.TERM_GAP * LOST_ENTRIES_MAX);
+    return new LogCommand.SkipSequenceNumbers(PartitionRecovery.sequenceGap(term));
   }
 
   private static List<byte[]> commands(PartitionRecovery recovery, ClusterImage map) {

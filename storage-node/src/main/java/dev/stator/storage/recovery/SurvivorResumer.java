@@ -1,5 +1,6 @@
 package dev.stator.storage.recovery;
 
+import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.proto.log.CommandCodec;
@@ -91,11 +92,11 @@ final class SurvivorResumer {
       return new LogCommand.RaiseSemanticsVersion(version);
     }
     long offset = StreamRows.sequenceOffset(store);
-    if (offset < SurvivorPromoter.LOST_ENTRIES_MAX) {
+    if (offset < PartitionRecovery.LOST_ENTRIES_MAX) {
       return skip; // The survivor was frozen at version 1, and rejected the promotion's command.
     }
     // Only the shards from before the skip start this far back.
     return ShardRollover.planOpenedUpTo(
-        store, replica.state().applied().index() + offset - SurvivorPromoter.LOST_ENTRIES_MAX);
+        store, replica.state().applied().index() + offset - PartitionRecovery.LOST_ENTRIES_MAX);
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.storage.stream;
 
+import java.util.TreeMap;
 import dev.stator.model.Bytes;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.settings.StreamShardSettings;
@@ -57,6 +58,37 @@ public final class ShardRollover {
     return due.isEmpty() || store.semanticsVersion() < StreamShardSettings.SINCE_VERSION
         ? null
         : new LogCommand.RollShards(due);
+  }
+
+  /**
+   * Returns a frozen neighbour's facts with each open shard closed and continued in a child. The merge then rolls the shards in the entry that commits it, before any write can reach them.
+   *
+   * <p>A child's ID has its parent's partition ID. After the merge, no partition allocates such IDs.
+   */
+  static LogCommand.CopiedFacts rollNeighbour(LogCommand.CopiedFacts facts, long survivorClock, long sequenceGap) {
+    if (facts.semanticsVersion() < StreamShardSettings.SINCE_VERSION) {
+      return facts;
+    }
+    long clock = Math.max(survivorClock, facts.clock());
+    var end = SequenceNumber.of(facts.sequence() + sequenceGap);
+    var start = SequenceNumber.of(end.index() + 1);
+    var shards = new TreeMap<ShardId, StoredShard>();
+    for (var encoded : facts.shards()) {
+      var shard = StoredShard.decode(encoded.toArray());
+      shards.put(shard.id(), shard);
+    }
+    for (var shard : List.copyOf(shards.values())) {
+      if (shard.open() && !shard.feedOnly()) {
+        long lowest = Math.max(HybridClock.physicalMillis(clock), shard.childFloor() + 1);
+        var id = new ShardId(lowest, shard.id().partitionId());
+        while (shards.containsKey(id)) {
+          id = new ShardId(id.number() + 1, id.partitionId());
+        }
+        shards.put(shard.id(), shard.closed(end, clock));
+        shards.put(id, StoredShard.openedWithTimedId(id, shard.tableId(), shard.label(), shard.range(), shard.id(), start));
+      }
+    }
+    return facts.withShards(shards.values().stream().map(shard -> Bytes.wrap(shard.encode())).toList(), start.index());
   }
 
   private static List<StoredShard> openShards(PartitionStore store) {

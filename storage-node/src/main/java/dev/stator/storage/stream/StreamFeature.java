@@ -188,6 +188,11 @@ public final class StreamFeature implements FeedCoverage, RecordedImages.Source 
       }
 
       @Override
+      public CopiedFacts forRecoveredSurvivor(PartitionStore survivor, CopiedFacts facts, long gap) {
+        return ShardRollover.rollNeighbour(facts, survivor.position().clock(), gap);
+      }
+
+      @Override
       public void beforeTables(CopiedFacts facts, ApplyContext entry) {
         feedApplier.beforeMerge(facts, entry);
         shards.merge(facts, entry);

@@ -1,5 +1,6 @@
 package dev.stator.storage.node;
 
+import dev.stator.model.stream.Shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -228,6 +229,47 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     assertEquals(
         new OrderResult.Refused("The merge has ended already."),
         client("na").proposeCommand(1, begin));
+  }
+
+  @Test
+  void aSurvivorThatCommitsAMergeContinuesItsNeighboursStreamInANewShard() {
+    clusterVersion = ClusterVersion.LATEST;
+    createPartition();
+    publish(partition());
+    propose(new LogCommand.RaiseSemanticsVersion(clusterVersion));
+    propose(new LogCommand.SetTable(Commands.streamed(StreamView.KEYS_ONLY, 1)));
+    var at = split(1, 1, Keyspace.tableRanges(Commands.TABLE).getFirst().start(), 2);
+    var left = new PartitionRecord(1, Bytes.EMPTY, at, 2, List.of("na"), "na", true);
+    var right = new PartitionRecord(2, at, null, 2, partition().replicas(), "na", true);
+    put(2, "kept", 1);
+    var adopted = openShard(2);
+    assertVerifiedEqual(1, 3);
+    String key = PartitionRecovery.key(1);
+    publish(ClusterProperties.EMPTY.with(key, RECOVERY.encode()), left, right);
+    promote();
+    assertEquals(new OrderResult.Done(), resume(MERGE_JOB, false));
+    publish(ClusterProperties.EMPTY.with(key, RECOVERY.withPhase(Phase.REPLICATING).encode()), left, right);
+
+    Await.until("the merge commits",
+        () -> client("na").mergePartitions(token("na"), MERGE_JOB, left, right, false) instanceof OrderResult.Done);
+    put("new", 2);
+
+    var child = openShard(1);
+    assertEquals(adopted.id(), child.parent());
+    assertTrue(child.id().compareTo(adopted.id()) > 0);
+    assertTrue(child.start().index() > 1L << 30, "lost sequence numbers are skipped");
+    for (var shard : List.of(adopted, child)) {
+      var read = new StorageCall.Changes(1, shard.id(), shard.start(), 10, 10_000);
+      assertEquals(1, assertInstanceOf(StorageReply.Changes.class, ask(1, read)).page().changes().size());
+    }
+  }
+
+  private Shard openShard(long partitionId) {
+    var start = Keyspace.tableRanges(Commands.TABLE).getFirst().start();
+    var list = new StorageCall.Shards(partitionId, Commands.TABLE.tableId(), Commands.LABEL, start);
+    var open = assertInstanceOf(StorageReply.Shards.class, ask(partitionId, list)).shards().stream().filter(shard -> shard.end() == null).toList();
+    assertEquals(1, open.size(), open::toString);
+    return open.getFirst();
   }
 
   @Test

@@ -27,6 +27,9 @@ public record PartitionRecovery(
   /** Exceeds the number of elections that the lost replicas can have held without the survivor. */
   public static final long TERM_GAP = 1_000_000;
 
+  /** Exceeds the number of entries by which a survivor can lag. */
+  public static final long LOST_ENTRIES_MAX = 1L << 30;
+
   /** The cluster version that added refills and index repairs. */
   public static final int REFILL_SINCE_VERSION = 3;
 
@@ -53,6 +56,11 @@ public record PartitionRecovery(
 
   public PartitionRecovery {
     abandoned = abandoned.stream().distinct().sorted().toList();
+  }
+
+  /** Returns how many entries the stream sequence numbers skip. The gap grows with each recovery, because a survivor may have missed the previous one. */
+  public static long sequenceGap(long term) {
+    return term / TERM_GAP * LOST_ENTRIES_MAX;
   }
 
   public static String key(long partitionId) {

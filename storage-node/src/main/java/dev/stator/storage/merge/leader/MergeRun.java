@@ -199,6 +199,12 @@ final class MergeRun {
     if (obstacle != null) {
       proposer.cancel(obstacle);
     }
+    var recovery = PartitionRecovery.of(map.get().propertySet(), order.left().partitionId());
+    if (recovery != null) {
+      // The record does not say which merge was running, and adapting a later one is harmless.
+      long gap = PartitionRecovery.sequenceGap(recovery.term());
+      facts = replica.state().features().forRecoveredSurvivor(store, facts, gap);
+    }
     var tables =
         new MergeTables(
             store,
