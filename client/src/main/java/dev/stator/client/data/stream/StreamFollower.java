@@ -42,6 +42,9 @@ final class StreamFollower {
   /** The shards of the first listing. Only these may have trimmed records when reading begins. */
   private final Set<String> initial = new HashSet<>();
 
+  /** Where the initial shards began at that time. Omits closed shards with nothing to print. */
+  private final Map<String, String> starts = new HashMap<>();
+
   private boolean begun;
   private boolean stopped;
 
@@ -124,6 +127,12 @@ final class StreamFollower {
     var known = shards.stream().map(Shard::shardId).collect(Collectors.toSet());
     if (!begun) {
       initial.addAll(known);
+      for (var shard : shards) {
+        recordStart(shard);
+      }
+    }
+    if (starts.keySet().stream().anyMatch(id -> !known.contains(id) && !ended.contains(id) && !readings.containsKey(id))) {
+      throw recordsLost();
     }
     begun = true;
     for (var shard : ready(shards, known)) {
@@ -156,11 +165,31 @@ final class StreamFollower {
         id, new Reading(id, service.iterator(arn, id, ShardIteratorType.LATEST, null), now));
   }
 
+  /** The listed start of a shard that a split has closed can precede its trim position. */
+  private void recordStart(Shard shard) throws InterruptedException {
+    var oldest = fromStart ? service.oldest(arn, shard.shardId()) : null;
+    if (oldest != null) {
+      starts.put(shard.shardId(), oldest.sequenceNumber());
+    } else if (shard.sequenceNumberRange().endingSequenceNumber() == null) {
+      starts.put(shard.shardId(), shard.sequenceNumberRange().startingSequenceNumber());
+    }
+  }
+
   private String firstIterator(String id) throws InterruptedException {
-    return initial.contains(id)
-        ? service.iterator(arn, id, ShardIteratorType.TRIM_HORIZON, null)
-        : service.iterator(
-            arn, id, ShardIteratorType.AT_SEQUENCE_NUMBER, SequenceNumber.SHARD_START.text());
+    var start = initial.contains(id) ? starts.get(id) : SequenceNumber.SHARD_START.text();
+    var type = start == null ? ShardIteratorType.TRIM_HORIZON : ShardIteratorType.AT_SEQUENCE_NUMBER;
+    return service.iterator(arn, id, type, start);
+  }
+
+  /** Replaces the expired iterator of a shard that has returned no record. */
+  private String restart(Reading reading) throws InterruptedException {
+    reading.shownFrom = reading.begun;
+    var oldest = service.oldest(arn, reading.shardId);
+    if (oldest != null && oldest.approximateCreationDateTime().isBefore(reading.begun)) {
+      // Any trimmed records are older still, so they would not have been printed.
+      starts.put(reading.shardId, oldest.sequenceNumber());
+    }
+    return firstIterator(reading.shardId);
   }
 
   private static CommandFailure recordsLost() {
@@ -194,12 +223,9 @@ final class StreamFollower {
         return service.records(reading.iterator);
       } catch (ExpiredIteratorException e) {
         var last = reading.last;
-        if (last == null) {
-          reading.shownFrom = reading.begun;
-        }
         reading.iterator =
             last == null
-                ? firstIterator(reading.shardId)
+                ? restart(reading)
                 : service.iterator(
                     arn, reading.shardId, ShardIteratorType.AFTER_SEQUENCE_NUMBER, last);
       }

@@ -1,5 +1,6 @@
 package dev.stator.client.data.stream;
 
+import software.amazon.awssdk.services.dynamodb.model.StreamRecord;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.support.http.ClientSecurity;
@@ -77,6 +78,13 @@ final class StreamService implements AutoCloseable {
             router.getShardIterator(r ->
                 r.streamArn(arn).shardId(shardId).shardIteratorType(type).sequenceNumber(number)))
         .shardIterator();
+  }
+
+  /** Returns a shard's oldest record, or null if its first page is empty. */
+  @Nullable StreamRecord oldest(String arn, String shardId) throws InterruptedException {
+    var iterator = iterator(arn, shardId, ShardIteratorType.TRIM_HORIZON, null);
+    var page = routers.call(router -> router.getRecords(r -> r.shardIterator(iterator).limit(1)));
+    return page.records().isEmpty() ? null : page.records().getFirst().dynamodb();
   }
 
   GetRecordsResponse records(String iterator) throws InterruptedException {

@@ -1,5 +1,7 @@
 package dev.stator.client.data.stream;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -101,6 +103,41 @@ class TailCommandTest {
     assertEquals("", shown.toString());
   }
 
+  /** If the oldest remaining record predates the command, no new record was trimmed. */
+  @ParameterizedTest
+  @CsvSource({"true, true, 7, 1", "true, false, 7, 0", "false, true, 9999999999, 1", "false, false, 9999999999, 0", "false, true, 7, 0"})
+  void failsIfUnreadRecordsWereTrimmedWhileTheFirstIteratorExpired(
+      boolean fromStart, boolean trimmed, long oldestSeconds, int exitCode) throws IOException {
+    var expired = new AtomicBoolean();
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", exchange -> {
+          var request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+          var target = exchange.getRequestHeaders().getFirst("X-Amz-Target");
+          boolean gone = trimmed && expired.get();
+          if (target.endsWith("DescribeStream")) {
+            respond(exchange, 200, "{'StreamDescription':{'StreamStatus':'DISABLED','Shards':[{'ShardId':'" + SHARD
+                + "','SequenceNumberRange':{'StartingSequenceNumber':'111'}}]}}");
+          } else if (gone && request.contains("111")) {
+            respond(exchange, 400, "{'__type':'TrimmedDataAccessException'}");
+          } else if (!target.endsWith("GetRecords")) {
+            answer(exchange, new AtomicInteger());
+          } else if (!request.contains("Limit") && !expired.getAndSet(true)) {
+            respond(exchange, 400, "{'__type':'ExpiredIteratorException'}");
+          } else {
+            respond(exchange, 200, "{'Records':[{'eventName':'INSERT','dynamodb':{'ApproximateCreationDateTime':" + oldestSeconds
+                + ",'Keys':{'p':{'S':'a'}},'SequenceNumber':'%d'}}]}".formatted(gone ? 222 : 111));
+          }
+        });
+    server.start();
+    try {
+      String endpoint = "127.0.0.1:" + server.getAddress().getPort();
+      assertEquals(exitCode, tail(endpoint, new PrintWriter(said), fromStart), said::toString);
+    } finally {
+      server.stop(0);
+    }
+    assertEquals(trimmed ? 0 : 1, shown.toString().lines().count());
+  }
+
   private static void respond(HttpExchange exchange, int status, String json) throws IOException {
     byte[] body = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     try (exchange) {
@@ -130,9 +167,13 @@ class TailCommandTest {
   }
 
   private int tail(String endpoint, PrintWriter err) {
+    return tail(endpoint, err, /* fromStart= */ false);
+  }
+
+  private int tail(String endpoint, PrintWriter err, boolean fromStart) {
     return new CommandLine(new TailCommand())
         .setOut(new PrintWriter(shown))
         .setErr(err)
-        .execute("Music", "--endpoint", endpoint);
+        .execute("Music", "--endpoint", endpoint, "--from-start=" + fromStart);
   }
 }
