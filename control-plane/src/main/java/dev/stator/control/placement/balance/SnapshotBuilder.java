@@ -1,5 +1,8 @@
 package dev.stator.control.placement.balance;
 
+import dev.stator.model.key.Keyspace;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.datajob.DataJob;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Placement;
@@ -99,11 +102,23 @@ final class SnapshotBuilder {
     return since == null ? listening.toMillis() : Math.min(since.toMillis(), listening.toMillis());
   }
 
+  private static List<KeyRange> bulkPutRanges(ClusterImage image) {
+    var ranges = new ArrayList<KeyRange>();
+    for (var job : DataJob.active(image)) {
+      var table = image.table(job.account(), job.region(), job.tableName());
+      if (job.kind() == DataJob.Kind.BULK_PUT && table != null) {
+        ranges.addAll(Keyspace.tableRanges(table.schema()));
+      }
+    }
+    return ranges;
+  }
+
   private List<PartitionState> partitions(ClusterImage image, ClusterHeat heat) {
     var health = new ReplicaHealth(reports);
     var loads = new PartitionLoads(image);
     // A table's throughput can rise and come to need a boundary that the balancer made earlier.
     var provisioned = Presplit.boundaries(image);
+    var bulkPuts = bulkPutRanges(image);
     var partitions = new ArrayList<PartitionState>();
     for (var partition : image.partitions().values()) {
       var leader = health.leader(partition);
@@ -113,7 +128,7 @@ final class SnapshotBuilder {
               partition,
               leader,
               health.ready(partition, leader),
-              partition.automaticBoundary() && !provisioned.contains(partition.start()),
+              partition.automaticBoundary() && !provisioned.contains(partition.start()), bulkPuts.stream().anyMatch(partition.range()::overlaps),
               measured == null ? null : loads.of(measured)));
     }
     return partitions;

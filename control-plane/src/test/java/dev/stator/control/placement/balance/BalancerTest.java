@@ -1,5 +1,6 @@
 package dev.stator.control.placement.balance;
 
+import dev.stator.model.datajob.DataJob;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -106,6 +107,26 @@ class BalancerTest extends BalancerFixture {
     assertEquals(JobRecord.State.DONE, job(operatorSplit).state());
     assertEquals(4, image().partitions().size(), "the other boundaries stay");
     assertEquals(0, metric("stator_balancer_jobs_total", "refused"));
+  }
+
+  @Test
+  void aMergeWaitsForABulkPutIntoItsRightPartition() throws InterruptedException {
+    start();
+    create("Music", TABLE_ID);
+    control.settle();
+    submitAutomatic(new JobSpec.Split(1, MEDIAN, 0));
+    submitAutomatic(new JobSpec.Split(3, null, 0));
+    control.settle();
+    var table = table("Music");
+    var job = DataJob.start(DataJob.Kind.BULK_PUT, table.account(), table.region(), "Music", 0, Map.of());
+    control.commit(new MetadataCommand.ChangeProperties(List.of(job.creation())));
+
+    run(200);
+    assertTrue(image().partitions().containsKey(MEDIAN));
+    assertEquals(1, jobs("MERGE").size(), "other partitions are merged");
+
+    control.commit(new MetadataCommand.ChangeProperties(List.of(job.end(null, 1).replacing(image()))));
+    runUntil("a merge", () -> !image().partitions().containsKey(MEDIAN));
   }
 
   @Test

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     missing and not receiving a snapshot
  * @param startMadeByBalancer the balancer created the boundary at the partition's first key, so a
  *     merge may remove it
+ * @param bulkPutRunning a merge would have to copy the job's receipts while the partition is frozen
  * @param load null until the leader has measured the partition's current key range. An idle
  *     partition has a load with rates of zero.
  */
@@ -20,6 +21,7 @@ public record PartitionState(
     @Nullable String leader,
     List<String> readyReplicas,
     boolean startMadeByBalancer,
+    boolean bulkPutRunning,
     @Nullable PartitionLoad load) {
   public PartitionState {
     readyReplicas = List.copyOf(readyReplicas);
