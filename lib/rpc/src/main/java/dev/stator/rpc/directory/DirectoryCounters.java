@@ -81,6 +81,7 @@ public final class DirectoryCounters implements AutoCloseable {
   private volatile Runnable afterWrite = () -> {};
   private volatile boolean outdated;
   private volatile long warnUntilNanos = System.nanoTime();
+  private boolean comparedOrLogged;
   private long ownMin;
   private int repairedRounds;
 
@@ -170,12 +171,21 @@ public final class DirectoryCounters implements AutoCloseable {
 
   /** Compares a peer's record of this directory, and restricts all votes if it is ahead. */
   synchronized void compare(String peerId, long seenByPeer) {
+    comparedOrLogged |= peers.containsKey(peerId);
     if (seenByPeer > Math.max(own(peerId), ownMin)) {
       markOutdated();
       ownMin = seenByPeer + JUMP;
       loop.wake();
     } else if (peers.containsKey(peerId)) {
       compared.add(peerId);
+    }
+  }
+
+  /** Logs once that no peer has answered. That is normal while a whole cluster starts. */
+  synchronized void logIfNotCompared() {
+    if (!comparedOrLogged && !outdated && stored.getPeersCount() > 0) {
+      comparedOrLogged = true;
+      LOG.info("Cannot check yet whether {} is an old copy, because no process with a record of it has answered. If it was restored from a snapshot or backup, see {}", directory, MANUAL);
     }
   }
 

@@ -90,7 +90,11 @@ public final class MemberCounterClient implements AutoCloseable {
       }
       LockSupport.parkNanos(CONTESTED_PAUSE.toNanos());
     }
-    return !refusal.isDone() && !loop.isClosed();
+    if (refusal.isDone() || loop.isClosed()) {
+      return false;
+    }
+    counters.logIfNotCompared();
+    return true;
   }
 
   private synchronized boolean isContested() {

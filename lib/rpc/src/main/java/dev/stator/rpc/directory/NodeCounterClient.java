@@ -29,6 +29,7 @@ public final class NodeCounterClient {
                     () -> ask(counters, channels.apply(node.getAddress())),
                     Thread::startVirtualThread))
             .toList());
+    counters.logIfNotCompared();
   }
 
   private static boolean ask(DirectoryCounters counters, Channel node) {

@@ -1,5 +1,7 @@
 package dev.stator.rpc.directory;
 
+import java.util.logging.Logger;
+import java.util.logging.Level;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -194,6 +196,36 @@ class DirectoryCountersTest {
     original.run(2);
     assertFalse(clone.run(2).refused());
     assertTrue(original.run(0).refused());
+  }
+
+  @Test
+  void aStartWithoutAnAnswerFromAnyKnownPeerIsLoggedOnce() throws IOException {
+    var messages = new CopyOnWriteArrayList<String>();
+    var logger = Logger.getLogger(DirectoryCounters.class.getName());
+    var thread = Thread.currentThread();
+    logger.setLevel(Level.INFO);
+    logger.setFilter(event -> !thread.equals(Thread.currentThread()) || messages.add(event.getMessage()));
+    try {
+      assertTrue(node("node").client.awaitComparison()); // knows no peer yet
+      var member = member("c1");
+      node("node").run(2);
+      member.counters.runRound();
+      assertTrue(nodeAfterSilence("node").client.awaitComparison());
+      assertEquals(List.of(), messages);
+
+      String memberAddress = reachable.removeLast();
+      var alone = node("node");
+      assertTrue(alone.client.awaitComparison());
+      assertTrue(alone.client.awaitComparison());
+      assertEquals(1, messages.size(), messages::toString);
+
+      // A member's server rejects the calls that are meant for a node.
+      NodeCounterClient.compare(new Owner("c1", "c1").counters, _ -> channels.to(memberAddress));
+      assertEquals(2, messages.size(), messages::toString);
+    } finally {
+      logger.setFilter(null);
+      logger.setLevel(null);
+    }
   }
 
   private Owner member(String id) throws IOException {
