@@ -603,7 +603,22 @@ public record LogCommand(
     }
 
     public CopiedFacts withShards(List<Bytes> otherShards, long otherSequence) {
-      return new CopiedFacts(clock, outcomes, counts, tables, droppedTables, indexSources, unshipped, otherShards, otherSequence, changeBytes, semanticsVersion, feedConsumers, feedShards, stampBounds, skewPeriods);
+      return new CopiedFacts(
+          clock,
+          outcomes,
+          counts,
+          tables,
+          droppedTables,
+          indexSources,
+          unshipped,
+          otherShards,
+          otherSequence,
+          changeBytes,
+          semanticsVersion,
+          feedConsumers,
+          feedShards,
+          stampBounds,
+          skewPeriods);
     }
   }
 

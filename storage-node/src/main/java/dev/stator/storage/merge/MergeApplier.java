@@ -93,7 +93,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Streams.</b> B's shards become A's without being closed, and their records are copied like
  * rows. A's sequence numbers continue after those of both partitions, so they keep increasing in
  * every shard. If A and B have different schemas of a table, the newer one decides which shards are
- * open after the merge. If A was recovered, B's open shards continue in children, because A's lost entries may have closed them.
+ * open after the merge. If A was recovered, B's open shards continue in children, because A's lost
+ * entries may have closed them.
  */
 final class MergeApplier {
   private final PartitionCore core;

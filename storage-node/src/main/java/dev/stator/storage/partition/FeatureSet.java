@@ -101,7 +101,8 @@ public final class FeatureSet {
   }
 
   /** See {@link MergeHooks#forRecoveredSurvivor}. */
-  public CopiedFacts forRecoveredSurvivor(PartitionStore survivor, CopiedFacts facts, long sequenceGap) {
+  public CopiedFacts forRecoveredSurvivor(
+      PartitionStore survivor, CopiedFacts facts, long sequenceGap) {
     var adapted = facts;
     for (var hooks : mergeHooks(MergeHooks.class)) {
       adapted = hooks.forRecoveredSurvivor(survivor, adapted, sequenceGap);

@@ -37,8 +37,12 @@ public interface MergeHooks {
     return false;
   }
 
-  /** Adapts the neighbour's facts to a survivor whose lost entries may have committed this merge already. Runs on its leader. */
-  default CopiedFacts forRecoveredSurvivor(PartitionStore survivor, CopiedFacts facts, long sequenceGap) {
+  /**
+   * Adapts the neighbour's facts to a survivor whose lost entries may have committed this merge
+   * already. Runs on its leader.
+   */
+  default CopiedFacts forRecoveredSurvivor(
+      PartitionStore survivor, CopiedFacts facts, long sequenceGap) {
     return facts;
   }
 

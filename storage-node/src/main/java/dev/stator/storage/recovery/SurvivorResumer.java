@@ -1,7 +1,7 @@
 package dev.stator.storage.recovery;
 
-import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;

@@ -1,6 +1,5 @@
 package dev.stator.storage.stream;
 
-import java.util.TreeMap;
 import dev.stator.model.Bytes;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.settings.StreamShardSettings;
@@ -11,6 +10,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.store.PartitionStore;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,11 +61,14 @@ public final class ShardRollover {
   }
 
   /**
-   * Returns a frozen neighbour's facts with each open shard closed and continued in a child. The merge then rolls the shards in the entry that commits it, before any write can reach them.
+   * Returns a frozen neighbour's facts with each open shard closed and continued in a child. The
+   * merge then rolls the shards in the entry that commits it, before any write can reach them.
    *
-   * <p>A child's ID has its parent's partition ID. After the merge, no partition allocates such IDs.
+   * <p>A child's ID has its parent's partition ID. After the merge, no partition allocates such
+   * IDs.
    */
-  static LogCommand.CopiedFacts rollNeighbour(LogCommand.CopiedFacts facts, long survivorClock, long sequenceGap) {
+  static LogCommand.CopiedFacts rollNeighbour(
+      LogCommand.CopiedFacts facts, long survivorClock, long sequenceGap) {
     if (facts.semanticsVersion() < StreamShardSettings.SINCE_VERSION) {
       return facts;
     }
@@ -85,10 +88,14 @@ public final class ShardRollover {
           id = new ShardId(id.number() + 1, id.partitionId());
         }
         shards.put(shard.id(), shard.closed(end, clock));
-        shards.put(id, StoredShard.openedWithTimedId(id, shard.tableId(), shard.label(), shard.range(), shard.id(), start));
+        shards.put(
+            id,
+            StoredShard.openedWithTimedId(
+                id, shard.tableId(), shard.label(), shard.range(), shard.id(), start));
       }
     }
-    return facts.withShards(shards.values().stream().map(shard -> Bytes.wrap(shard.encode())).toList(), start.index());
+    return facts.withShards(
+        shards.values().stream().map(shard -> Bytes.wrap(shard.encode())).toList(), start.index());
   }
 
   private static List<StoredShard> openShards(PartitionStore store) {

@@ -188,7 +188,8 @@ public final class StreamFeature implements FeedCoverage, RecordedImages.Source 
       }
 
       @Override
-      public CopiedFacts forRecoveredSurvivor(PartitionStore survivor, CopiedFacts facts, long gap) {
+      public CopiedFacts forRecoveredSurvivor(
+          PartitionStore survivor, CopiedFacts facts, long gap) {
         return ShardRollover.rollNeighbour(facts, survivor.position().clock(), gap);
       }
 

@@ -1,6 +1,5 @@
 package dev.stator.storage.node;
 
-import dev.stator.model.stream.Shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -25,6 +24,7 @@ import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.Refill;
 import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.ResumeOrder;
+import dev.stator.model.stream.Shard;
 import dev.stator.model.table.StreamView;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.cluster.ClusterCodec;
@@ -248,10 +248,16 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     publish(ClusterProperties.EMPTY.with(key, RECOVERY.encode()), left, right);
     promote();
     assertEquals(new OrderResult.Done(), resume(MERGE_JOB, false));
-    publish(ClusterProperties.EMPTY.with(key, RECOVERY.withPhase(Phase.REPLICATING).encode()), left, right);
+    publish(
+        ClusterProperties.EMPTY.with(key, RECOVERY.withPhase(Phase.REPLICATING).encode()),
+        left,
+        right);
 
-    Await.until("the merge commits",
-        () -> client("na").mergePartitions(token("na"), MERGE_JOB, left, right, false) instanceof OrderResult.Done);
+    Await.until(
+        "the merge commits",
+        () ->
+            client("na").mergePartitions(token("na"), MERGE_JOB, left, right, false)
+                instanceof OrderResult.Done);
     put("new", 2);
 
     var child = openShard(1);
@@ -260,14 +266,18 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     assertTrue(child.start().index() > 1L << 30, "lost sequence numbers are skipped");
     for (var shard : List.of(adopted, child)) {
       var read = new StorageCall.Changes(1, shard.id(), shard.start(), 10, 10_000);
-      assertEquals(1, assertInstanceOf(StorageReply.Changes.class, ask(1, read)).page().changes().size());
+      assertEquals(
+          1, assertInstanceOf(StorageReply.Changes.class, ask(1, read)).page().changes().size());
     }
   }
 
   private Shard openShard(long partitionId) {
     var start = Keyspace.tableRanges(Commands.TABLE).getFirst().start();
     var list = new StorageCall.Shards(partitionId, Commands.TABLE.tableId(), Commands.LABEL, start);
-    var open = assertInstanceOf(StorageReply.Shards.class, ask(partitionId, list)).shards().stream().filter(shard -> shard.end() == null).toList();
+    var open =
+        assertInstanceOf(StorageReply.Shards.class, ask(partitionId, list)).shards().stream()
+            .filter(shard -> shard.end() == null)
+            .toList();
     assertEquals(1, open.size(), open::toString);
     return open.getFirst();
   }

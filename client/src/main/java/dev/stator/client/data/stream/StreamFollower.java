@@ -131,7 +131,8 @@ final class StreamFollower {
         recordStart(shard);
       }
     }
-    if (starts.keySet().stream().anyMatch(id -> !known.contains(id) && !ended.contains(id) && !readings.containsKey(id))) {
+    if (starts.keySet().stream()
+        .anyMatch(id -> !known.contains(id) && !ended.contains(id) && !readings.containsKey(id))) {
       throw recordsLost();
     }
     begun = true;
@@ -177,7 +178,8 @@ final class StreamFollower {
 
   private String firstIterator(String id) throws InterruptedException {
     var start = initial.contains(id) ? starts.get(id) : SequenceNumber.SHARD_START.text();
-    var type = start == null ? ShardIteratorType.TRIM_HORIZON : ShardIteratorType.AT_SEQUENCE_NUMBER;
+    var type =
+        start == null ? ShardIteratorType.TRIM_HORIZON : ShardIteratorType.AT_SEQUENCE_NUMBER;
     return service.iterator(arn, id, type, start);
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.client.data.stream;
 
-import software.amazon.awssdk.services.dynamodb.model.StreamRecord;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.support.http.ClientSecurity;
@@ -14,6 +13,7 @@ import software.amazon.awssdk.services.dynamodb.model.GetRecordsResponse;
 import software.amazon.awssdk.services.dynamodb.model.Shard;
 import software.amazon.awssdk.services.dynamodb.model.ShardIteratorType;
 import software.amazon.awssdk.services.dynamodb.model.StreamDescription;
+import software.amazon.awssdk.services.dynamodb.model.StreamRecord;
 import software.amazon.awssdk.services.dynamodb.model.StreamStatus;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 

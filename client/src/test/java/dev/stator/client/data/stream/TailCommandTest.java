@@ -1,7 +1,5 @@
 package dev.stator.client.data.stream;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,9 +15,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -105,18 +105,31 @@ class TailCommandTest {
 
   /** If the oldest remaining record predates the command, no new record was trimmed. */
   @ParameterizedTest
-  @CsvSource({"true, true, 7, 1", "true, false, 7, 0", "false, true, 9999999999, 1", "false, false, 9999999999, 0", "false, true, 7, 0"})
+  @CsvSource({
+    "true, true, 7, 1",
+    "true, false, 7, 0",
+    "false, true, 9999999999, 1",
+    "false, false, 9999999999, 0",
+    "false, true, 7, 0"
+  })
   void failsIfUnreadRecordsWereTrimmedWhileTheFirstIteratorExpired(
       boolean fromStart, boolean trimmed, long oldestSeconds, int exitCode) throws IOException {
     var expired = new AtomicBoolean();
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", exchange -> {
-          var request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+    server.createContext(
+        "/",
+        exchange -> {
+          var request =
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
           var target = exchange.getRequestHeaders().getFirst("X-Amz-Target");
           boolean gone = trimmed && expired.get();
           if (target.endsWith("DescribeStream")) {
-            respond(exchange, 200, "{'StreamDescription':{'StreamStatus':'DISABLED','Shards':[{'ShardId':'" + SHARD
-                + "','SequenceNumberRange':{'StartingSequenceNumber':'111'}}]}}");
+            respond(
+                exchange,
+                200,
+                "{'StreamDescription':{'StreamStatus':'DISABLED','Shards':[{'ShardId':'"
+                    + SHARD
+                    + "','SequenceNumberRange':{'StartingSequenceNumber':'111'}}]}}");
           } else if (gone && request.contains("111")) {
             respond(exchange, 400, "{'__type':'TrimmedDataAccessException'}");
           } else if (!target.endsWith("GetRecords")) {
@@ -124,8 +137,13 @@ class TailCommandTest {
           } else if (!request.contains("Limit") && !expired.getAndSet(true)) {
             respond(exchange, 400, "{'__type':'ExpiredIteratorException'}");
           } else {
-            respond(exchange, 200, "{'Records':[{'eventName':'INSERT','dynamodb':{'ApproximateCreationDateTime':" + oldestSeconds
-                + ",'Keys':{'p':{'S':'a'}},'SequenceNumber':'%d'}}]}".formatted(gone ? 222 : 111));
+            respond(
+                exchange,
+                200,
+                "{'Records':[{'eventName':'INSERT','dynamodb':{'ApproximateCreationDateTime':"
+                    + oldestSeconds
+                    + ",'Keys':{'p':{'S':'a'}},'SequenceNumber':'%d'}}]}"
+                        .formatted(gone ? 222 : 111));
           }
         });
     server.start();

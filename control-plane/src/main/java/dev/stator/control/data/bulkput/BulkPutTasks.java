@@ -94,7 +94,7 @@ final class BulkPutTasks {
         var failure = TaskFailures.permanent(e);
         if (failure != null) {
           // Throwing would interrupt the other tasks, and lose their checkpoints.
-          JobFailureLog.write(context.job(), failure);
+          JobFailureLog.write(context.job(), failure, context.services().stores().config());
           services.updateJob(context.job().id(), job -> job.aborting(failure));
           return;
         }

@@ -102,7 +102,7 @@ final class JobExecution {
       return false;
     }
     var reason = failure;
-    JobFailureLog.write(job, reason);
+    JobFailureLog.write(job, reason, services.stores().config());
     services.updateJob(id, each -> each.aborting(reason));
     return true;
   }

@@ -1,5 +1,6 @@
 package dev.stator.control.data.datajob;
 
+import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.model.datajob.DataJob;
 import java.util.Set;
@@ -28,9 +29,10 @@ public final class JobFailureLog {
 
   private JobFailureLog() {}
 
-  public static void write(DataJob job, DataJob.Failure failure) {
+  public static void write(DataJob job, DataJob.Failure failure, ObjectStoreConfig store) {
     String subject = JobExecution.subject(job);
-    if (isCausedByCaller(job.kind(), failure.code())) {
+    if (isCausedByCaller(job.kind(), failure.code())
+        && !store.isArchiveNamedIn(failure.message())) {
       LOG.info("{} job {} of {} failed: {}", job.kind(), job.id(), subject, failure.message());
     } else {
       LOG.error("{} job {} of {} failed: {}", job.kind(), job.id(), subject, failure.message());

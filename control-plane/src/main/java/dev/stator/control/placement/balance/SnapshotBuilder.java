@@ -1,8 +1,5 @@
 package dev.stator.control.placement.balance;
 
-import dev.stator.model.key.Keyspace;
-import dev.stator.model.key.KeyRange;
-import dev.stator.model.datajob.DataJob;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Placement;
@@ -14,8 +11,11 @@ import dev.stator.control.placement.balance.policy.model.PartitionState;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.NodeRecord;
+import dev.stator.model.datajob.DataJob;
 import dev.stator.model.heat.ClusterHeat;
 import dev.stator.model.heat.NodeHeat;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.Keyspace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +128,8 @@ final class SnapshotBuilder {
               partition,
               leader,
               health.ready(partition, leader),
-              partition.automaticBoundary() && !provisioned.contains(partition.start()), bulkPuts.stream().anyMatch(partition.range()::overlaps),
+              partition.automaticBoundary() && !provisioned.contains(partition.start()),
+              bulkPuts.stream().anyMatch(partition.range()::overlaps),
               measured == null ? null : loads.of(measured)));
     }
     return partitions;

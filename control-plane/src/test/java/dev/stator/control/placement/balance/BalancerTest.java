@@ -1,6 +1,5 @@
 package dev.stator.control.placement.balance;
 
-import dev.stator.model.datajob.DataJob;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.datajob.DataJob;
 import dev.stator.model.heat.HeatRates;
 import dev.stator.model.heat.HotKey;
 import dev.stator.model.heat.KeyPattern;
@@ -118,14 +118,16 @@ class BalancerTest extends BalancerFixture {
     submitAutomatic(new JobSpec.Split(3, null, 0));
     control.settle();
     var table = table("Music");
-    var job = DataJob.start(DataJob.Kind.BULK_PUT, table.account(), table.region(), "Music", 0, Map.of());
+    var job =
+        DataJob.start(DataJob.Kind.BULK_PUT, table.account(), table.region(), "Music", 0, Map.of());
     control.commit(new MetadataCommand.ChangeProperties(List.of(job.creation())));
 
     run(200);
     assertTrue(image().partitions().containsKey(MEDIAN));
     assertEquals(1, jobs("MERGE").size(), "other partitions are merged");
 
-    control.commit(new MetadataCommand.ChangeProperties(List.of(job.end(null, 1).replacing(image()))));
+    control.commit(
+        new MetadataCommand.ChangeProperties(List.of(job.end(null, 1).replacing(image()))));
     runUntil("a merge", () -> !image().partitions().containsKey(MEDIAN));
   }
 

@@ -100,6 +100,11 @@ public record ObjectStoreConfig(
     return location.startsWith(S3_SCHEME);
   }
 
+  /** Whether an error message has a URL in the archive's S3 bucket, which users cannot name. */
+  public boolean isArchiveNamedIn(String message) {
+    return usesS3() && message.contains(S3_SCHEME + archiveBucket() + "/");
+  }
+
   /** Returns the bucket of an S3 location. */
   String archiveBucket() {
     return bucketOf(location);

@@ -58,7 +58,10 @@ public record PartitionRecovery(
     abandoned = abandoned.stream().distinct().sorted().toList();
   }
 
-  /** Returns how many entries the stream sequence numbers skip. The gap grows with each recovery, because a survivor may have missed the previous one. */
+  /**
+   * Returns how many entries the stream sequence numbers skip. The gap grows with each recovery,
+   * because a survivor may have missed the previous one.
+   */
   public static long sequenceGap(long term) {
     return term / TERM_GAP * LOST_ENTRIES_MAX;
   }

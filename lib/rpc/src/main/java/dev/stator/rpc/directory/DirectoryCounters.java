@@ -185,7 +185,10 @@ public final class DirectoryCounters implements AutoCloseable {
   synchronized void logIfNotCompared() {
     if (!comparedOrLogged && !outdated && stored.getPeersCount() > 0) {
       comparedOrLogged = true;
-      LOG.info("Cannot check yet whether {} is an old copy, because no process with a record of it has answered. If it was restored from a snapshot or backup, see {}", directory, MANUAL);
+      LOG.info(
+          "Cannot check yet whether {} is an old copy, because no process with a record of it has answered. If it was restored from a snapshot or backup, see {}",
+          directory,
+          MANUAL);
     }
   }
 

@@ -1,7 +1,5 @@
 package dev.stator.rpc.directory;
 
-import java.util.logging.Logger;
-import java.util.logging.Level;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -204,7 +204,8 @@ class DirectoryCountersTest {
     var logger = Logger.getLogger(DirectoryCounters.class.getName());
     var thread = Thread.currentThread();
     logger.setLevel(Level.INFO);
-    logger.setFilter(event -> !thread.equals(Thread.currentThread()) || messages.add(event.getMessage()));
+    logger.setFilter(
+        event -> !thread.equals(Thread.currentThread()) || messages.add(event.getMessage()));
     try {
       assertTrue(node("node").client.awaitComparison()); // knows no peer yet
       var member = member("c1");

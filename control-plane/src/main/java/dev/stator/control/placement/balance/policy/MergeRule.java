@@ -59,7 +59,8 @@ final class MergeRule {
 
   private boolean mayMerge(PartitionView left, PartitionView right) {
     var leader = left.leader();
-    return right.state().startMadeByBalancer() && !right.state().bulkPutRunning()
+    return right.state().startMadeByBalancer()
+        && !right.state().bulkPutRunning()
         && Objects.equals(left.state().record().end(), right.state().record().start())
         && right.sizeBytes() <= Math.min(settings.mergeBytes(), RIGHT_BYTES_MAX)
         && left.sizeBytes() + right.sizeBytes() <= settings.splitBytes() / 2

@@ -190,7 +190,8 @@ final class SimulatedCluster {
               partition.record(),
               serves ? partition.leader : null,
               up,
-              partition.startMadeByBalancer, /* bulkPutRunning= */ false,
+              partition.startMadeByBalancer,
+              /* bulkPutRunning= */ false,
               measured ? load.measure(partition, hotPartitions, byId.size()) : null));
     }
     return new ClusterSnapshot(nodeStates, states, jobs, refused, ClusterVersion.LATEST);
