@@ -28,10 +28,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ChaosRunTest {
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
 
-  /** Uses a large server's JVM options, which the other tests of CI replace with cheaper ones. */
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
-    var result = attempt(60, words("--split-new-tables 4 --secure --jvm large"));
+    run(60, "--split-new-tables", "4", "--secure");
+  }
+
+  /** Six optimizing compilers leave no CPU for the tests that CI runs beside this class. */
+  @Soak
+  @Test
+  void aLargeServersJvmOptionsViolateNothing() {
+    var result = attempt(60, words("--split-new-tables 4 --jvm large"));
     assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
     assertTrue(result.output().contains("optimizing compiler on"), result.output());
   }

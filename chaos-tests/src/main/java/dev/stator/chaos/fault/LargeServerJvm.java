@@ -20,6 +20,8 @@ public final class LargeServerJvm {
       var options = new ArrayList<>(launcherOptions(small.prefix().getFirst(), role));
       // The servers share one machine. A small heap is also collected more often.
       options.addAll(List.of("-Xmx512m", "-Xss512k"));
+      // Compiling the trained methods in advance would take most of a short run.
+      options.add("-XX:-AOTReplayTraining");
       prefixes.put(role, Program.prefixWith(options));
     }
     return new Program(small.prefix(), prefixes, small.diskBytes());
