@@ -14,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** {@code ./build soak --minutes}: runs the tasks that have gone longest without a pass. */
 final class SoakRun {
@@ -40,6 +42,7 @@ final class SoakRun {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     var deadline =
         Instant.now().plusSeconds(Long.parseLong(arguments[0])).minus(WorkerProcess.STOP_TIMEOUT);
+    Logger.getLogger("").setLevel(Level.WARNING); // JUnit logs hints while it discovers tests.
     var history = new SoakHistory(Path.of(arguments[1]));
     var tasks = new ArrayList<SoakTask>();
     // The chaos tests are in the last module, and should start a new history.
