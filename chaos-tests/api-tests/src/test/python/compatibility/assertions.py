@@ -6,7 +6,7 @@ from typing import Any
 
 Json = dict[str, Any]
 
-TIMEOUT_SECONDS = 120  # Only ends a hung run.
+TIMEOUT_SECONDS = 300  # Only ends a hung run. The start of a secure server alone takes about 20 s of CPU.
 
 
 def expect(condition: object, problem: str) -> None:

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 final class Embeddings {
   static final int DIMENSIONS = 64;
 
-  /** What an application stores besides, or in place of, ordinary embeddings. */
+  /** Kinds of data sets: ordinary embeddings, special vectors, or a mix. */
   enum Shape {
     ORDINARY,
     ONE_ZERO,

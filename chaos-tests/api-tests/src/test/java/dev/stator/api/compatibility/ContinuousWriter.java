@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.api.harness.Tables;
 import dev.stator.testing.Await;
+import dev.stator.testing.Tier;
 import dev.stator.testing.cluster.TestClient;
 import java.net.URI;
 import java.util.List;
@@ -26,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
  */
 public final class ContinuousWriter implements AutoCloseable {
   private static final String TABLE = "Numbers";
-  private static final long PAUSE_NANOS = 10_000_000;
+  private static final long PAUSE_NANOS = Tier.choose(50_000_000, 10_000_000);
 
   private final List<DynamoDbClient> routers;
   private final AtomicInteger acknowledged = new AtomicInteger();

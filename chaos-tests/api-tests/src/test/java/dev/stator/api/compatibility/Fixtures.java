@@ -21,7 +21,7 @@ public final class Fixtures {
   public static final Path DIRECTORY = SOURCES.resolve("resources/compatibility");
 
   private static final int EXIT_PREREQUISITE_MISSING = 77;
-  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   private Fixtures() {}
 
@@ -53,7 +53,8 @@ public final class Fixtures {
                 Checkout.LAUNCHER.toString(),
                 DIRECTORY.resolve(release).toString()));
     command.addAll(List.of(flags));
-    try (var process = TestProcess.start(TestProcess.command(command))) {
+    try (var _ = UpgradeTestLock.shared();
+        var process = TestProcess.start(TestProcess.command(command))) {
       var result = process.awaitExit(TIMEOUT);
       Prerequisites.require(result.exitCode() != EXIT_PREREQUISITE_MISSING, result.output());
       assertEquals(0, result.exitCode(), result.output());

@@ -40,7 +40,8 @@ class RollingUpgradeTest {
 
   @Test
   void upgradesAndRollsBackUnderWrites() throws IOException, InterruptedException {
-    try (var started = new MixedCluster(directory, Tier.choose(1, 3))) {
+    try (var _ = UpgradeTestLock.exclusive();
+        var started = new MixedCluster(directory, Tier.choose(1, 3))) {
       cluster = started;
       cluster.startAll(OLD);
       try (var writes =

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** How long a starting process waits for the peers of its {@link DirectoryCounters}. */
+/** Timeouts for the calls of a starting process to the peers of its {@link DirectoryCounters}. */
 final class CounterCalls {
   /** Delays a start only if most peers accept a connection and then do not answer. */
   static final long TIMEOUT_SECONDS = 5;
