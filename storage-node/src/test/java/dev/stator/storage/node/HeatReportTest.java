@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.heat.KeyPattern;
 import dev.stator.model.heat.KeyText;
 import dev.stator.model.heat.PartitionHeat;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.settings.CapacitySettings;
 import dev.stator.model.table.Derived;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.IndexSchema;
@@ -28,7 +30,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Heat reports and index backpressure on real nodes, with the default limits. */
+/** Heat reports and index backpressure on real nodes. */
 class HeatReportTest extends StorageNodesFixture {
   private static final int INDEX_ID = 0x05000000;
   private static final TableSchema TABLE =
@@ -48,7 +50,10 @@ class HeatReportTest extends StorageNodesFixture {
     propose(new LogCommand.SetTable(TABLE));
     var at = split(1, 1, Keyspace.tableStart(INDEX_ID), 2);
     var voters = partition().replicas();
+    // One large write exceeds this limit, however slow the machine is.
+    var limit = CapacitySettings.PARTITION_WRITE_UNITS.set("100");
     publish(
+        ClusterProperties.EMPTY.with(limit.key(), limit.value()),
         new PartitionRecord(1, Bytes.EMPTY, at, 2, voters, "na", true),
         new PartitionRecord(2, at, null, 2, voters, "na", true));
     Await.until(
