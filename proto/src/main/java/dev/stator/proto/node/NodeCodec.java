@@ -85,6 +85,9 @@ public final class NodeCodec {
             .addAllPlantedBugs(report.plantedBugs())
             .setSupportedVersions(VersionCodec.encode(report.supportedVersions()));
     report.replicas().forEach(replica -> message.addReplicas(encode(replica)));
+    if (!report.latency().equals(LatencyReport.NONE)) {
+      message.setLatency(report.latency().encode());
+    }
     var clock = report.clock();
     if (!clock.equals(ClockReport.NORMAL)) {
       message
@@ -110,7 +113,8 @@ public final class NodeCodec {
             clock.getHoldRemainingMillis(),
             clock.getPartitionLeadMillis(),
             clock.getLeadingPartitionId()),
-        message.getReplicasMax() > 0 ? message.getReplicasMax() : ReplicasPerNode.DEFAULT);
+        message.getReplicasMax() > 0 ? message.getReplicasMax() : ReplicasPerNode.DEFAULT,
+        LatencyReport.decode(message.getLatency()));
   }
 
   private static ReplicaStatus encode(ReplicaReport replica) {

@@ -20,7 +20,28 @@ public record NodeReport(
     VersionRange supportedVersions,
     List<String> plantedBugs,
     ClockReport clock,
-    int replicasMax) {
+    int replicasMax,
+    LatencyReport latency) {
+  /** A report without latencies. */
+  public NodeReport(
+      String nodeId,
+      long physicalMillis,
+      List<ReplicaReport> replicas,
+      VersionRange supportedVersions,
+      List<String> plantedBugs,
+      ClockReport clock,
+      int replicasMax) {
+    this(
+        nodeId,
+        physicalMillis,
+        replicas,
+        supportedVersions,
+        plantedBugs,
+        clock,
+        replicasMax,
+        LatencyReport.NONE);
+  }
+
   /** The report of a node without planted bugs. */
   public NodeReport(
       String nodeId,
