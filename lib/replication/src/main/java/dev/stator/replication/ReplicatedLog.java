@@ -182,4 +182,9 @@ public interface ReplicatedLog<R> {
   default boolean isVoteRestricted() {
     return false;
   }
+
+  /** Returns the voters that do not answer this replica while its vote is restricted. */
+  default List<String> awaitedVoters() {
+    return List.of();
+  }
 }

@@ -119,7 +119,12 @@ public final class NodeCodec {
 
   private static ReplicaStatus encode(ReplicaReport replica) {
     var end = replica.end();
-    return ReplicaStatus.newBuilder()
+    var progress = replica.progress();
+    var message = ReplicaStatus.newBuilder();
+    if (progress.lagMillis() >= 0) {
+      message.setLagMillis(progress.lagMillis());
+    }
+    return message
         .setPartitionId(replica.partitionId())
         .setRole(replica.role())
         .setLeader(orEmpty(replica.leader()))
@@ -141,6 +146,8 @@ public final class NodeCodec {
         .setSnapshot(encode(replica.snapshot()))
         .setSemanticsVersion(VersionCodec.encode(replica.semanticsVersion()))
         .setVerifyingVectors(replica.verifyingVectors())
+        .setVoteRestricted(progress.voteRestricted())
+        .addAllAwaitedVoters(progress.awaitedVoters())
         .build();
   }
 
@@ -165,7 +172,11 @@ public final class NodeCodec {
         message.getFault(),
         decode(message.getSnapshot()),
         VersionCodec.decode(message.getSemanticsVersion()),
-        message.getVerifyingVectors());
+        message.getVerifyingVectors(),
+        new ReplicaProgress(
+            message.hasLagMillis() ? message.getLagMillis() : -1,
+            message.getVoteRestricted(),
+            message.getAwaitedVotersList()));
   }
 
   private static ReplicaStatus.Snapshot encode(SnapshotProgress snapshot) {

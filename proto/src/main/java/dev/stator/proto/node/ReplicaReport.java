@@ -48,7 +48,8 @@ public record ReplicaReport(
     String fault,
     SnapshotProgress snapshot,
     int semanticsVersion,
-    boolean verifyingVectors) {
+    boolean verifyingVectors,
+    ReplicaProgress progress) {
   /** Role of a replica that the node should have and could not open. */
   public static final String NOT_OPEN = "CLOSED";
 
@@ -98,7 +99,8 @@ public record ReplicaReport(
         fault,
         SnapshotProgress.NONE,
         ClusterVersion.OLDEST,
-        false);
+        false,
+        ReplicaProgress.UNKNOWN);
   }
 
   /** Whether the replica stopped at data of a newer release. Rebuilding it would not help. */

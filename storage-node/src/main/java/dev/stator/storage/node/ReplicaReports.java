@@ -6,6 +6,7 @@ import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.node.ClockReport;
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.NodeReport;
+import dev.stator.proto.node.ReplicaProgress;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.runtime.health.Finding;
 import dev.stator.storage.gsi.GsiFeature;
@@ -110,7 +111,9 @@ final class ReplicaReports {
   }
 
   private static ReplicaReport report(long partitionId, OpenReplica replica, ClusterImage map) {
-    var status = replica.partition().log().status();
+    var log = replica.partition().log();
+    var status = log.status();
+    var lag = log.lag();
     var range = replica.state().range();
     return new ReplicaReport(
         partitionId,
@@ -132,7 +135,9 @@ final class ReplicaReports {
         status.fault(),
         replica.state().snapshotProgress(),
         replica.state().semanticsVersion(),
-        VectorHealth.verifyingFor(replica.state(), map) != null);
+        VectorHealth.verifyingFor(replica.state(), map) != null,
+        new ReplicaProgress(
+            lag == null ? -1 : lag.toMillis(), log.isVoteRestricted(), log.awaitedVoters()));
   }
 
   /** Reports a replica that is in the catalog but is not open. */

@@ -12,6 +12,7 @@ import dev.stator.proto.node.ClockReport;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
+import dev.stator.proto.node.ReplicaProgress;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.proto.node.SnapshotProgress;
 import dev.stator.proto.node.VersionedResult;
@@ -560,7 +561,8 @@ public final class FakeNodes implements OrderClient {
               "",
               SnapshotProgress.NONE,
               ClusterVersion.OLDEST,
-              verifyingVectors.contains(nodeId)));
+              verifyingVectors.contains(nodeId),
+              ReplicaProgress.UNKNOWN));
     }
     for (var partitionId : removed.getOrDefault(nodeId, Set.of())) {
       statuses.add(

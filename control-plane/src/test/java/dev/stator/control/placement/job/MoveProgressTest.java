@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.proto.node.ReplicaProgress;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.proto.node.SnapshotProgress;
 import java.util.List;
@@ -76,6 +77,7 @@ class MoveProgressTest {
         "",
         snapshot,
         1,
-        false);
+        false,
+        ReplicaProgress.UNKNOWN);
   }
 }

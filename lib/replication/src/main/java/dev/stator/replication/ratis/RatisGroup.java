@@ -216,6 +216,15 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
+  public List<String> awaitedVoters() {
+    try {
+      return Objects.requireNonNull(VoteGuard.of(log.division())).awaitedVoters();
+    } catch (IOException gone) {
+      return List.of();
+    }
+  }
+
+  @Override
   public @Nullable Throwable failure() {
     return failure;
   }

@@ -7,6 +7,7 @@ import dev.stator.replication.ratis.message.LogReport;
 import dev.stator.replication.replica.FaultHandler;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -54,6 +55,7 @@ final class VoteGuard {
   private final Executor executor;
   private final AtomicBoolean checking = new AtomicBoolean();
   private int checks;
+  private volatile List<String> awaited = List.of();
 
   VoteGuard(HardState state, RatisLog log, FaultHandler faults, Executor executor) {
     this.state = state;
@@ -76,6 +78,10 @@ final class VoteGuard {
 
   boolean isRestricted() {
     return !state.restriction().equals(VoteRestriction.NONE);
+  }
+
+  List<String> awaitedVoters() {
+    return isRestricted() ? awaited : List.of();
   }
 
   /** See {@link HardState#restrictOutdated}. */
@@ -159,6 +165,8 @@ final class VoteGuard {
       var bound =
           LogReport.commitBound(
               reports, division.getId().toString(), restriction.required().term());
+      awaited =
+          report().voters().stream().filter(voter -> !reports.containsKey(voter)).sorted().toList();
       if (bound != null) {
         var _ = state.replaceRestriction(restriction, restriction.atMost(bound));
       } else if (++checks % CHECKS_PER_WARNING == FIRST_WARNING) {
