@@ -199,6 +199,8 @@ public final class ControlPlane implements AutoCloseable {
     member.config().metrics().register(metrics);
     closing.add(() -> member.config().metrics().unregister(metrics));
     monitor.start();
+var surveys = new TimelineSurveys(member, leader.loadHistory(), monitor);
+closing.add(BackgroundLoop.virtual("timeline-surveys", surveys)).startAfter(TimelineSurveys.INTERVAL);
     return monitor;
   }
 

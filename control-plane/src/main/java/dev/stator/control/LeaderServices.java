@@ -1,5 +1,6 @@
 package dev.stator.control;
 
+import dev.stator.control.placement.history.TimelineFile;
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.control.cluster.keys.KeyCoordinator;
 import dev.stator.control.cluster.membership.MemberChanges;
@@ -70,6 +71,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The reconcilers, coordinators and gRPC services that do their work while this member leads. */
 final class LeaderServices {
+private static final Duration TIMELINE_SAVE_INTERVAL = Duration.ofSeconds(2);
+
   private final MemberContext member;
   private final ControlPlaneConfig config;
   private final Leadership leadership;
@@ -246,6 +249,7 @@ final class LeaderServices {
 
   /** Every member keeps the load history: the leader records it, and the others copy it. */
   private void startHistory() {
+if (config.durable()) { startTimelineFile(); }
     var client =
         new HistoryClient(
             new ControlPlaneClient(List.of(member.serviceAddress()), member.channels()::to));
@@ -265,7 +269,16 @@ final class LeaderServices {
     loop.start();
   }
 
-  private Duration updateHistory(HistoryUpdater updater, NodeHistoryRecorder nodes) {
+  /** The file has its own thread, so that a stalled disk does not stop the recording. */
+private void startTimelineFile() {
+var file = closing.add(new TimelineFile(member.folder().path(), history, member.folder()::clusterId));
+file.load();
+closing.add(logEvents::flush);
+BackgroundLoop.Task save = () -> { file.save(); return TIMELINE_SAVE_INTERVAL; };
+closing.add(new BackgroundLoop("timeline-file", save)).start();
+}
+
+private Duration updateHistory(HistoryUpdater updater, NodeHistoryRecorder nodes) {
     logEvents.flush();
     var status = leadership.status();
     if (status.serving()) {

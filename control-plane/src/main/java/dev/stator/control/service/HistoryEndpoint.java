@@ -28,7 +28,7 @@ import dev.stator.proto.wire.UsagePageMessage;
 import dev.stator.proto.wire.UsagePageRequest;
 import io.grpc.stub.StreamObserver;
 
-/** The gRPC service for the load history. All calls need the leader. */
+/** The gRPC service for the load history. All calls need the leader, except for copying events. */
 public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImplBase {
   private final Responder responder;
   private final LoadHistory history;
@@ -115,6 +115,11 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
   @Override
   public void copyHistory(
       HistoryCursorMessage request, StreamObserver<HistoryPageMessage> observer) {
+if (request.getEventsOnly()) {
+observer.onNext(HistoryPageCodec.encode(history.eventsAfter(HistoryPageCodec.decode(request))));
+observer.onCompleted();
+return;
+}
     responder.onLeader(
         observer,
         () -> HistoryPageCodec.encode(history.changesAfter(HistoryPageCodec.decode(request))));

@@ -1,5 +1,9 @@
 package dev.stator.proto.history;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import dev.stator.proto.wire.TimelineFileMessage;
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.history.HistoryPage;
 import dev.stator.model.history.HistoryRecord;
@@ -36,7 +40,18 @@ public final class HistoryPageCodec {
         .build();
   }
 
-  public static HistoryCursorMessage encode(HistoryPage.Cursor cursor) {
+  /** Returns the content of a member's file {@code events}. */
+public static byte[] encodeFile(String clusterId, List<HistoryRecord> records) {
+return TimelineFileMessage.newBuilder().setClusterId(clusterId).addAllRecords(records.stream().map(HistoryPageCodec::encode).toList()).build().toByteArray();
+}
+
+/** Returns no records if the file belongs to another cluster. */
+public static List<HistoryRecord> decodeFile(String clusterId, InputStream content) throws IOException {
+var file = TimelineFileMessage.parseFrom(content);
+return file.getClusterId().equals(clusterId) ? file.getRecordsList().stream().map(HistoryPageCodec::decode).filter(Objects::nonNull).toList() : List.of();
+}
+
+public static HistoryCursorMessage encode(HistoryPage.Cursor cursor) {
     return HistoryCursorMessage.newBuilder()
         .setSource(cursor.source())
         .setRevision(cursor.revision())

@@ -1,5 +1,6 @@
 package dev.stator.control.placement.history;
 
+import java.util.stream.Stream;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.ClusterHeat;
 import dev.stator.model.heat.HotKey;
@@ -144,7 +145,23 @@ public final class LoadHistory {
     timeline.limit();
   }
 
-  /** Records one measurement of the nodes' load. */
+  /** See {@link RecordLog#timelineChanges}. */
+synchronized long timelineChanges() {
+return log.timelineChanges();
+}
+
+/** Returns the records that must survive a restart. */
+synchronized List<HistoryRecord> timelineRecords() {
+return Stream.<HistoryRecord>concat(log.all(Event.class), log.all(NodeStatus.class)).toList();
+}
+
+/** Adds records from this member's file, or another member's events. */
+synchronized void addTimelineRecords(List<HistoryRecord> records) {
+records.forEach(log::put);
+timeline.limit();
+}
+
+/** Records one measurement of the nodes' load. */
   public synchronized void recordNodeLoad(ClusterHeat heat) {
     nodeSteps.add(heat, clock.millis());
     nodeSteps.limit();
@@ -201,19 +218,30 @@ public final class LoadHistory {
   /** Returns the next records for a member that copies this history. */
   public synchronized HistoryPage changesAfter(HistoryPage.Cursor cursor) {
     usage.begin(clock.millis());
+return pageAfter(cursor, HistoryRecord.class);
+}
+
+/** Returns the next events for a leader that collects them. */
+public synchronized HistoryPage eventsAfter(HistoryPage.Cursor cursor) {
+return pageAfter(cursor, Event.class);
+}
+
+private HistoryPage pageAfter(HistoryPage.Cursor cursor, Class<? extends HistoryRecord> type) {
     long revision = cursor.source() == source ? cursor.revision() : 0;
-    var changed = log.after(revision);
+    var changed = log.after(revision).iterator();
     var records = new ArrayList<HistoryRecord>();
-    for (long bytes = 0; bytes < PAGE_BYTES_MAX && records.size() < changed.size(); ) {
-      var entry = changed.get(records.size());
-      records.add(entry.record());
-      bytes += entry.bytes();
+    for (long bytes = 0; bytes < PAGE_BYTES_MAX && changed.hasNext(); ) {
+var entry = changed.next();
+if (type.isInstance(entry.record())) {
+records.add(entry.record());
+bytes += entry.bytes();
+}
       revision = entry.revision();
     }
     return new HistoryPage(
         records,
         new HistoryPage.Cursor(source, revision),
-        records.size() < changed.size(),
+        changed.hasNext(),
         usage.sinceMillis(),
         usage.droppedMillis());
   }

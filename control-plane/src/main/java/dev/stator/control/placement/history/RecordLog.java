@@ -39,6 +39,7 @@ final class RecordLog {
   private final LinkedHashMap<Id, Entry> entries = new LinkedHashMap<>();
   private final Map<Class<?>, Long> bytesByType = new HashMap<>();
   private long revision;
+private long timelineChanges;
 
   private static Id idOf(HistoryRecord record) {
     var type = record.getClass();
@@ -79,13 +80,31 @@ final class RecordLog {
 
   /** Adds a record, or replaces the one about the same subject and time. */
   void put(HistoryRecord record) {
+if (record instanceof Event && entries.containsKey(idOf(record))) {
+return; // With a new revision, members would copy it from each other forever.
+}
+if (record instanceof Event || (record instanceof NodeStatus status && isNewProcess(status))) {
+timelineChanges++;
+}
     var entry = new Entry(++revision, record, heapBytes(record));
     var replaced = entries.putLast(idOf(record), entry);
     bytesByType.merge(
         record.getClass(), entry.bytes - (replaced == null ? 0 : replaced.bytes), Long::sum);
   }
 
-  @Nullable TrafficStep step(long startMillis) {
+  private boolean isNewProcess(NodeStatus status) {
+var known = nodeStatus(status.nodeId());
+var before = known == null ? null : known.process();
+var process = status.process();
+return process != null && (before == null || before.startedMillis() != process.startedMillis());
+}
+
+/** Counts the new events and node processes. */
+long timelineChanges() {
+return timelineChanges;
+}
+
+@Nullable TrafficStep step(long startMillis) {
     return get(TrafficStep.class, "", startMillis);
   }
 

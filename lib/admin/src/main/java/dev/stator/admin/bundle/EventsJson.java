@@ -15,7 +15,8 @@ final class EventsJson {
       json.writeStartObject();
       json.writeArrayFieldStart("events");
       for (var event : events) {
-        boolean failure = event.level() == ClusterEvent.Level.ERROR;
+        // A finding was filtered when it was recorded.
+boolean failure = event.level() == ClusterEvent.Level.ERROR && event.findingId().isEmpty();
         json.writeStartObject();
         json.writeStringField("time", Instant.ofEpochMilli(event.millis()).toString());
         json.writeStringField("category", event.category().name());

@@ -1,5 +1,6 @@
 package dev.stator.admin.bundle;
 
+import dev.stator.runtime.health.FindingFilter;
 import dev.stator.admin.slow.SlowRequestReport;
 import dev.stator.admin.status.StatusReport;
 import dev.stator.model.cluster.JobRecord;
@@ -37,36 +38,10 @@ final class StatusFilter {
   }
 
   static HealthReport health(HealthReport report) {
-    return new HealthReport(report.findings().stream().map(StatusFilter::finding).toList());
+    return new HealthReport(report.findings().stream().map(FindingFilter::apply).toList());
   }
 
-  private static Finding finding(Finding finding) {
-    boolean quotesCauses =
-        switch (finding.check()) {
-          case REPLICAS, KEYS, OBJECT_STORE, BACKUPS -> true;
-          case REACHABILITY,
-              MEMBERS,
-              CLOCKS,
-              DISKS,
-              FILES,
-              CERTIFICATES,
-              ZONES,
-              VERSIONS,
-              QUOTAS,
-              TABLES,
-              REGIONS,
-              CONSUMERS,
-              LOAD,
-              EXCEPTIONS ->
-              finding.message().startsWith(FindingSources.CHECK_FAILED);
-        };
-    return new Finding(
-        finding.check(),
-        finding.level(),
-        finding.subjects(),
-        quotesCauses ? FreeText.firstClause(finding.message()) : finding.message(),
-        finding.advice());
-  }
+  
 
   /** The range shows only the table IDs of its bounds. */
   private static StatusReport.Partition partition(StatusReport.Partition partition) {

@@ -1,5 +1,7 @@
 package dev.stator.rpc.control;
 
+import org.jspecify.annotations.Nullable;
+import io.grpc.Channel;
 import dev.stator.model.history.ClusterEvent;
 import dev.stator.model.history.ClusterUsage;
 import dev.stator.model.history.HeatGrid;
@@ -151,7 +153,17 @@ public final class HistoryClient {
     return HistoryPageCodec.decode(reply);
   }
 
-  private <T> T call(Duration timeout, Function<HistoryServiceBlockingStub, T> call) {
+  /** Returns one member's events after a cursor, or null if it does not answer. Only control plane members may call this. */
+public static @Nullable HistoryPage copyEvents(Channel member, HistoryPage.Cursor after) {
+var request = HistoryPageCodec.encode(after).toBuilder().setEventsOnly(true).build();
+try {
+return HistoryPageCodec.decode(HistoryServiceGrpc.newBlockingStub(member).withDeadlineAfter(BACKGROUND_TIMEOUT).copyHistory(request));
+} catch (StatusRuntimeException e) {
+return null;
+}
+}
+
+private <T> T call(Duration timeout, Function<HistoryServiceBlockingStub, T> call) {
     return calls.leader(
         HistoryServiceGrpc::newBlockingStub,
         timeout,

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Surveys the cluster from a control plane member, for the console and the metrics. It works only
+ * Surveys the cluster from a control plane member, for the console, the metrics and the timeline. It works only
  * while one of them has recently asked, and all callers share one survey. Thread-safe.
  */
 public final class HealthMonitor implements AutoCloseable {
@@ -30,6 +30,7 @@ public final class HealthMonitor implements AutoCloseable {
   private long surveyedNanos;
   private long askedNanos;
   private boolean surveying;
+private boolean singleRequested;
 
   /** Surveys the cluster. */
   public interface Source {
@@ -52,7 +53,20 @@ public final class HealthMonitor implements AutoCloseable {
    */
   public synchronized @Nullable HealthReport report(Duration timeout) {
     askedNanos = nanoTime.getAsLong();
-    if (!hasReportWithin(FRESH) && !surveying) {
+    awaitFresh(timeout);
+return hasReportWithin(AGE_MAX) ? latest : null;
+}
+
+/** Returns a fresh report, or null if the survey fails or hangs. It causes no further surveys. */
+public synchronized @Nullable HealthReport reportOnce() {
+singleRequested = true;
+awaitFresh(AGE_MAX);
+singleRequested = false;
+return hasReportWithin(INTERVAL) ? latest : null;
+}
+
+private void awaitFresh(Duration timeout) {
+if (!hasReportWithin(FRESH) && !surveying) {
       loop.wake();
     }
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -62,8 +76,7 @@ public final class HealthMonitor implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-    return hasReportWithin(AGE_MAX) ? latest : null;
+}
   }
 
   private boolean hasReportWithin(Duration age) {
@@ -72,7 +85,7 @@ public final class HealthMonitor implements AutoCloseable {
 
   private Duration runRound() throws InterruptedException {
     synchronized (this) {
-      if (nanoTime.getAsLong() - askedNanos >= INTEREST.toNanos()) {
+      if (!singleRequested && nanoTime.getAsLong() - askedNanos >= INTEREST.toNanos()) {
         return INTEREST;
       }
       surveying = true;
