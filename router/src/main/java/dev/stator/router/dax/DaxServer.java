@@ -1,5 +1,6 @@
 package dev.stator.router.dax;
 
+import dev.stator.runtime.net.Acceptor;
 import dev.stator.router.dax.discovery.DaxNode;
 import dev.stator.router.request.http.ClientConnection;
 import dev.stator.router.request.http.ClientConnections;
@@ -33,10 +34,8 @@ public final class DaxServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DaxServer.class);
   private static final int BACKLOG = 4096;
 
-  /** Connections beyond the limit that are accepted at a time, in order to send them an error. */
-  private static final int EXCESS_CONNECTIONS_MAX = 128;
 
-  private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
+  
   private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(10);
 
   /** A client that used its connection more recently may be sending the next call. */
@@ -90,24 +89,16 @@ public final class DaxServer implements AutoCloseable {
   }
 
   private void accept(CallRunner runner, Function<InetSocketAddress, List<DaxNode>> discovery) {
-    while (!listener.isClosed()) {
-      try {
-        var socket = listener.accept();
+    Acceptor.acceptAll(listener, socket -> {
         var client = connections.opened(() -> closeQuietly(socket));
         clients.add(client);
-        if ((client.isExcess() && excessClients.incrementAndGet() > EXCESS_CONNECTIONS_MAX)
+        if ((client.isExcess() && excessClients.incrementAndGet() > connections.excessMax())
             || listener.isClosed()) {
           closed(client);
         } else {
           Thread.ofVirtual().name("dax").start(() -> serve(socket, client, runner, discovery));
         }
-      } catch (IOException e) {
-        if (!listener.isClosed()) {
-          LOG.warn("Cannot accept a DAX connection: {}", e.toString());
-          LockSupport.parkNanos(ACCEPT_RETRY_DELAY.toNanos());
-        }
-      }
-    }
+      });
   }
 
   private void serve(

@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.application;
 
+import dev.stator.runtime.net.Acceptor;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import java.io.Closeable;
@@ -53,19 +54,15 @@ final class MeasuringProxy implements AutoCloseable {
   }
 
   private void acceptAll() {
-    try {
-      while (true) {
-        var connection = new Connection(listener.accept());
+    Acceptor.acceptAll(listener, socket -> {
+var connection = new Connection(socket);
         if (connections.size() < CONNECTIONS_MAX) {
           connections.add(connection);
           Thread.startVirtualThread(connection::forwardRequests);
         } else {
           connection.close("");
         }
-      }
-    } catch (IOException e) {
-      // The proxy was closed.
-    }
+      });
   }
 
   private Socket connect() throws IOException {

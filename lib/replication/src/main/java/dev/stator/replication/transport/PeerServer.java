@@ -1,5 +1,6 @@
 package dev.stator.replication.transport;
 
+import dev.stator.runtime.net.Acceptor;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.security.Security;
@@ -36,7 +37,7 @@ public final class PeerServer implements AutoCloseable {
    */
   private static final int CONNECTIONS_MAX = 4_096;
 
-  private static final long ACCEPT_AGAIN_NANOS = 100_000_000;
+  
 
   static final long ANSWER_SECONDS_MAX = 60;
 
@@ -100,22 +101,19 @@ public final class PeerServer implements AutoCloseable {
   }
 
   private void accept() {
+var retrying = new Acceptor(listener.getLocalPort(), listener::isClosed);
     while (!listener.isClosed()) {
       places.acquireUninterruptibly();
       try {
-        var socket = listener.accept();
+        var socket = retrying.accept(listener::accept);
         sockets.add(socket);
         var pending = authenticator == null ? null : authenticator.begin(socket);
         Thread.ofPlatform()
             .daemon()
             .name("peer-" + socket.getPort())
             .start(() -> serve(socket, pending));
-      } catch (IOException failed) {
-        places.release();
-        if (!listener.isClosed()) {
-          LOG.warn("Cannot accept a peer's connection: {}", failed.toString());
-          LockSupport.parkNanos(ACCEPT_AGAIN_NANOS);
-        }
+      } catch (IOException closed) {
+places.release();
       }
     }
   }

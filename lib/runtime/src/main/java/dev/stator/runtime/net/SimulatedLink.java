@@ -80,15 +80,8 @@ public final class SimulatedLink implements AutoCloseable {
   }
 
   private void acceptAll() {
-    try {
-      while (true) {
-        var client = listener.accept();
-        Thread.startVirtualThread(() -> connect(client));
-      }
-    } catch (IOException e) {
-      // The link was closed.
-    }
-  }
+Acceptor.acceptAll(listener, client -> Thread.startVirtualThread(() -> connect(client)));
+}
 
   private void connect(Socket client) {
     var server = new Socket();

@@ -1,5 +1,7 @@
 package dev.stator.router.request.http;
 
+import dev.stator.runtime.diagnostics.MachineFacts;
+import dev.stator.runtime.observe.Health;
 import dev.stator.router.request.dispatch.OperationRunner;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -24,8 +26,11 @@ import org.slf4j.LoggerFactory;
 public final class HttpEndpoint implements AutoCloseable {
   private static final Duration DEADLINE_CHECK_INTERVAL = Duration.ofMillis(250);
 
-  /** Connections beyond the limit that are accepted at a time, in order to send them an error. */
-  private static final int EXCESS_CONNECTIONS_MAX = 128;
+  /** Counting takes time for each open file, so it is less frequent with many. */
+private static final int FILES_COUNTED_PER_SECOND = 2_000;
+
+private static final Duration ACCEPT_FAILURE_UNREADY = Duration.ofSeconds(1);
+private static final Duration ACCEPT_FAILURE_MAX = Duration.ofMinutes(1);
 
   /** Never expires, because {@link #drain} ends the wait itself. */
   private static final Duration HELIDON_GRACE_PERIOD = Duration.ofDays(1_000);
@@ -42,7 +47,9 @@ public final class HttpEndpoint implements AutoCloseable {
   private final ClientConnections connections;
   private final BackgroundLoop deadlines =
       new BackgroundLoop("http-deadlines", this::enforceDeadlines).withoutRetries();
-  private final Thread stopper;
+  private final BackgroundLoop fileCount = BackgroundLoop.virtual("open-files", this::countFiles);
+private final RetryingListener listener;
+private final Thread stopper;
   private boolean stopped;
 
   /** A page for GET. */
@@ -64,12 +71,20 @@ public final class HttpEndpoint implements AutoCloseable {
     record Probe(Supplier<Map<String, String>> reasons, @Nullable String az) implements Page {}
   }
 
-  private HttpEndpoint(WebServer server, ClientConnections connections) {
+  private HttpEndpoint(WebServer server, RetryingListener listener, ClientConnections connections) {
+this.listener = listener;
     this.server = server;
     this.connections = connections;
     this.stopper = Thread.ofPlatform().name("http-stop").daemon().unstarted(server::stop);
     deadlines.start();
-  }
+fileCount.start();
+}
+
+private Duration countFiles() {
+var machine = MachineFacts.measure();
+connections.fitTo(machine);
+return Duration.ofSeconds(1 + machine.openFiles() / FILES_COUNTED_PER_SECOND);
+}
 
   private Duration enforceDeadlines() {
     connections.enforceDeadlines();
@@ -106,22 +121,23 @@ public final class HttpEndpoint implements AutoCloseable {
             .shutdownGracePeriod(HELIDON_GRACE_PERIOD)
             .backlog(4096)
             .connectionOptions(options -> options.tcpNoDelay(true))
-            .maxTcpConnections(limits.connectionsMax() + EXCESS_CONNECTIONS_MAX)
+            .maxTcpConnections(RetryingListener.PERMITS)
             .protocolsDiscoverServices(false)
             .serviceRegistry(emptyRegistry())
             .addConnectionSelector(new HttpConnectionSelector(connections, tls, handler))
             .build();
-    try {
-      server.start();
+    RetryingListener listener;
+try {
+listener = RetryingListener.start(server, connections::socketsMax);
     } catch (RuntimeException e) {
       throw new IOException("cannot listen on " + host + ":" + port + ": " + bindFailure(e), e);
     }
     // If the port is in use, the web server only logs an error.
-    if (!server.isRunning()) {
+    if (listener == null) {
       throw new IOException("cannot listen on " + host + ":" + port + ": Address already in use");
     }
     registry.register(connections);
-    return new HttpEndpoint(server, connections);
+    return new HttpEndpoint(server, listener, connections);
   }
 
   /** No Helidon feature is used, and searching the class path for them delays the start. */
@@ -142,7 +158,19 @@ public final class HttpEndpoint implements AutoCloseable {
     return cause.getMessage();
   }
 
-  public int port() {
+  /** Makes the probes fail while this port accepts no connections. */
+public void reportTo(Health health) {
+String name = "port-" + port();
+health.requireToBeReady(name, () -> problem(ACCEPT_FAILURE_UNREADY));
+health.requireToBeAlive(name, () -> problem(ACCEPT_FAILURE_MAX));
+}
+
+private @Nullable String problem(Duration tolerated) {
+boolean failed = !listener.isOpen() || listener.failingFor().compareTo(tolerated) >= 0;
+return failed && stopper.getState() == Thread.State.NEW ? "the API port accepts no connections; see the log" : null;
+}
+
+public int port() {
     return server.port();
   }
 
@@ -204,5 +232,6 @@ public final class HttpEndpoint implements AutoCloseable {
   public void close() {
     stop(CLOSE_TIMEOUT, Duration.ZERO);
     deadlines.close();
+fileCount.close();
   }
 }

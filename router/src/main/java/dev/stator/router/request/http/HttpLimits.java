@@ -28,20 +28,19 @@ public record HttpLimits(
   private static final long HEAP_BYTES_PER_CONNECTION = 96 << 10;
 
   /**
-   * Returns the limits for a process with this heap. Connections may use half of its open files.
+   * Returns the limits for a process with this heap. 
    */
   public static HttpLimits forHeap(long heapBytes) {
-    long files =
-        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-            ? unix.getMaxFileDescriptorCount()
-            : -1;
-    long connections =
-        Math.min(heapBytes / HEAP_BYTES_PER_CONNECTION, files > 0 ? files / 2 : Long.MAX_VALUE);
+    
     return new HttpLimits(
-        Math.clamp(connections, 64, 100_000),
+        Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, 64, 100_000),
         Duration.ofMinutes(5),
         Duration.ofSeconds(20),
         16 << 10,
         Duration.ofSeconds(2));
   }
+
+HttpLimits withConnectionsMax(int connections) {
+return new HttpLimits(connections, idleTimeout, stallTimeout, bytesPerSecondMin, memoryWait);
+}
 }
