@@ -1,5 +1,6 @@
 package dev.stator.deploy.init;
 
+import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -72,13 +73,21 @@ public final class Initializer {
     }
   }
 
-  private void deleteUnfinished(String name, InitApi regional)
+  private static void awaitCurrentMap(String name, InitApi regional) throws InterruptedException {
+while (true) {
+try {
+regional.awaitCurrentMap(TableCalls.REPORT_INTERVAL);
+return;
+} catch (TimeoutException | ControlPlaneUnavailableException e) {
+if (Thread.interrupted()) { throw new InterruptedException(); }
+LOG.warn("Waiting to start: the control plane of {} has not sent the current map", name);
+}
+}
+}
+
+private void deleteUnfinished(String name, InitApi regional)
       throws IOException, InterruptedException {
-    try {
-      regional.awaitCurrentMap(TableCalls.TIMEOUT);
-    } catch (TimeoutException e) {
-      throw new InitException(String.valueOf(e.getMessage()));
-    }
+    awaitCurrentMap(name, regional);
     var unfinished = record.unfinished(name);
     for (String table : unfinished) {
       var calls = new TableCalls(regional, table);

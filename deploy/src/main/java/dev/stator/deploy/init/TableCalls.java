@@ -1,5 +1,7 @@
 package dev.stator.deploy.init;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,7 +16,12 @@ import java.util.function.Predicate;
 
 /** The API calls for one table, with retries. They throw {@link InitException}. Thread-safe. */
 final class TableCalls {
-  static final Duration TIMEOUT = Duration.ofMinutes(2);
+  /** Limits the retries of a request that fails. A table that is only slow to change has no limit. */
+static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
+
+private static final Logger LOG = LoggerFactory.getLogger(TableCalls.class);
 
   private final InitApi api;
   private final String table;
@@ -62,7 +69,8 @@ final class TableCalls {
 
   /** Waits for the table and its global indexes. */
   JsonNode awaitActive() throws InterruptedException {
-    return await("active", TIMEOUT, TableCalls::isActive);
+    await("visible", TIMEOUT, found -> !found.isMissingNode());
+return await("active", Poll.NO_TIMEOUT, TableCalls::isActive);
   }
 
   static boolean isActive(JsonNode description) {
@@ -78,6 +86,7 @@ final class TableCalls {
       if (reached.test(description)) {
         return description;
       }
+if (poll.isReportDue(REPORT_INTERVAL)) { LOG.warn("Waiting to start: the table {} is not {} yet", table, state); }
     } while (poll.pause());
     throw new InitException(
         "The table %s is not %s after %d s.".formatted(table, state, timeout.toSeconds()));
@@ -103,8 +112,7 @@ final class TableCalls {
 
   private JsonNode awaitActiveOrDeleted() throws InterruptedException {
     return await(
-        "active or deleted",
-        TIMEOUT,
+        "active or deleted", Poll.NO_TIMEOUT,
         found -> found.isMissingNode() || found.path("TableStatus").asText().equals("ACTIVE"));
   }
 
@@ -116,7 +124,7 @@ final class TableCalls {
       awaitActive();
     }
     require("DeleteTable", request(), "ResourceNotFoundException");
-    await("deleted", TIMEOUT, JsonNode::isMissingNode);
+    await("deleted", Poll.NO_TIMEOUT, JsonNode::isMissingNode);
   }
 
   private static Poll poll(Duration timeout) {

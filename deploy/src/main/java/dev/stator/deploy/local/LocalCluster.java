@@ -1,5 +1,7 @@
 package dev.stator.deploy.local;
 
+import dev.stator.runtime.retry.Poll;
+import java.util.Optional;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.upgrade.Finalization;
 import dev.stator.control.ControlPlane;
@@ -45,11 +47,12 @@ import org.slf4j.LoggerFactory;
  * calls to and from the control plane use an {@link InProcessTransport}.
  */
 public final class LocalCluster implements AutoCloseable {
-  private static final Duration READY_WITHIN = Duration.ofSeconds(60);
-  private static final long READY_POLL_NANOS = 5_000_000;
+  /** A start fails if a part stays stopped for this long. A part that is only slow has no limit. */
+private static final Duration STOPPED_MAX = Duration.ofSeconds(60);
 
   private final Closing parts = new Closing();
   private final LocalConfig config;
+private final StartupWait startup = new StartupWait();
   private final MemberSupervisor controlPlane;
   private final String controlPlaneAddress;
   private final Router router;
@@ -183,34 +186,57 @@ public final class LocalCluster implements AutoCloseable {
   /** Waits until {@link #ready}, and moves data from an older release to the newest version. */
   public void awaitReady(Path data) throws IOException {
     // A secure router needs the newest version, so it cannot be ready before the upgrade.
-    await(data, config.securityDirectory() == null ? this::ready : this::nodesReady);
-    if (controlPlane.member().clusterVersion() < ClusterVersion.supported().newest()) {
-      finalizeUpgrade();
-    }
-    // The saved map has the previous start's --lab until the control plane publishes this one's.
-    boolean lab = config.control().settings().containsKey(LabMode.NAME);
-    await(data, () -> ready() && router.allowsFaults() == lab);
-  }
+    boolean secure = config.securityDirectory() != null;
+await(data, secure ? this::startingNode : this::startingPart);
+await(data, () -> {
+if (needsUpgrade()) { finalizeUpgrade(); }
+return secure && needsUpgrade() && !ready() ? "the upgrade is not finalized yet" : null;
+});
+// The saved map has the previous start's --lab until the control plane publishes this one's.
+boolean lab = config.control().settings().containsKey(LabMode.NAME);
+await(data, () -> router.allowsFaults() == lab ? startingPart() : "the control plane has not published its settings yet");
+}
 
-  private void await(Path data, BooleanSupplier condition) throws IOException {
-    long deadlineNanos = System.nanoTime() + READY_WITHIN.toNanos();
-    while (!condition.getAsBoolean()) {
-      var refused = refusal.get();
-      if (refused != null) {
-        throw new IOException(refused.getMessage(), refused);
-      }
-      if (System.nanoTime() > deadlineNanos) {
-        throw new IOException(
-            "the cluster in "
-                + data
-                + " did not become ready within "
-                + READY_WITHIN.toSeconds()
-                + " s: "
-                + Objects.toString(router.notReadyBecause(), "a storage node is still starting"));
-      }
-      LockSupport.parkNanos(READY_POLL_NANOS);
-    }
-  }
+/** Waits until a step of the start has no problem. */
+void await(Path data, StartupWait.Problem problem) throws IOException {
+startup.until(unlessFailed(data, problem));
+}
+
+/** Repeats an idempotent step of the start until the control plane has answered it. */
+void untilAnswered(Path data, String purpose, Runnable step) throws IOException {
+startup.untilAnswered(purpose, step, unlessFailed(data, () -> controlPlane.member().leads() ? null : "the control plane has no leader yet"));
+}
+
+private boolean needsUpgrade() {
+return controlPlane.member().clusterVersion() < ClusterVersion.supported().newest();
+}
+
+/** Adds the region to a problem, and ends the wait if waiting cannot solve it. */
+private StartupWait.Problem unlessFailed(Path data, StartupWait.Problem problem) {
+var stoppedLimit = Poll.of(STOPPED_MAX, Duration.ZERO);
+return () -> {
+String pending = problem.get();
+if (pending == null) { return null; }
+var refused = refusal.get();
+if (refused != null) { throw new IOException(refused.getMessage(), refused); }
+String stopped = Optional.ofNullable(stoppedPart()).orElseGet(this::notAliveBecause);
+if (stopped == null) {
+stoppedLimit.restart();
+} else if (stoppedLimit.expired()) {
+throw new IOException("the cluster in " + data + " cannot start: " + stopped);
+}
+return "in " + config.region() + ", " + pending;
+};
+}
+
+private @Nullable String startingPart() {
+String node = startingNode();
+return node == null ? router.notReadyBecause() : node;
+}
+
+private @Nullable String startingNode() {
+return nodes.stream().filter(node -> !node.ready()).findFirst().map(node -> "a storage node is not ready: " + Objects.toString(node.notReadyBecause(), "starting")).orElse(null);
+}
 
   private void finalizeUpgrade() throws IOException {
     try (var admin =
@@ -247,6 +273,13 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Returns the reason for the readiness check, or null. */
   public @Nullable String notReadyBecause() {
+String stopped = stoppedPart();
+if (stopped != null) { return stopped; }
+String waiting = startup.reason();
+return waiting != null || ready() ? waiting : "starting";
+}
+
+private @Nullable String stoppedPart() {
     if (controlPlane.stoppedBecause() != null) {
       return "the control plane has stopped; see the log";
     }
@@ -267,7 +300,7 @@ public final class LocalCluster implements AutoCloseable {
         }
       }
     }
-    return ready() ? null : "starting";
+    return null;
   }
 
   /** Returns why the process must be restarted, or null. */

@@ -20,8 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Several {@link LocalCluster}s in one process, each paired with all the others. */
 public final class LocalRegions implements AutoCloseable {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
-  private static final long POLL_NANOS = 5_000_000;
+  
 
   private final Closing parts = new Closing();
   private final SequencedMap<String, LocalCluster> clusters = new LinkedHashMap<>();
@@ -78,21 +77,18 @@ public final class LocalRegions implements AutoCloseable {
         link.delay(roundTrip);
         address = link.address();
       }
-      records.add(regions.pairing().createKey(false).withAddresses(List.of(address)));
-    }
-    clusters.forEach((name, cluster) ->
-        records.stream()
-            .filter(peer -> !peer.name().equals(name))
-            .forEach(cluster.regions().pairing()::add));
-    long deadlineNanos = System.nanoTime() + CONNECT_TIMEOUT.toNanos();
-    while (!clusters.values().stream().allMatch(this::reachesOthers)) {
-      if (System.nanoTime() > deadlineNanos) {
-        throw new IOException(
-            "the regions did not connect within " + CONNECT_TIMEOUT.toSeconds() + " s");
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-    }
-  }
+      var addresses = List.of(address);
+entry.getValue().untilAnswered(data, "create the key of " + entry.getKey(), () -> records.add(regions.pairing().createKey(false).withAddresses(addresses)));
+}
+for (var entry : clusters.entrySet()) {
+var cluster = entry.getValue();
+var peers = records.stream().filter(peer -> !peer.name().equals(entry.getKey())).toList();
+cluster.untilAnswered(data, "pair " + entry.getKey(), () -> peers.forEach(cluster.regions().pairing()::add));
+}
+for (var cluster : clusters.values()) {
+cluster.await(data, () -> reachesOthers(cluster) ? null : "the other regions are not reachable yet");
+}
+}
 
   private boolean reachesOthers(LocalCluster cluster) {
     var regions = cluster.regions().regions();

@@ -1,5 +1,7 @@
 package dev.stator.deploy.role;
 
+import java.time.Duration;
+import dev.stator.deploy.local.StartupWait;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
@@ -56,7 +58,7 @@ final class Listeners {
         && settings.get(SharedSettings.INSECURE)) {
       warnings.accept("insecure is ignored: this process uses TLS and authenticates every caller.");
     }
-    var resolved = AddressWait.resolve(bind);
+    var resolved = AddressChecks.resolve(bind);
     if (resolved != null) {
       checkExposure(resolved, secure, warnings);
       warnIfOnlyLocallyReachable(resolved, warnings);
@@ -112,7 +114,7 @@ final class Listeners {
   void awaitAvailable(Security security, boolean secure, Consumer<String> warnings)
       throws IOException {
     if (waitsForName && Hosts.literal(bind) == null && resolveOwnAddress() != null) {
-      var wait = new AddressWait();
+      var wait = new StartupWait(Duration.ZERO);
       try (var _ = serveHealthOnLoopback(wait, security)) {
         wait.until(this::resolveOwnAddress);
       }
@@ -127,8 +129,8 @@ final class Listeners {
 
   /** Returns why the name cannot be used yet, or null once {@link #address} is set. */
   private @Nullable String resolveOwnAddress() {
-    var resolved = AddressWait.resolve(bind);
-    if (resolved != null && AddressWait.isOfThisMachine(resolved)) {
+    var resolved = AddressChecks.resolve(bind);
+    if (resolved != null && AddressChecks.isOfThisMachine(resolved)) {
       address = resolved;
       return null;
     }
@@ -142,7 +144,7 @@ final class Listeners {
   }
 
   /** Returns null if the process has no fixed metrics port, or the port is in use on loopback. */
-  private @Nullable ObservabilityServer serveHealthOnLoopback(AddressWait wait, Security security) {
+  private @Nullable ObservabilityServer serveHealthOnLoopback(StartupWait wait, Security security) {
     int port = settings.get(SharedSettings.METRICS_PORT);
     var health = new Health();
     health.requireToBeReady("address", () -> wait.reason() == null ? "starting" : wait.reason());
@@ -157,7 +159,7 @@ final class Listeners {
 
   private void requireFree(InetAddress own, int port, String remedy) {
     try {
-      AddressWait.tryBind(own, port);
+      AddressChecks.tryBind(own, port);
     } catch (IOException e) {
       throw new StartException(
           "cannot listen on %s: %s."

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.local.StartupWait;
 import dev.stator.runtime.net.Hosts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,10 +17,10 @@ final class NewNodeAddress {
   private NewNodeAddress() {}
 
   /** Waits for the names that the check needs. */
-  static void check(String host, List<String> controlPlane, AddressWait wait) throws IOException {
+  static void check(String host, List<String> controlPlane, StartupWait wait) throws IOException {
     if (!Hosts.isLocalOnly(host)) {
       wait.until(() ->
-          AddressWait.resolve(host) != null
+          AddressChecks.resolve(host) != null
               ? null
               : "--host %s does not resolve yet. If this lasts, check the name and DNS."
                   .formatted(host));
@@ -30,7 +31,7 @@ final class NewNodeAddress {
             ? null
             : "no name in --control-plane %s resolves yet. If this lasts, check the names and DNS."
                 .formatted(String.join(",", controlPlane)));
-    if (!resolve(controlPlane).allMatch(AddressWait::isOfThisMachine)) {
+    if (!resolve(controlPlane).allMatch(AddressChecks::isOfThisMachine)) {
       throw new StartException(
           "The control plane is on another machine, which cannot reach this node at %s."
               .formatted(host),
@@ -39,6 +40,6 @@ final class NewNodeAddress {
   }
 
   private static Stream<InetAddress> resolve(List<String> addresses) {
-    return addresses.stream().map(Hosts::hostOf).map(AddressWait::resolve).filter(Objects::nonNull);
+    return addresses.stream().map(Hosts::hostOf).map(AddressChecks::resolve).filter(Objects::nonNull);
   }
 }

@@ -1,5 +1,7 @@
 package dev.stator.deploy.role;
 
+import java.time.Duration;
+import dev.stator.deploy.local.StartupWait;
 import static dev.stator.deploy.role.SharedSettings.CONTROL_PLANE;
 import static dev.stator.deploy.role.SharedSettings.ELECTION_TIMEOUT;
 import static dev.stator.deploy.role.SharedSettings.EXPIRY_INTERVAL;
@@ -114,7 +116,7 @@ final class StorageNodeRole implements Role {
     DataDirectory.requireWritable(settings.get(data));
     process.checkSecurity(settings.get(data), warnings);
     return () -> {
-      var wait = new AddressWait();
+      var wait = new StartupWait(Duration.ZERO);
       process.health.requireToBeReady(
           "node", () -> Objects.requireNonNullElse(wait.reason(), "starting"));
       var config = config(settings, process.serveMetrics(), process);

@@ -1,5 +1,6 @@
 package dev.stator.client.operate.admin;
 
+import dev.stator.runtime.retry.Poll;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.lab.Lab;
@@ -168,7 +169,7 @@ final class StartCommand implements Callable<Integer> {
             ThrowawayCluster.start(
                 lab ? spec.withLab() : spec,
                 nodes,
-                router -> labServer == null ? Map.of() : labServer.authorize(router).variables(),
+                router -> labServer == null ? Map.of() : labServer.authorize(router).variables(), Poll.NO_TIMEOUT,
                 StartCommand::say)) {
       cluster.finalizeUpgrade(StartCommand::say);
       var limits = new PartitionLimitOverride(cluster.admin(), cluster.folder());

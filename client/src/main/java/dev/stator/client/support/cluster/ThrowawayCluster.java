@@ -38,7 +38,8 @@ public final class ThrowawayCluster implements AutoCloseable {
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
+private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterFolder folder;
   private final Closing renewals = new Closing();
@@ -86,19 +87,18 @@ public final class ThrowawayCluster implements AutoCloseable {
   /** The same with only the first storage nodes. {@link #addStorageNode} starts the others. */
   public static ThrowawayCluster start(
       ClusterSpec spec, int initialNodes, Consumer<String> progress) {
-    return start(spec, initialNodes, _ -> Map.of(), progress);
+    return start(spec, initialNodes, _ -> Map.of(), START_TIMEOUT, progress);
   }
 
   /**
-   * The same with environment variables for the routers.
+   * The same with environment variables for the routers, and a timeout.
    *
    * @param routerVariables returns the variables of the router with an {@link ServerProcess#id}
    */
   public static ThrowawayCluster start(
       ClusterSpec spec,
       int initialNodes,
-      Function<String, Map<String, String>> routerVariables,
-      Consumer<String> progress) {
+      Function<String, Map<String, String>> routerVariables, Duration timeout, Consumer<String> progress) {
     var memory = spec.divideMemory();
     var cluster =
         new ThrowawayCluster(
@@ -112,18 +112,18 @@ public final class ThrowawayCluster implements AutoCloseable {
       cluster.startProcesses(
           cluster.processes(ServerRole.STORAGE_NODE).subList(initialNodes, spec.storageNodes()),
           progress);
-      var poll = Poll.of(START_TIMEOUT, POLL_INTERVAL);
+      var poll = Poll.of(timeout, POLL_INTERVAL);
       if (cluster.securityDirectory() != null) {
         // Secure nodes and routers cannot serve before the cluster has the newest version.
         cluster.await(
             poll,
             "the control plane has no leader",
-            () -> !cluster.admin.image().clusterId().isEmpty());
-        cluster.finalizeUpgrade(progress);
+            () -> !cluster.admin.image().clusterId().isEmpty(), progress);
+cluster.finalizeUpgrade(progress);
       }
       cluster.awaitPartitions(Layout.INITIAL_PARTITIONS, poll, progress);
       cluster.awaitRouters(poll, progress);
-      cluster.await(poll, "a control plane member has no leader", cluster::everyMemberIsInTouch);
+      cluster.await(poll, "a control plane member has no leader", cluster::everyMemberIsInTouch, progress);
       cluster.failIfAnyExited();
       return cluster;
     } catch (RuntimeException e) {
@@ -271,7 +271,7 @@ public final class ThrowawayCluster implements AutoCloseable {
 
   /** All processes run this release, so data from an older one can move to its version at once. */
   public void finalizeUpgrade(Consumer<String> progress) {
-    if (admin.image().clusterVersion() >= ClusterVersion.supported().newest()) {
+    if (satisfied(() -> admin.image().clusterVersion() >= ClusterVersion.supported().newest())) {
       return;
     }
     var started = processes.stream().map(ServerProcess::serviceAddress).toList();
@@ -291,7 +291,7 @@ public final class ThrowawayCluster implements AutoCloseable {
 
   private void awaitPartitions(int partitionsMin, Poll poll, Consumer<String> progress) {
     progress.accept("waiting for every partition to elect a leader");
-    await(poll, "a partition has no leader", () -> everyPartitionServes(partitionsMin));
+    await(poll, "a partition has no leader", () -> everyPartitionServes(partitionsMin), progress);
   }
 
   private void awaitRouters(Poll poll, Consumer<String> progress) {
@@ -301,7 +301,7 @@ public final class ThrowawayCluster implements AutoCloseable {
         await(
             poll,
             "router " + router.name() + " does not answer",
-            () -> !router.isAlive() || probe.isHealthy(router));
+            () -> !router.isAlive() || probe.isHealthy(router), progress);
       }
     }
   }
@@ -314,9 +314,10 @@ public final class ThrowawayCluster implements AutoCloseable {
             .allMatch(each -> each.active() && snapshot.servingLeader(each.partitionId()) != null);
   }
 
-  private void await(Poll poll, String otherwise, BooleanSupplier condition) {
-    while (!satisfied(condition)) {
-      failIfAnyExited();
+  private void await(Poll poll, String otherwise, BooleanSupplier condition, Consumer<String> progress) {
+while (!satisfied(condition)) {
+failIfAnyExited();
+if (poll.isReportDue(REPORT_INTERVAL)) { progress.accept("still waiting, because " + otherwise + "; see " + folder().resolve("logs")); }
       if (!pause(poll)) {
         keepFolder = true;
         throw new CommandFailure(

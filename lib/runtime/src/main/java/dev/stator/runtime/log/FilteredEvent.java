@@ -38,7 +38,6 @@ final class FilteredEvent {
           "dev.stator.control.MemberFolder",
           "dev.stator.control.MemberStartup",
           "dev.stator.control.cluster.membership.",
-          "dev.stator.deploy.role.AddressWait",
           "dev.stator.replication.ratis.Failover",
           "dev.stator.runtime.clock.",
           "dev.stator.runtime.lifecycle.",

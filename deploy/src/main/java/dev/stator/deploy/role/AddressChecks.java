@@ -1,0 +1,44 @@
+package dev.stator.deploy.role;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks whether names resolve and addresses can be bound. */
+final class AddressChecks {
+private AddressChecks() {}
+
+  /** Returns null if the name does not resolve now. */
+  static @Nullable InetAddress resolve(String host) {
+    try {
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException e) {
+      return null;
+    }
+  }
+
+  /** Binds without listening, so that no client can mistake the check for the server. */
+  static void tryBind(InetAddress address, int port) throws IOException {
+    try (var socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(address, port));
+    }
+  }
+
+  static boolean isOfThisMachine(InetAddress address) {
+    try {
+      tryBind(address, 0);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,9 @@
+package dev.stator.runtime.text;
+
+/**
+ * A log argument that support bundles show in full. Its text must never come from an item, a request,
+ * a secret or the failure of a replica.
+ */
+public record Shareable(String text) {
+@Override public String toString() { return text; }
+}
