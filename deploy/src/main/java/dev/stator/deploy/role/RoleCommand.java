@@ -1,5 +1,7 @@
 package dev.stator.deploy.role;
 
+import java.util.function.Consumer;
+import dev.stator.runtime.text.Shareable;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
@@ -79,7 +81,8 @@ public final class RoleCommand {
   }
 
   private void validateAndRun(List<String> arguments, PrintWriter out, PrintWriter err) {
-    var warnings = new ArrayList<String>();
+    var warnings = new ArrayList<Object>();
+Consumer<String> shareable = warning -> warnings.add(new Shareable(warning));
     environment
         .unknownVariables(settingsOfAllRoles)
         .forEach(name -> warnings.add(name + " is ignored because no setting has that name."));
@@ -94,13 +97,13 @@ public final class RoleCommand {
             settings.find(ProcessSizing.REPLICAS_MAX));
     var cpu = settings.find(ProcessSizing.CPU);
     sizing = cpu.map(sizing::withCpu).orElse(sizing);
-    sizing.validate(warnings::add);
+    sizing.validate(shareable);
     var jvm = JvmModes.detect();
-    jvm.validate(warnings::add);
+    jvm.validate(shareable);
     try (var process = new RoleProcess(settings, environment, sizing)) {
       var startup = role.prepare(settings, process, warnings::add);
       var listeners = new Listeners(settings, role);
-      listeners.validate(process.isSecure(), warnings::add);
+      listeners.validate(process.isSecure(), shareable);
       if (!process.isSecure() && settings.isSet(ProcessAudit.FILE)) {
         warnings.add("audit-log is ignored because only a secure cluster has an audit log.");
       }
@@ -114,7 +117,7 @@ public final class RoleCommand {
       cpu.ifPresent(CpuShare::reserve);
       LogSetup.install(logForm, settings.get(SharedSettings.LOG_LEVEL));
       // The log level does not apply to this logger, so it cannot hide a warning about the data.
-      warnings.forEach(LoggerFactory.getLogger("settings")::warn);
+      warnings.forEach(warning -> LoggerFactory.getLogger("settings").warn("{}", warning));
       BuildInfo.current().announce(schema().command(), process.registry);
       LoggerFactory.getLogger(ProcessSizing.class).info(jvm.describe());
       process.sizing.describe().forEach(LoggerFactory.getLogger(ProcessSizing.class)::info);

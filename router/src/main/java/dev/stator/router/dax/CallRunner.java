@@ -173,7 +173,8 @@ public final class CallRunner {
     if (method.isData()) {
       services.pipeline().finish(method.operation(), context, error, nanos);
       var timeline = context.memory().timeline();
-      reporter.describe(timeline, requestId, method.operation(), context.firstTableName(), error);
+      timeline.setCaller(context.principal().arn(), context.principal().origin()::sourceIp);
+reporter.describe(timeline, requestId, method.operation(), context.firstTableName(), error);
       reporter.sample(timeline, _ -> null);
     }
     if (auditor != null) {

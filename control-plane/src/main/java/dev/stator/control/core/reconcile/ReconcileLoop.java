@@ -1,5 +1,6 @@
 package dev.stator.control.core.reconcile;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
@@ -78,10 +79,10 @@ public final class ReconcileLoop implements AutoCloseable {
     } catch (InterruptedException e) {
       LOG.debug("{} is interrupted", work.name());
     } catch (ReconcileContext.DeposedException e) {
-      LOG.info("{} stops: {}", work.name(), e.getMessage());
+      LOG.info("{} stops: {}", new Shareable(work.name()), e.getMessage());
     } catch (RuntimeException e) {
       UnexpectedExceptions.check("reconciler", e);
-      LOG.error("{} failed and will be retried", work.name(), e);
+      LOG.error("{} failed and will be retried", new Shareable(work.name()), e);
     } finally {
       queue.finish(work, done);
       wake();

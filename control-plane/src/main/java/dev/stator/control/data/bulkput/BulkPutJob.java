@@ -1,5 +1,6 @@
 package dev.stator.control.data.bulkput;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.bulkput.BulkPutManifest;
 import dev.stator.archive.bulkput.BulkPutPlan;
 import dev.stator.archive.bulkput.ReportWriter;
@@ -96,7 +97,7 @@ public final class BulkPutJob implements DataJobHandler {
         ReportWriter.deleteAbandoned(stores, BulkPutSpec.of(job), job.id(), progress.attempts());
       }
     } catch (ObjectStoreException e) {
-      LOG.warn("The reports of bulk put {} may list records twice: {}", job.id(), e.getMessage());
+      LOG.warn("The reports of bulk put {} may list records twice: {}", new Shareable(job.id()), e.getMessage());
     }
     BulkPutManifest.write(stores, job, plan, progress.checkpoints());
   }

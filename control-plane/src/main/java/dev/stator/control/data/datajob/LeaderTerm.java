@@ -1,5 +1,6 @@
 package dev.stator.control.data.datajob;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
@@ -93,7 +94,7 @@ final class LeaderTerm implements AutoCloseable {
           }
           UnexpectedExceptions.check(loop.getClass().getSimpleName(), e);
           LOG.warn(
-              "{} will be retried: {}", loop.getClass().getSimpleName(), TaskFailures.describe(e));
+              "{} will be retried: {}", new Shareable(loop.getClass().getSimpleName()), TaskFailures.describe(e));
           LOG.debug("Cause", e);
         }
         Thread.sleep(backoff.nextWithJitter());

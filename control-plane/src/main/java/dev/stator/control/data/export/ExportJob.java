@@ -1,5 +1,6 @@
 package dev.stator.control.data.export;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.cut.SnapshotPart;
 import dev.stator.archive.export.ExportManifests;
 import dev.stator.archive.export.ExportTask;
@@ -144,7 +145,7 @@ public final class ExportJob implements DataJobHandler {
           context.services().tasks().parallelism(),
           index -> bucket.delete(layout.dataFile(index)));
     } catch (ObjectStoreException e) {
-      LOG.warn("Cannot delete the objects of the failed export {}: {}", job.id(), e.getMessage());
+      LOG.warn("Cannot delete the objects of the failed export {}: {}", new Shareable(job.id()), e.getMessage());
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.control.data.tablebackup;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.data.datajob.ControlService;
@@ -100,11 +101,11 @@ public final class BackupCatalog implements ControlService {
       try {
         objects.delete(backup);
         services.change(List.of(PropertyChange.remove(backup.key())));
-        LOG.info("Deleted the objects of backup {}", backup.arn());
+        LOG.info("Deleted the objects of backup {}", new Shareable(backup.arn()));
       } catch (IOException e) {
         LOG.warn(
             "The deletion of backup {} will be retried: {}",
-            backup.arn(),
+            new Shareable(backup.arn()),
             TaskFailures.describe(e));
         all = false;
       }

@@ -1,5 +1,6 @@
 package dev.stator.control.data.tablebackup;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.task.TaskFailures;
@@ -105,14 +106,14 @@ final class BackupDiscovery {
       throws IOException, InterruptedException {
     if (image.clusterVersion() < BackupSettings.VERIFY_SINCE_VERSION || !objects.hasData(backup)) {
       if (properties.change(List.of(BackupRecords.remove(image, backup)))) {
-        LOG.warn("Backup {} is no longer in the object store", backup.arn());
+        LOG.warn("Backup {} is no longer in the object store", new Shareable(backup.arn()));
       }
     } else if (backup.status() == BackupRecord.Status.AVAILABLE) {
       String problem = objects.missingManifest(backup.id()).getMessage();
       if (properties.change(
           List.of(BackupRecords.put(image, backup.damaged(problem, nowMillis.getAsLong()))))) {
         LOG.error(
-            "Backup {} is damaged, or another cluster is deleting it. {}", backup.arn(), problem);
+            "Backup {} is damaged, or another cluster is deleting it. {}", new Shareable(backup.arn()), problem);
       }
     }
   }
@@ -126,7 +127,7 @@ final class BackupDiscovery {
       var backup = withMarker(objects.manifest(id).toRecord());
       if (properties.change(
           List.of(PropertyChange.replace(backup.key(), null, BackupCodec.encode(backup))))) {
-        LOG.info("Found backup {} in the object store", backup.arn());
+        LOG.info("Found backup {} in the object store", new Shareable(backup.arn()));
       }
       return null;
     } catch (MissingObjectException e) {

@@ -1,5 +1,6 @@
 package dev.stator.control.data.tablebackup;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.task.DataJobException;
@@ -160,7 +161,7 @@ public final class BackupJob implements DataJobHandler {
     } catch (IOException e) {
       LOG.info(
           "The checkpoints of backup {} were not deleted: {}",
-          backup.arn(),
+          new Shareable(backup.arn()),
           TaskFailures.describe(e));
     }
   }

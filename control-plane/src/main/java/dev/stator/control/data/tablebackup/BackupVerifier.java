@@ -1,5 +1,6 @@
 package dev.stator.control.data.tablebackup;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
@@ -100,7 +101,7 @@ public final class BackupVerifier {
               : current.damaged(problem, now);
       if (properties.change(List.of(BackupRecords.put(image, changed)))) {
         if (problem != null) {
-          LOG.error("Backup {} is damaged. {}", backup.arn(), problem);
+          LOG.error("Backup {} is damaged. {}", new Shareable(backup.arn()), problem);
         }
         if (backup.clusterId().equals(image.clusterId())) {
           publish(changed);
@@ -117,7 +118,7 @@ public final class BackupVerifier {
     } catch (IOException e) {
       LOG.warn(
           "The damage marker of backup {} was not updated: {}",
-          backup.arn(),
+          new Shareable(backup.arn()),
           TaskFailures.describe(e));
     }
   }

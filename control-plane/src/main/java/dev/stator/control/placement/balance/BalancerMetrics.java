@@ -1,5 +1,6 @@
 package dev.stator.control.placement.balance;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.placement.balance.policy.model.Action;
 import dev.stator.control.placement.balance.policy.model.Finding;
@@ -36,7 +37,7 @@ final class BalancerMetrics extends Collector {
     LOG.info(
         "Submitted job {} ({}) by rule {}: {}",
         job.jobId(),
-        job.spec().text(),
+        new Shareable(job.spec().text()),
         job.rule(),
         job.reason());
     runningJobs.add(job.jobId());
@@ -44,7 +45,7 @@ final class BalancerMetrics extends Collector {
   }
 
   synchronized void refused(Action action, String why) {
-    LOG.info("Cannot {} by rule {}: {}", action.job().text(), action.rule(), why);
+    LOG.info("Cannot {} by rule {}: {}", new Shareable(action.job().text()), action.rule(), why);
     count(action.rule().name(), "refused");
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.control.placement.job;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.MetadataCommand.EndJob;
 import dev.stator.control.core.metadata.MetadataCommand.NoteProgress;
 import dev.stator.control.core.reconcile.PolledOperation;
@@ -18,7 +19,7 @@ final class JobUpdates {
   static void progress(ReconcileContext context, JobRecord job, String progress)
       throws InterruptedException {
     if (!progress.equals(job.progress())) {
-      LOG.info("Job {} ({}): {}", job.jobId(), job.spec().text(), progress);
+      LOG.info("Job {} ({}): {}", job.jobId(), new Shareable(job.spec().text()), progress);
       context.propose(new NoteProgress(job.jobId(), progress));
     }
   }
@@ -37,7 +38,7 @@ final class JobUpdates {
   }
 
   static boolean done(ReconcileContext context, JobRecord job) throws InterruptedException {
-    LOG.info("Job {} ({}) is done", job.jobId(), job.spec().text());
+    LOG.info("Job {} ({}) is done", job.jobId(), new Shareable(job.spec().text()));
     context.propose(new EndJob(job.jobId(), ""));
     return true;
   }
@@ -47,7 +48,7 @@ final class JobUpdates {
    */
   static boolean failed(ReconcileContext context, JobRecord job, String reason)
       throws InterruptedException {
-    LOG.warn("Job {} ({}) failed: {}", job.jobId(), job.spec().text(), reason);
+    LOG.warn("Job {} ({}) failed: {}", job.jobId(), new Shareable(job.spec().text()), reason);
     context.propose(new EndJob(job.jobId(), reason));
     return true;
   }

@@ -1,5 +1,6 @@
 package dev.stator.control.placement.job;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.ReplaceVoter;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -361,7 +362,7 @@ final class MoveSteps {
 
   private boolean retryOrFail(ReconcileContext context, JobRecord job, String reason)
       throws InterruptedException {
-    LOG.info("Job {} ({}) is not done yet: {}", job.jobId(), job.spec().text(), reason);
+    LOG.info("Job {} ({}) is not done yet: {}", job.jobId(), new Shareable(job.spec().text()), reason);
     return stalls.stalledFor(job.jobId(), stallTimeout(job))
         && JobUpdates.failed(context, job, reason);
   }

@@ -1,5 +1,7 @@
 package dev.stator.admin.bundle;
 
+import java.util.Optional;
+import java.time.Duration;
 import dev.stator.admin.AdminClient;
 import dev.stator.rpc.diagnostics.BundleFileClient;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
@@ -29,12 +31,12 @@ record BundleServer(
     Supplier<DiagnosticsClient.Answer> facts) {
 
   /** Lists the routers, the members and the nodes, and records whose list may be incomplete. */
-  static List<BundleServer> list(AdminClient admin, KnownCluster cluster, BundleArchive archive)
+  static List<BundleServer> list(AdminClient admin, KnownCluster cluster, BundleArchive archive, Duration timeout)
       throws InterruptedException {
     var diagnostics = new DiagnosticsClient(admin::channel, /* quick= */ true);
     var taken = new HashSet<String>();
     var servers = new ArrayList<BundleServer>();
-    for (var router : routers(diagnostics, cluster, archive)) {
+    for (var router : routers(diagnostics, cluster, archive, timeout)) {
       String address =
           Server.router(
                   router.apiAddress(), router.sourceIp(), new DiagnosticsClient.Unsupported(), null)
@@ -90,19 +92,18 @@ record BundleServer(
   }
 
   private static List<DiagnosticsClient.AttachedRouter> routers(
-      DiagnosticsClient diagnostics, KnownCluster cluster, BundleArchive archive)
+      DiagnosticsClient diagnostics, KnownCluster cluster, BundleArchive archive, Duration timeout)
       throws InterruptedException {
     var members = cluster.members().members();
     var running = members.stream().filter(MemberReport.Member::running).toList();
-    var routers =
-        Parallel.map(running, member -> diagnostics.routersOf(member.recorded().serviceAddress()))
-            .stream()
+    var lists = Parallel.map(running, member -> diagnostics.routersOf(member.recorded().serviceAddress(), timeout)).stream().flatMap(Optional::stream).toList();
+var routers = lists.stream()
             .flatMap(List::stream)
             .sorted(Comparator.comparing(DiagnosticsClient.AttachedRouter::apiAddress))
             .toList();
     if (routers.isEmpty()) {
       archive.missing("routers/", "No router is connected to a member that responds.");
-    } else if (running.size() < members.size()) {
+    } else if (lists.size() < members.size()) {
       archive.missing(
           "routers/", "A router may be missing: it can be connected to a member that is down.");
     }

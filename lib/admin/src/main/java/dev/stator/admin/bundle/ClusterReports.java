@@ -1,5 +1,7 @@
 package dev.stator.admin.bundle;
 
+import java.util.function.BiConsumer;
+import java.time.Duration;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.SettingsAdmin;
 import dev.stator.admin.doctor.Doctor;
@@ -30,12 +32,18 @@ final class ClusterReports {
   static final String NO_MAP =
       "No member has the cluster map. Name a storage node with --node to use its copy.";
 
-  private static final int SLOW_REQUESTS_MAX = 500;
+  private static final String SLOW_REQUESTS = "slow-requests.json";
+private static final int SLOW_REQUESTS_MAX = 500;
 
   private final AdminClient admin;
   private final KnownCluster cluster;
+private final Duration timeout;
+private final BiConsumer<String, String> gaps;
 
-  ClusterReports(AdminClient admin, KnownCluster cluster) {
+  /** @param gaps receives the name of an incomplete report, and what it lacks */
+ClusterReports(AdminClient admin, KnownCluster cluster, Duration timeout, BiConsumer<String, String> gaps) {
+this.timeout = timeout;
+this.gaps = gaps;
     this.admin = admin;
     this.cluster = cluster;
   }
@@ -53,7 +61,7 @@ final class ClusterReports {
         this::jobs,
         "settings.json",
         () -> SettingsAdmin.json(map(), ClusterSettings.ALL),
-        "slow-requests.json",
+        SLOW_REQUESTS,
         this::slowRequests,
         "events.json",
         this::events,
@@ -82,12 +90,15 @@ final class ClusterReports {
   private String events() throws IOException {
     requireLeader();
     return EventsJson.format(
-        admin.ask(leader -> new HistoryClient(leader).events(/* nodeId= */ "", /* tableId= */ 0)));
+        admin.ask(leader -> new HistoryClient(leader).events(/* nodeId= */ "", /* tableId= */ 0, timeout)));
   }
 
   private String slowRequests() throws IOException, InterruptedException {
-    var _ = members();
-    var report = SlowRequestReport.read(admin, SlowRequestQuery.recent(SLOW_REQUESTS_MAX));
+    // The calls end before the report's own timeout, so that one router cannot cost all entries.
+var report = SlowRequestReport.read(admin, members(), SlowRequestQuery.recent(SLOW_REQUESTS_MAX), timeout.dividedBy(4), timeout.multipliedBy(2).dividedBy(3));
+if (!report.unanswered().isEmpty()) {
+gaps.accept(SLOW_REQUESTS, report.unanswered().stream().map(each -> "Entries from %s are missing: %s.".formatted(each.server(), each.error())).collect(Collectors.joining(" ")));
+}
     var tables =
         cluster.image().tables().values().stream()
             .map(TableRecord::name)

@@ -97,6 +97,9 @@ final class StatusFilter {
         request.router(),
         request.operation(),
         tables.contains(request.table()) ? request.table() : FreeText.filter(request.table()),
+request.index(),
+FreeText.filter(request.caller()), // A user or session can have the name of a person.
+request.sourceIp(),
         request.error(),
         request.traceId(),
         request.stageMicros(),

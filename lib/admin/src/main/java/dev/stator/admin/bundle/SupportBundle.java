@@ -74,10 +74,10 @@ public final class SupportBundle {
   public Summary collect() throws InterruptedException {
     var cluster = KnownCluster.find(admin, options.nodes(), options.timeout());
     var reports = new TreeMap<String, TimedTask<String>>();
-    new ClusterReports(admin, cluster)
+    new ClusterReports(admin, cluster, options.timeout(), (name, gap) -> archive.missing("cluster/" + name, gap))
         .all()
         .forEach((name, report) -> reports.put("cluster/" + name, start(report)));
-    var servers = BundleServer.list(admin, cluster, archive);
+    var servers = BundleServer.list(admin, cluster, archive, listTimeout());
 
     step = "Waiting for " + servers.size() + " servers to list their files";
     var downloads = List.copyOf(plan(servers).entrySet());
@@ -98,7 +98,11 @@ public final class SupportBundle {
     return TimedTask.start(options.timeout(), work);
   }
 
-  private void attempt(String path, Download download) throws InterruptedException {
+  private Duration listTimeout() {
+return Duration.ofSeconds(Math.ceilDiv(options.timeout().toSeconds(), 3));
+}
+
+private void attempt(String path, Download download) throws InterruptedException {
     try {
       download.run(path);
     } catch (IOException e) {
@@ -108,9 +112,9 @@ public final class SupportBundle {
 
   /** Returns the downloads by path. Servers that share a process get one copy of each file. */
   private Map<String, Download> plan(List<BundleServer> servers) throws InterruptedException {
-    var listTimeout = Duration.ofSeconds(Math.ceilDiv(options.timeout().toSeconds(), 3));
+    
     var listings = new ArrayList<TimedTask<Listing>>();
-    servers.forEach(server -> listings.add(start(() -> server.files().list(listTimeout))));
+    servers.forEach(server -> listings.add(start(() -> server.files().list(listTimeout()))));
     var downloads = new TreeMap<String, Download>();
     var directoryByProcess = new HashMap<String, String>();
     for (int i = 0; i < servers.size(); i++) {

@@ -1,5 +1,8 @@
 package dev.stator.admin.slow;
 
+import dev.stator.rpc.membership.MemberReport;
+import java.util.Optional;
+import java.time.Duration;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
@@ -32,7 +35,9 @@ public record SlowRequestReport(
     List<Unanswered> unanswered,
     List<SlowRequest> requests) {
 
-  public record Unanswered(String server, String error) {}
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+
+public record Unanswered(String server, String error) {}
 
   /**
    * Asks every router, through the control plane's members. Needs no leader.
@@ -41,19 +46,21 @@ public record SlowRequestReport(
    */
   public static SlowRequestReport read(AdminClient admin, SlowRequestQuery query)
       throws InterruptedException {
-    var diagnostics = new DiagnosticsClient(admin::channel);
+    return read(admin, admin.memberReport(), query, CALL_TIMEOUT, CALL_TIMEOUT);
+}
+
+/** The same with timeouts for listing the routers, and then for reading their logs. */
+public static SlowRequestReport read(AdminClient admin, MemberReport members, SlowRequestQuery query, Duration listTimeout, Duration readTimeout) throws InterruptedException {
+var diagnostics = new DiagnosticsClient(admin::channel);
     var unanswered = new ArrayList<Unanswered>();
     var routers = new ArrayList<AttachedRouter>();
-    for (var member : admin.memberReport().members()) {
-      String address = member.recorded().serviceAddress();
-      if (member.running()) {
-        routers.addAll(diagnostics.routersOf(address));
-      } else {
-        unanswered.add(new Unanswered(address, "this control plane member does not respond"));
-      }
-    }
+    var lists = Parallel.map(members.members(), member -> member.running() ? diagnostics.routersOf(member.recorded().serviceAddress(), listTimeout) : Optional.<List<AttachedRouter>>empty());
+for (int i = 0; i < lists.size(); i++) {
+String address = members.members().get(i).recorded().serviceAddress();
+lists.get(i).ifPresentOrElse(routers::addAll, () -> unanswered.add(new Unanswered(address, "this control plane member does not respond")));
+}
     var client = new SlowRequestClient(admin::channel);
-    var answers = Parallel.map(routers, router -> client.read(router, query));
+    var answers = Parallel.map(routers, router -> client.read(router, query, readTimeout));
     var pages = new ArrayList<SlowRequestPage>();
     for (int i = 0; i < routers.size(); i++) {
       switch (answers.get(i)) {
@@ -119,6 +126,9 @@ public record SlowRequestReport(
     json.writeStringField("router", request.router());
     json.writeStringField("operation", request.operation());
     json.writeStringField("table", request.table());
+json.writeStringField("index", request.index());
+json.writeStringField("caller", request.caller());
+json.writeStringField("sourceIp", request.sourceIp());
     json.writeStringField("error", request.error());
     json.writeStringField("traceId", request.traceId());
     json.writeObjectFieldStart("stageMicros");

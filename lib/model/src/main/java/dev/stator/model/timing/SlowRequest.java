@@ -14,6 +14,9 @@ import java.util.Optional;
  * @param requestId as in the response's {@code x-amzn-RequestId} header
  * @param router its host and API port
  * @param table the request's first table, or empty
+ * @param index the index of that table that it reads, or empty
+ * @param caller the ARN of the user or role session; empty on an open cluster
+ * @param sourceIp the client's address, or empty if it is unknown
  * @param error the type of the response's error, or empty
  * @param traceId empty unless the request was traced
  * @param stageMicros by {@link Stage#label}, without zeros. They add up to the duration
@@ -27,7 +30,7 @@ public record SlowRequest(
     long durationMicros,
     String router,
     String operation,
-    String table,
+    String table, String index, String caller, String sourceIp,
     String error,
     String traceId,
     Map<String, Long> stageMicros,

@@ -89,8 +89,12 @@ public final class HistoryClient {
    * @param tableId the table that they must concern, or 0
    */
   public List<ClusterEvent> events(String nodeId, int tableId) {
+return events(nodeId, tableId, READ_TIMEOUT);
+}
+
+public List<ClusterEvent> events(String nodeId, int tableId, Duration timeout) {
     var request = EventsRequest.newBuilder().setNodeId(nodeId).setTableId(tableId).build();
-    var reply = call(READ_TIMEOUT, stub -> stub.readEvents(request));
+    var reply = call(timeout, stub -> stub.readEvents(request));
     return EventCodec.decode(reply);
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.rpc.diagnostics;
 
+import java.util.Optional;
 import dev.stator.proto.wire.DiagnoseRequest;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.ListRoutersRequest;
@@ -82,8 +83,13 @@ public final class DiagnosticsClient {
 
   /** Returns no routers if the member does not respond, or runs an older release. */
   public List<AttachedRouter> routersOf(String member) {
-    try {
-      return memberStub(member, QUICK_CALL_SECONDS)
+return routersOf(member, Duration.ofSeconds(QUICK_CALL_SECONDS)).orElse(List.of());
+}
+
+/** Returns nothing if the member does not respond in time, or runs an older release. */
+public Optional<List<AttachedRouter>> routersOf(String member, Duration timeout) {
+try {
+return Optional.of(DiagnosticsServiceGrpc.newBlockingStub(channels.apply(member)).withDeadlineAfter(timeout)
           .listRouters(ListRoutersRequest.getDefaultInstance())
           .getRoutersList()
           .stream()
@@ -94,9 +100,9 @@ public final class DiagnosticsClient {
                   each.getName(),
                   each.getApiAddress(),
                   each.getSourceIp()))
-          .toList();
-    } catch (StatusRuntimeException e) {
-      return List.of();
+          .toList());
+} catch (StatusRuntimeException e) {
+return Optional.empty();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.rpc.diagnostics;
 
+import java.time.Duration;
 import dev.stator.model.timing.SlowRequestPage;
 import dev.stator.model.timing.SlowRequestQuery;
 import dev.stator.proto.wire.DiagnoseRequest;
@@ -12,7 +13,7 @@ import java.util.function.Function;
 
 /** Reads a router's slow-request log through the member that it is attached to. Thread-safe. */
 public final class SlowRequestClient {
-  private static final long CALL_SECONDS = 3;
+  
 
   private final Function<String, Channel> channels;
 
@@ -27,8 +28,8 @@ public final class SlowRequestClient {
     this.channels = channels;
   }
 
-  /** Blocks for at most three seconds. */
-  public Answer read(AttachedRouter router, SlowRequestQuery query) {
+  /** Blocks for at most {@code timeout}. */
+  public Answer read(AttachedRouter router, SlowRequestQuery query, Duration timeout) {
     var request =
         DiagnoseRequest.newBuilder()
             .setRouterId(router.id())
@@ -36,7 +37,7 @@ public final class SlowRequestClient {
     try {
       var reply =
           DiagnosticsServiceGrpc.newBlockingStub(channels.apply(router.member()))
-              .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+              .withDeadlineAfter(timeout)
               .readSlowRequests(request.build());
       return reply.hasSlowRequests()
           ? new Answered(SlowRequestCodec.decode(reply.getSlowRequests()))

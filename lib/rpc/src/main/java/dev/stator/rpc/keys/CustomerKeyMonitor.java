@@ -1,5 +1,6 @@
 package dev.stator.rpc.keys;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.encryption.CustomerKey;
 import dev.stator.model.encryption.EncryptionState;
@@ -208,14 +209,14 @@ public final class CustomerKeyMonitor implements AutoCloseable {
     entry.check = check;
     if (check.result() != Result.ACCEPTED
         && (before == null || !before.problem().equals(check.problem()))) {
-      LOG.warn("Cannot use the customer key {}: {}", entry.key.name(), check.problem());
+      LOG.warn("Cannot use the customer key {}: {}", new Shareable(entry.key.name()), check.problem());
     } else if (check.result() == Result.ACCEPTED
         && before != null
         && before.result() != Result.ACCEPTED) {
-      LOG.info("The provider accepts the customer key {} again", entry.key.name());
+      LOG.info("The provider accepts the customer key {} again", new Shareable(entry.key.name()));
     }
     if (!check.warning().isEmpty() && (before == null || before.warning().isEmpty())) {
-      LOG.warn("Customer key {}: {}", entry.key.name(), check.warning());
+      LOG.warn("Customer key {}: {}", new Shareable(entry.key.name()), check.warning());
     }
     unwrapped.keySet().removeIf(id -> !mayKeep(id) || wrappingKeys.containsKey(id));
     wrappingKeys.putAll(unwrapped);

@@ -1,5 +1,7 @@
 package dev.stator.runtime.log;
 
+import java.util.UUID;
+import dev.stator.runtime.text.Shareable;
 import dev.stator.runtime.text.FreeText;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,30 +24,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>its template, and any argument or exception message, if that is a string literal;
  *   <li>arguments of types that cannot hold an attribute value, such as longs and enums;
  *   <li>strings that are the name of a node or table, or another name in the cluster map;
- *   <li>all arguments of the {@link #REVIEWED_LOGGERS};
+ *   <li>{@link Shareable} arguments, and the whole messages of the {@link ReviewedLoggers};
  *   <li>the classes and stack frames of its exceptions.
  * </ul>
  */
 final class FilteredEvent {
-  /**
-   * Prefixes of the loggers whose arguments never come from an item, a request, a secret or a
-   * failure of a replica. Read every statement of a logger before you add it.
-   */
-  private static final List<String> REVIEWED_LOGGERS =
-      List.of(
-          "dev.stator.control.FoundingCheck",
-          "dev.stator.control.MemberAdmission",
-          "dev.stator.control.MemberFolder",
-          "dev.stator.control.MemberStartup",
-          "dev.stator.control.cluster.membership.",
-          "dev.stator.replication.ratis.Failover",
-          "dev.stator.runtime.clock.",
-          "dev.stator.runtime.lifecycle.",
-          "dev.stator.runtime.net.HostResolver",
-          "dev.stator.runtime.security.tls.ProcessTls",
-          "dev.stator.runtime.version.",
-          "dev.stator.storage.health.ClockGuard",
-          "dev.stator.storage.health.DiskGuard");
+  
 
   /** Attribute values are never of these types: their numbers are decimals. */
   private static final Set<Class<?>> PLAIN_TYPES =
@@ -67,7 +51,7 @@ final class FilteredEvent {
 
   FilteredEvent(LogRecord event) {
     String logger = String.valueOf(event.getLoggerName());
-    this.reviewed = REVIEWED_LOGGERS.stream().anyMatch(logger::startsWith);
+    this.reviewed = ReviewedLoggers.contains(logger);
     add(
         "%s %-7s %s: "
             .formatted(
@@ -76,7 +60,9 @@ final class FilteredEvent {
                 logger.substring(logger.lastIndexOf('.') + 1)));
     if (event instanceof TemplateRecord parts && FreeText.isLiteral(parts.template())) {
       addMessage(parts.template(), parts.arguments());
-    } else {
+    } else if (reviewed) {
+addValue(event.getMessage());
+} else {
       add(FreeText.filter(String.valueOf(event.getMessage())));
     }
     fragments.add(new Fragment("\n" + stackTrace(event.getThrown()), null));
@@ -132,7 +118,7 @@ final class FilteredEvent {
   private static boolean isPlain(Object value) {
     return switch (value) {
       case String text -> FreeText.isLiteral(text);
-      case Enum<?> _, Path _ -> true;
+      case Enum<?> _, Path _, UUID _, Shareable _ -> true;
       case Record record -> record.getClass().getRecordComponents().length == 0;
       default -> PLAIN_TYPES.contains(value.getClass());
     };

@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.trigger;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
@@ -250,7 +251,7 @@ final class Delivery {
   private void failed(String why) {
     tracker.failed(why);
     metrics.failed(trigger);
-    LOG.info("Trigger {} at {} of {}: {}", trigger.name(), shard, trigger.spec().table(), why);
+    LOG.info("Trigger {} at {} of {}: {}", new Shareable(trigger.name()), shard, trigger.spec().table(), why);
   }
 
   private void pause() throws InterruptedException, LeaseEndedException, SuspendedException {
@@ -353,7 +354,7 @@ final class Delivery {
     }
     LOG.warn(
         "Trigger {} discards {} changes of {}, starting at {}: {}",
-        trigger.name(),
+        new Shareable(trigger.name()),
         count,
         shard,
         piece.events().getFirst().at().text(),

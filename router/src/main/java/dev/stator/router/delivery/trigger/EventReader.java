@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.trigger;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.stream.ItemChange;
@@ -189,6 +190,6 @@ final class EventReader {
   private void report(String gap) {
     parts.tracker().failed(gap);
     parts.metrics().trimmed(parts.trigger());
-    LOG.warn("Trigger {} at {}: {}", parts.trigger().name(), shard, gap);
+    LOG.warn("Trigger {} at {}: {}", new Shareable(parts.trigger().name()), shard, gap);
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.trigger;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.stream.SequenceNumber;
@@ -294,7 +295,7 @@ final class TriggerRun {
   /** Handles an unexpected exception. The work is retried after a delay. */
   private void failed(String where, Throwable defect) {
     UnexpectedExceptions.check("trigger", defect);
-    LOG.error("Trigger {} failed {}", parts.trigger().name(), where, defect);
+    LOG.error("Trigger {} failed {}", new Shareable(parts.trigger().name()), where, defect);
     parts.tracker().failed("it failed " + where + ": " + defect);
     try {
       parts.lease().pause(parts.pace().longestRetry());

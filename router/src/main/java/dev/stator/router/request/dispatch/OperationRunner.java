@@ -133,7 +133,7 @@ public final class OperationRunner {
     }
     var principal = invocation.principal;
     if (entry != null && (principal != null || !authenticator.verifies())) {
-      describe(invocation.request, entry, invocation.call, reply);
+      describe(invocation.request, entry, principal, invocation.call, reply);
     }
     if (auditor != null && entry != null && principal != null) {
       var error = reply.error();
@@ -148,10 +148,11 @@ public final class OperationRunner {
   }
 
   private void describe(
-      ApiRequest request, Catalogue.Entry entry, @Nullable Call call, Reply reply) {
+      ApiRequest request, Catalogue.Entry entry, @Nullable Principal principal, @Nullable Call call, Reply reply) {
     var timeline = request.memory().timeline();
     String table = call == null ? "" : call.context().firstTableName();
-    reporter.describe(timeline, request.requestId(), entry.name(), table, reply.error());
+    timeline.setCaller(principal == null ? "" : principal.arn(), () -> request.origin().sourceIp());
+reporter.describe(timeline, request.requestId(), entry.name(), table, reply.error());
     if (reporter.isTracing()) {
       reporter.sample(timeline, request::header);
     }

@@ -1,5 +1,7 @@
 package dev.stator.router.request.http;
 
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -150,7 +152,8 @@ final class HttpRequest implements ApiRequest {
   }
 
   private InetAddress peer() {
-    return ((InetSocketAddress) request.remotePeer().address()).getAddress();
+    if (request.remotePeer().address() instanceof InetSocketAddress address) { return address.getAddress(); }
+throw new UncheckedIOException(new ClosedChannelException());
   }
 
   /** Returns the response's Access-Control-Allow-Origin, or null if it has none. */

@@ -121,7 +121,8 @@ public final class Pipeline {
   @SuppressWarnings("unchecked") // Each case produces the result type that its plan declares.
   public <R> R execute(Plan<R> plan, RequestContext request) {
     var deniedParts = authorizer.authorize(plan, request.access());
-    var requestFaults = request.faults();
+    nameIndex(plan, request);
+var requestFaults = request.faults();
     if (requestFaults != null) {
       requestFaults.begin(plan);
     }
@@ -215,7 +216,16 @@ public final class Pipeline {
     }
   }
 
-  private SearchPlan.Result search(SearchPlan plan, RequestContext request) {
+  private static void nameIndex(Plan<?> plan, RequestContext request) {
+var index = plan instanceof RangePlan range ? range.order().index() : null;
+if (index != null) {
+request.memory().timeline().setIndex(index.name());
+} else if (plan instanceof SearchPlan search) {
+request.memory().timeline().setIndex(search.index().name());
+}
+}
+
+private SearchPlan.Result search(SearchPlan plan, RequestContext request) {
     request.kind(RequestKind.READ);
     if (request.fault(plan) != null) { // Other faults of a search affect the whole request.
       request.markThrottleCounted();

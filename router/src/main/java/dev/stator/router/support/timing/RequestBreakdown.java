@@ -201,7 +201,7 @@ public final class RequestBreakdown {
         duration,
         router,
         operation(),
-        table(),
+        table(), timeline.index, timeline.caller, timeline.sourceIp(),
         timeline.error == null ? "" : timeline.error.wireName(),
         traceId,
         stageMicros(),

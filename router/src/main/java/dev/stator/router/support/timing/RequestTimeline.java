@@ -1,5 +1,8 @@
 package dev.stator.router.support.timing;
 
+import java.util.function.Supplier;
+import java.net.InetAddress;
+import java.io.UncheckedIOException;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.timing.Stage;
 import java.util.ArrayList;
@@ -49,6 +52,9 @@ public final class RequestTimeline {
   String requestId = "";
   String operation = "";
   String table = "";
+String index = "";
+String caller = "";
+private @Nullable Supplier<@Nullable InetAddress> source;
   @Nullable ErrorCode error;
   RequestTracer.@Nullable Trace trace;
 
@@ -79,7 +85,28 @@ public final class RequestTimeline {
     }
   }
 
-  /** Adds a call that has just returned or failed, given its last attempt. */
+  /** Names the index that the request reads. */
+public void setIndex(String name) { if (records) { index = name; } }
+
+/**
+ * Names the caller.
+ *
+ * @param address is called only for a slow request
+ */
+public void setCaller(String arn, Supplier<@Nullable InetAddress> address) {
+if (records) { caller = arn; source = address; }
+}
+
+String sourceIp() {
+try {
+var address = source == null ? null : source.get();
+return address == null ? "" : address.getHostAddress();
+} catch (UncheckedIOException connectionClosed) {
+return "";
+}
+}
+
+/** Adds a call that has just returned or failed, given its last attempt. */
   public void addCall(Attempt last) {
     if (!records) {
       return;
@@ -127,5 +154,6 @@ public final class RequestTimeline {
     if (reporter != null) {
       reporter.report(this, nowNanos);
     }
+source = null; // It refers to the request, which an idle connection must not retain.
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.storage.stream.feed;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -113,8 +114,8 @@ public final class FeedLimiter implements FeatureService {
       LOG.warn(
           "Partition {} has {} of unread changes, and its limit is {}. It stops recording for its slowest change feed consumer",
           partition.partitionId(),
-          Figures.size(backlog),
-          Figures.size(bytesMax));
+          new Shareable(Figures.size(backlog)),
+          new Shareable(Figures.size(bytesMax)));
     } else if (!replica.state().hasUnrecordedSkew()
         && !hasAbandonedConsumer(replica.state().reader().store(), idleBeforeMillis)) {
       return;

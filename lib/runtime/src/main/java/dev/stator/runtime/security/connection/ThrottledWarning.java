@@ -15,13 +15,17 @@ public final class ThrottledWarning {
     this.log = log;
   }
 
-  public synchronized void warn(String message) {
+  public void warn(String message) { warn("{}", message); }
+
+/** Keeps the template separate, so that a support bundle can show it. */
+public synchronized void warn(String template, Object... arguments) {
     long nowNanos = System.nanoTime();
     if (nowNanos - nextNanos < 0) {
       suppressed++;
       return;
     }
-    log.warn("{}{}", message, suppressed == 0 ? "" : " (" + suppressed + " more were not logged)");
+    log.warn(template, arguments);
+if (suppressed > 0) { log.warn("{} more warnings like the previous one were not logged", suppressed); }
     nextNanos = nowNanos + INTERVAL_NANOS;
     suppressed = 0;
   }

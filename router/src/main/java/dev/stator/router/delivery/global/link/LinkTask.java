@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.global.link;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.retry.Backoff;
@@ -68,7 +69,7 @@ final class LinkTask implements BackgroundLoop.Task {
       if (!loop.isClosed()) {
         UnexpectedExceptions.check("global-link", e);
         LOG.debug("Cannot {}", name, e);
-        warning.warn("Cannot " + name + ", retrying: " + e);
+        warning.warn("Cannot {}, retrying: {}", new Shareable(name), e.toString());
       }
     }
     return backoff.next();

@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.global.link.copy;
 
+import dev.stator.runtime.text.Shareable;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.global.ReplicatedChange;
 import dev.stator.model.global.link.Link;
@@ -116,7 +117,7 @@ public final class TableCopy implements AutoCloseable {
         if (!closed) {
           UnexpectedExceptions.check("global-copy", e);
           boolean expected = e instanceof IOException || e instanceof RequestException;
-          warning.warn("The copy of " + name + " is retrying: " + (expected ? e.getMessage() : e));
+          warning.warn("The copy of {} is retrying: {}", new Shareable(name), expected ? String.valueOf(e.getMessage()) : e.toString());
           Thread.sleep(backoff.nextWithJitter());
         }
       }
