@@ -4,6 +4,7 @@ import type { Query } from '../api/useQuery';
 
 /** The categories of events, with their labels. */
 export const CATEGORY_NAMES = {
+  HEALTH: 'Health',
   NODES: 'Nodes',
   CONTROL_PLANE: 'Control plane',
   PARTITIONS: 'Partitions',

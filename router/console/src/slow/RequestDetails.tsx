@@ -40,7 +40,7 @@ export function Outcome({ request: { error } }: { request: SlowRequest }): JSX.E
 
 /** Shows where the time of one request went. */
 export function RequestDetails({ request }: { request: SlowRequest }): JSX.Element {
-  const { table, traceId, calls, callCount, retryCount } = request;
+  const { table, index, caller, sourceIp, traceId, calls, callCount, retryCount } = request;
   const listed = calls.length < callCount ? ` ${calls.length} are listed.` : '';
   return (
     <>
@@ -51,6 +51,9 @@ export function RequestDetails({ request }: { request: SlowRequest }): JSX.Eleme
             ['Table', table ? <a href={tableHref(table, 'monitoring')}>{table}</a> : null],
             ['Outcome', <Outcome request={request} />],
             ['Router', <span class="mono">{request.router}</span>],
+            index !== '' && ['Index', index],
+            caller !== '' && ['Caller', caller],
+            sourceIp !== '' && ['Source IP', sourceIp],
             traceId !== '' && ['Trace ID', <span class="mono">{traceId}</span>],
           ]}
         />

@@ -15,6 +15,9 @@ export interface SlowRequest {
   router: string;
   operation: string;
   table: string;
+  index: string;
+  caller: string;
+  sourceIp: string;
   error: string;
   traceId: string;
   /** In the order of the stages. They add up to the duration. */

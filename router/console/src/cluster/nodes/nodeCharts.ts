@@ -1,11 +1,13 @@
 import type { ChartDefinition } from '../../history/ChartGrid';
 import type { TimeSeries } from '../../history/series';
-import { formatBytes, formatCompact, formatPercent } from '../../ui/format';
+import { formatBytes, formatCompact, formatMillis, formatPercent } from '../../ui/format';
 import type { NodeProcess } from '../types';
 
 type SeriesName =
   | 'cpu'
   | 'machineCpu'
+  | 'fsyncMillis'
+  | 'commitMillis'
   | 'heapBytes'
   | 'residentBytes'
   | 'diskUsedBytes'
@@ -47,6 +49,14 @@ export const NODE_CHARTS: readonly ChartDefinition<SeriesName>[] = [
     lines: [
       { name: 'readUnits', label: 'Read' },
       { name: 'writeUnits', label: 'Write' },
+    ],
+  },
+  {
+    title: 'Raft log latency',
+    format: formatMillis,
+    lines: [
+      { name: 'fsyncMillis', label: 'Fsync' },
+      { name: 'commitMillis', label: 'Commit, as leader' },
     ],
   },
   {

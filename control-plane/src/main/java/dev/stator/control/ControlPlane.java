@@ -199,8 +199,10 @@ public final class ControlPlane implements AutoCloseable {
     member.config().metrics().register(metrics);
     closing.add(() -> member.config().metrics().unregister(metrics));
     monitor.start();
-var surveys = new TimelineSurveys(member, leader.loadHistory(), monitor);
-closing.add(BackgroundLoop.virtual("timeline-surveys", surveys)).startAfter(TimelineSurveys.INTERVAL);
+    var surveys = new TimelineSurveys(member, leader.loadHistory(), monitor);
+    closing
+        .add(BackgroundLoop.virtual("timeline-surveys", surveys))
+        .startAfter(TimelineSurveys.INTERVAL);
     return monitor;
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.control;
 
-import dev.stator.control.placement.history.TimelineFile;
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.control.cluster.keys.KeyCoordinator;
 import dev.stator.control.cluster.membership.MemberChanges;
@@ -27,6 +26,7 @@ import dev.stator.control.placement.events.NodeHistoryRecorder;
 import dev.stator.control.placement.heat.HeatStore;
 import dev.stator.control.placement.history.HistoryUpdater;
 import dev.stator.control.placement.history.LoadHistory;
+import dev.stator.control.placement.history.TimelineFile;
 import dev.stator.control.placement.job.JobSubmitter;
 import dev.stator.control.routers.capacity.CapacityCoordinator;
 import dev.stator.control.routers.dax.DaxRouterRegistry;
@@ -51,6 +51,8 @@ import dev.stator.control.service.metadata.ControlPlaneEndpoint;
 import dev.stator.control.service.metadata.MetadataLimits;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.RestorePoint;
+import dev.stator.proto.node.LatencyReport;
+import dev.stator.proto.node.NodeReport;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.HistoryClient;
@@ -67,11 +69,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The reconcilers, coordinators and gRPC services that do their work while this member leads. */
 final class LeaderServices {
-private static final Duration TIMELINE_SAVE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration TIMELINE_SAVE_INTERVAL = Duration.ofSeconds(2);
 
   private final MemberContext member;
   private final ControlPlaneConfig config;
@@ -249,7 +252,9 @@ private static final Duration TIMELINE_SAVE_INTERVAL = Duration.ofSeconds(2);
 
   /** Every member keeps the load history: the leader records it, and the others copy it. */
   private void startHistory() {
-if (config.durable()) { startTimelineFile(); }
+    if (config.durable()) {
+      startTimelineFile();
+    }
     var client =
         new HistoryClient(
             new ControlPlaneClient(List.of(member.serviceAddress()), member.channels()::to));
@@ -270,20 +275,32 @@ if (config.durable()) { startTimelineFile(); }
   }
 
   /** The file has its own thread, so that a stalled disk does not stop the recording. */
-private void startTimelineFile() {
-var file = closing.add(new TimelineFile(member.folder().path(), history, member.folder()::clusterId));
-file.load();
-closing.add(logEvents::flush);
-BackgroundLoop.Task save = () -> { file.save(); return TIMELINE_SAVE_INTERVAL; };
-closing.add(new BackgroundLoop("timeline-file", save)).start();
-}
+  private void startTimelineFile() {
+    var file =
+        closing.add(new TimelineFile(member.folder().path(), history, member.folder()::clusterId));
+    file.load();
+    closing.add(logEvents::flush);
+    BackgroundLoop.Task save =
+        () -> {
+          file.save();
+          return TIMELINE_SAVE_INTERVAL;
+        };
+    closing.add(new BackgroundLoop("timeline-file", save)).start();
+  }
 
-private Duration updateHistory(HistoryUpdater updater, NodeHistoryRecorder nodes) {
+  private Duration updateHistory(HistoryUpdater updater, NodeHistoryRecorder nodes) {
     logEvents.flush();
     var status = leadership.status();
     if (status.serving()) {
       var image = member.image();
-      nodes.runRound(status.term(), image, heat.current(image));
+      var latencies =
+          reports.latest().stream()
+              .collect(Collectors.toMap(NodeReport::nodeId, NodeReport::latency));
+      nodes.runRound(
+          status.term(),
+          image,
+          heat.current(image),
+          nodeId -> latencies.getOrDefault(nodeId, LatencyReport.NONE));
     }
     return updater.runRound(role());
   }

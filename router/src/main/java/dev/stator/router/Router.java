@@ -203,7 +203,7 @@ public final class Router implements AutoCloseable {
                   config.memory().account(MemoryUse.REQUESTS),
                   registry));
       boundPort.set(http.port());
-http.reportTo(health);
+      http.reportTo(health);
       reporter.setRouter(Hosts.authority(config.host(), http.port()));
       var dax =
           parts.add(

@@ -115,11 +115,12 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
   @Override
   public void copyHistory(
       HistoryCursorMessage request, StreamObserver<HistoryPageMessage> observer) {
-if (request.getEventsOnly()) {
-observer.onNext(HistoryPageCodec.encode(history.eventsAfter(HistoryPageCodec.decode(request))));
-observer.onCompleted();
-return;
-}
+    if (request.getEventsOnly()) {
+      observer.onNext(
+          HistoryPageCodec.encode(history.eventsAfter(HistoryPageCodec.decode(request))));
+      observer.onCompleted();
+      return;
+    }
     responder.onLeader(
         observer,
         () -> HistoryPageCodec.encode(history.changesAfter(HistoryPageCodec.decode(request))));

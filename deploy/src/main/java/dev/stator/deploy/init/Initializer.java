@@ -1,6 +1,5 @@
 package dev.stator.deploy.init;
 
-import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +7,7 @@ import dev.stator.deploy.init.InitRecord.State;
 import dev.stator.deploy.init.definition.TableSpec;
 import dev.stator.deploy.init.document.InitException;
 import dev.stator.model.throughput.TableLimits;
+import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.runtime.retry.Poll;
 import dev.stator.runtime.text.Figures;
 import java.io.IOException;
@@ -74,18 +74,20 @@ public final class Initializer {
   }
 
   private static void awaitCurrentMap(String name, InitApi regional) throws InterruptedException {
-while (true) {
-try {
-regional.awaitCurrentMap(TableCalls.REPORT_INTERVAL);
-return;
-} catch (TimeoutException | ControlPlaneUnavailableException e) {
-if (Thread.interrupted()) { throw new InterruptedException(); }
-LOG.warn("Waiting to start: the control plane of {} has not sent the current map", name);
-}
-}
-}
+    while (true) {
+      try {
+        regional.awaitCurrentMap(TableCalls.REPORT_INTERVAL);
+        return;
+      } catch (TimeoutException | ControlPlaneUnavailableException e) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        LOG.warn("Waiting to start: the control plane of {} has not sent the current map", name);
+      }
+    }
+  }
 
-private void deleteUnfinished(String name, InitApi regional)
+  private void deleteUnfinished(String name, InitApi regional)
       throws IOException, InterruptedException {
     awaitCurrentMap(name, regional);
     var unfinished = record.unfinished(name);

@@ -1,7 +1,5 @@
 package dev.stator.deploy.init;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,15 +11,19 @@ import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The API calls for one table, with retries. They throw {@link InitException}. Thread-safe. */
 final class TableCalls {
-  /** Limits the retries of a request that fails. A table that is only slow to change has no limit. */
-static final Duration TIMEOUT = Duration.ofMinutes(2);
+  /**
+   * Limits the retries of a request that fails. A table that is only slow to change has no limit.
+   */
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
+  static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
-private static final Logger LOG = LoggerFactory.getLogger(TableCalls.class);
+  private static final Logger LOG = LoggerFactory.getLogger(TableCalls.class);
 
   private final InitApi api;
   private final String table;
@@ -70,7 +72,7 @@ private static final Logger LOG = LoggerFactory.getLogger(TableCalls.class);
   /** Waits for the table and its global indexes. */
   JsonNode awaitActive() throws InterruptedException {
     await("visible", TIMEOUT, found -> !found.isMissingNode());
-return await("active", Poll.NO_TIMEOUT, TableCalls::isActive);
+    return await("active", Poll.NO_TIMEOUT, TableCalls::isActive);
   }
 
   static boolean isActive(JsonNode description) {
@@ -86,7 +88,9 @@ return await("active", Poll.NO_TIMEOUT, TableCalls::isActive);
       if (reached.test(description)) {
         return description;
       }
-if (poll.isReportDue(REPORT_INTERVAL)) { LOG.warn("Waiting to start: the table {} is not {} yet", table, state); }
+      if (poll.isReportDue(REPORT_INTERVAL)) {
+        LOG.warn("Waiting to start: the table {} is not {} yet", table, state);
+      }
     } while (poll.pause());
     throw new InitException(
         "The table %s is not %s after %d s.".formatted(table, state, timeout.toSeconds()));
@@ -112,7 +116,8 @@ if (poll.isReportDue(REPORT_INTERVAL)) { LOG.warn("Waiting to start: the table {
 
   private JsonNode awaitActiveOrDeleted() throws InterruptedException {
     return await(
-        "active or deleted", Poll.NO_TIMEOUT,
+        "active or deleted",
+        Poll.NO_TIMEOUT,
         found -> found.isMissingNode() || found.path("TableStatus").asText().equals("ACTIVE"));
   }
 

@@ -1,7 +1,5 @@
 package dev.stator.deploy.local;
 
-import dev.stator.runtime.retry.Poll;
-import java.util.Optional;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.upgrade.Finalization;
 import dev.stator.control.ControlPlane;
@@ -17,6 +15,7 @@ import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.memory.MemoryMetrics;
 import dev.stator.runtime.observe.Health;
 import dev.stator.runtime.pki.SecuredData;
+import dev.stator.runtime.retry.Poll;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.storage.node.StorageNode;
 import dev.stator.storage.node.StorageNodeConfig;
@@ -30,13 +29,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -48,11 +46,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalCluster implements AutoCloseable {
   /** A start fails if a part stays stopped for this long. A part that is only slow has no limit. */
-private static final Duration STOPPED_MAX = Duration.ofSeconds(60);
+  private static final Duration STOPPED_MAX = Duration.ofSeconds(60);
 
   private final Closing parts = new Closing();
   private final LocalConfig config;
-private final StartupWait startup = new StartupWait();
+  private final StartupWait startup = new StartupWait();
   private final MemberSupervisor controlPlane;
   private final String controlPlaneAddress;
   private final Router router;
@@ -187,56 +185,79 @@ private final StartupWait startup = new StartupWait();
   public void awaitReady(Path data) throws IOException {
     // A secure router needs the newest version, so it cannot be ready before the upgrade.
     boolean secure = config.securityDirectory() != null;
-await(data, secure ? this::startingNode : this::startingPart);
-await(data, () -> {
-if (needsUpgrade()) { finalizeUpgrade(); }
-return secure && needsUpgrade() && !ready() ? "the upgrade is not finalized yet" : null;
-});
-// The saved map has the previous start's --lab until the control plane publishes this one's.
-boolean lab = config.control().settings().containsKey(LabMode.NAME);
-await(data, () -> router.allowsFaults() == lab ? startingPart() : "the control plane has not published its settings yet");
-}
+    await(data, secure ? this::startingNode : this::startingPart);
+    await(
+        data,
+        () -> {
+          if (needsUpgrade()) {
+            finalizeUpgrade();
+          }
+          return secure && needsUpgrade() && !ready() ? "the upgrade is not finalized yet" : null;
+        });
+    // The saved map has the previous start's --lab until the control plane publishes this one's.
+    boolean lab = config.control().settings().containsKey(LabMode.NAME);
+    await(
+        data,
+        () ->
+            router.allowsFaults() == lab
+                ? startingPart()
+                : "the control plane has not published its settings yet");
+  }
 
-/** Waits until a step of the start has no problem. */
-void await(Path data, StartupWait.Problem problem) throws IOException {
-startup.until(unlessFailed(data, problem));
-}
+  /** Waits until a step of the start has no problem. */
+  void await(Path data, StartupWait.Problem problem) throws IOException {
+    startup.until(unlessFailed(data, problem));
+  }
 
-/** Repeats an idempotent step of the start until the control plane has answered it. */
-void untilAnswered(Path data, String purpose, Runnable step) throws IOException {
-startup.untilAnswered(purpose, step, unlessFailed(data, () -> controlPlane.member().leads() ? null : "the control plane has no leader yet"));
-}
+  /** Repeats an idempotent step of the start until the control plane has answered it. */
+  void untilAnswered(Path data, String purpose, Runnable step) throws IOException {
+    startup.untilAnswered(
+        purpose,
+        step,
+        unlessFailed(
+            data,
+            () -> controlPlane.member().leads() ? null : "the control plane has no leader yet"));
+  }
 
-private boolean needsUpgrade() {
-return controlPlane.member().clusterVersion() < ClusterVersion.supported().newest();
-}
+  private boolean needsUpgrade() {
+    return controlPlane.member().clusterVersion() < ClusterVersion.supported().newest();
+  }
 
-/** Adds the region to a problem, and ends the wait if waiting cannot solve it. */
-private StartupWait.Problem unlessFailed(Path data, StartupWait.Problem problem) {
-var stoppedLimit = Poll.of(STOPPED_MAX, Duration.ZERO);
-return () -> {
-String pending = problem.get();
-if (pending == null) { return null; }
-var refused = refusal.get();
-if (refused != null) { throw new IOException(refused.getMessage(), refused); }
-String stopped = Optional.ofNullable(stoppedPart()).orElseGet(this::notAliveBecause);
-if (stopped == null) {
-stoppedLimit.restart();
-} else if (stoppedLimit.expired()) {
-throw new IOException("the cluster in " + data + " cannot start: " + stopped);
-}
-return "in " + config.region() + ", " + pending;
-};
-}
+  /** Adds the region to a problem, and ends the wait if waiting cannot solve it. */
+  private StartupWait.Problem unlessFailed(Path data, StartupWait.Problem problem) {
+    var stoppedLimit = Poll.of(STOPPED_MAX, Duration.ZERO);
+    return () -> {
+      String pending = problem.get();
+      if (pending == null) {
+        return null;
+      }
+      var refused = refusal.get();
+      if (refused != null) {
+        throw new IOException(refused.getMessage(), refused);
+      }
+      String stopped = Optional.ofNullable(stoppedPart()).orElseGet(this::notAliveBecause);
+      if (stopped == null) {
+        stoppedLimit.restart();
+      } else if (stoppedLimit.expired()) {
+        throw new IOException("the cluster in " + data + " cannot start: " + stopped);
+      }
+      return "in " + config.region() + ", " + pending;
+    };
+  }
 
-private @Nullable String startingPart() {
-String node = startingNode();
-return node == null ? router.notReadyBecause() : node;
-}
+  private @Nullable String startingPart() {
+    String node = startingNode();
+    return node == null ? router.notReadyBecause() : node;
+  }
 
-private @Nullable String startingNode() {
-return nodes.stream().filter(node -> !node.ready()).findFirst().map(node -> "a storage node is not ready: " + Objects.toString(node.notReadyBecause(), "starting")).orElse(null);
-}
+  private @Nullable String startingNode() {
+    return nodes.stream()
+        .filter(node -> !node.ready())
+        .findFirst()
+        .map(node ->
+            "a storage node is not ready: " + Objects.toString(node.notReadyBecause(), "starting"))
+        .orElse(null);
+  }
 
   private void finalizeUpgrade() throws IOException {
     try (var admin =
@@ -273,13 +294,15 @@ return nodes.stream().filter(node -> !node.ready()).findFirst().map(node -> "a s
 
   /** Returns the reason for the readiness check, or null. */
   public @Nullable String notReadyBecause() {
-String stopped = stoppedPart();
-if (stopped != null) { return stopped; }
-String waiting = startup.reason();
-return waiting != null || ready() ? waiting : "starting";
-}
+    String stopped = stoppedPart();
+    if (stopped != null) {
+      return stopped;
+    }
+    String waiting = startup.reason();
+    return waiting != null || ready() ? waiting : "starting";
+  }
 
-private @Nullable String stoppedPart() {
+  private @Nullable String stoppedPart() {
     if (controlPlane.stoppedBecause() != null) {
       return "the control plane has stopped; see the log";
     }

@@ -16,11 +16,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.concurrent.locks.LockSupport;
 
 /** Several {@link LocalCluster}s in one process, each paired with all the others. */
 public final class LocalRegions implements AutoCloseable {
-  
 
   private final Closing parts = new Closing();
   private final SequencedMap<String, LocalCluster> clusters = new LinkedHashMap<>();
@@ -78,17 +76,24 @@ public final class LocalRegions implements AutoCloseable {
         address = link.address();
       }
       var addresses = List.of(address);
-entry.getValue().untilAnswered(data, "create the key of " + entry.getKey(), () -> records.add(regions.pairing().createKey(false).withAddresses(addresses)));
-}
-for (var entry : clusters.entrySet()) {
-var cluster = entry.getValue();
-var peers = records.stream().filter(peer -> !peer.name().equals(entry.getKey())).toList();
-cluster.untilAnswered(data, "pair " + entry.getKey(), () -> peers.forEach(cluster.regions().pairing()::add));
-}
-for (var cluster : clusters.values()) {
-cluster.await(data, () -> reachesOthers(cluster) ? null : "the other regions are not reachable yet");
-}
-}
+      entry
+          .getValue()
+          .untilAnswered(
+              data,
+              "create the key of " + entry.getKey(),
+              () -> records.add(regions.pairing().createKey(false).withAddresses(addresses)));
+    }
+    for (var entry : clusters.entrySet()) {
+      var cluster = entry.getValue();
+      var peers = records.stream().filter(peer -> !peer.name().equals(entry.getKey())).toList();
+      cluster.untilAnswered(
+          data, "pair " + entry.getKey(), () -> peers.forEach(cluster.regions().pairing()::add));
+    }
+    for (var cluster : clusters.values()) {
+      cluster.await(
+          data, () -> reachesOthers(cluster) ? null : "the other regions are not reachable yet");
+    }
+  }
 
   private boolean reachesOthers(LocalCluster cluster) {
     var regions = cluster.regions().regions();

@@ -1,20 +1,15 @@
 package dev.stator.deploy.role;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.time.Duration;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks whether names resolve and addresses can be bound. */
 final class AddressChecks {
-private AddressChecks() {}
+  private AddressChecks() {}
 
   /** Returns null if the name does not resolve now. */
   static @Nullable InetAddress resolve(String host) {

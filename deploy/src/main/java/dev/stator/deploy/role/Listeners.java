@@ -1,6 +1,5 @@
 package dev.stator.deploy.role;
 
-import java.time.Duration;
 import dev.stator.deploy.local.StartupWait;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Setting;
@@ -12,6 +11,7 @@ import dev.stator.runtime.security.Security;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.Consumer;

@@ -40,6 +40,9 @@ final class NewNodeAddress {
   }
 
   private static Stream<InetAddress> resolve(List<String> addresses) {
-    return addresses.stream().map(Hosts::hostOf).map(AddressChecks::resolve).filter(Objects::nonNull);
+    return addresses.stream()
+        .map(Hosts::hostOf)
+        .map(AddressChecks::resolve)
+        .filter(Objects::nonNull);
   }
 }

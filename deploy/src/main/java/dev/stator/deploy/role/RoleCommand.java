@@ -1,7 +1,5 @@
 package dev.stator.deploy.role;
 
-import java.util.function.Consumer;
-import dev.stator.runtime.text.Shareable;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
@@ -13,6 +11,7 @@ import dev.stator.deploy.sizing.ProcessSizing;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.runtime.cpu.CpuShare;
 import dev.stator.runtime.log.LogSetup;
+import dev.stator.runtime.text.Shareable;
 import dev.stator.runtime.version.BuildInfo;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +82,7 @@ public final class RoleCommand {
 
   private void validateAndRun(List<String> arguments, PrintWriter out, PrintWriter err) {
     var warnings = new ArrayList<Object>();
-Consumer<String> shareable = warning -> warnings.add(new Shareable(warning));
+    Consumer<String> shareable = warning -> warnings.add(new Shareable(warning));
     environment
         .unknownVariables(settingsOfAllRoles)
         .forEach(name -> warnings.add(name + " is ignored because no setting has that name."));

@@ -1,7 +1,5 @@
 package dev.stator.deploy.role;
 
-import java.time.Duration;
-import dev.stator.deploy.local.StartupWait;
 import static dev.stator.deploy.role.SharedSettings.CONTROL_PLANE;
 import static dev.stator.deploy.role.SharedSettings.ELECTION_TIMEOUT;
 import static dev.stator.deploy.role.SharedSettings.EXPIRY_INTERVAL;
@@ -10,6 +8,7 @@ import static dev.stator.deploy.role.SharedSettings.REGION;
 import static dev.stator.deploy.role.SharedSettings.SERVICE_PORT;
 import static dev.stator.deploy.role.options.AddressSettings.HOST;
 
+import dev.stator.deploy.local.StartupWait;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ObjectStoreSettings;
 import dev.stator.deploy.settings.Environment;
@@ -25,6 +24,7 @@ import dev.stator.storage.node.StorageNode;
 import dev.stator.storage.node.StorageNodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -1,31 +1,50 @@
 package dev.stator.deploy.local;
 
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.List;
-import dev.stator.rpc.control.ControlPlaneUnavailableException;
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import dev.stator.model.error.RequestException;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
+import dev.stator.rpc.control.ControlPlaneUnavailableException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class StartupWaitTest {
-private final StartupWait startup = new StartupWait();
+  private final StartupWait startup = new StartupWait();
 
-@Test void aStepIsRepeatedUntilTheControlPlaneAnswers() throws IOException {
-var reasons = new ArrayList<String>();
-startup.untilAnswered("pair", () -> {
-reasons.add(String.valueOf(startup.reason()));
-if (reasons.size() == 1) { throw new ControlPlaneUnavailableException("late", new IOException()); }
-if (reasons.size() == 2) { throw new RequestException(ErrorCode.CONCURRENT_UPDATE, "old map"); }
-}, () -> null);
-assertEquals(List.of("null", "the control plane has not answered yet, and is needed to pair", "the router needs the current cluster map to pair"), reasons);
-assertNull(startup.reason());
-}
+  @Test
+  void aStepIsRepeatedUntilTheControlPlaneAnswers() throws IOException {
+    var reasons = new ArrayList<String>();
+    startup.untilAnswered(
+        "pair",
+        () -> {
+          reasons.add(String.valueOf(startup.reason()));
+          if (reasons.size() == 1) {
+            throw new ControlPlaneUnavailableException("late", new IOException());
+          }
+          if (reasons.size() == 2) {
+            throw new RequestException(ErrorCode.CONCURRENT_UPDATE, "old map");
+          }
+        },
+        () -> null);
+    assertEquals(
+        List.of(
+            "null",
+            "the control plane has not answered yet, and is needed to pair",
+            "the router needs the current cluster map to pair"),
+        reasons);
+    assertNull(startup.reason());
+  }
 
-@Test void aRefusalEndsTheWait() {
-Runnable refused = () -> { throw RequestException.validation("wrong region"); };
-assertThrows(RequestException.class, () -> startup.untilAnswered("pair", refused, () -> null));
-}
+  @Test
+  void aRefusalEndsTheWait() {
+    Runnable refused =
+        () -> {
+          throw RequestException.validation("wrong region");
+        };
+    assertThrows(RequestException.class, () -> startup.untilAnswered("pair", refused, () -> null));
+  }
 }

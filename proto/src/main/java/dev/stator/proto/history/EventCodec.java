@@ -25,7 +25,8 @@ public final class EventCodec {
             .setLogIndex(event.logIndex())
             .setCategory(event.category().name())
             .setLevel(event.level().name())
-            .setText(event.text()).setFindingId(event.findingId())
+            .setText(event.text())
+            .setFindingId(event.findingId())
             .addAllNodes(event.nodes())
             .setPartitionId(event.partitionId());
     var table = event.table();
@@ -63,7 +64,8 @@ public final class EventCodec {
         message.hasTable()
             ? new ClusterEvent.Table(
                 table.getId(), table.getAccount(), table.getRegion(), table.getName())
-            : null, message.getFindingId());
+            : null,
+        message.getFindingId());
   }
 
   private static <E extends Enum<E>> @Nullable E named(E[] constants, String name) {

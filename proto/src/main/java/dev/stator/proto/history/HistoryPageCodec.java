@@ -1,9 +1,5 @@
 package dev.stator.proto.history;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import dev.stator.proto.wire.TimelineFileMessage;
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.history.HistoryPage;
 import dev.stator.model.history.HistoryRecord;
@@ -22,7 +18,11 @@ import dev.stator.proto.heat.HeatCodec;
 import dev.stator.proto.wire.HistoryCursorMessage;
 import dev.stator.proto.wire.HistoryPageMessage;
 import dev.stator.proto.wire.HistoryRecordMessage;
+import dev.stator.proto.wire.TimelineFileMessage;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,17 +41,27 @@ public final class HistoryPageCodec {
   }
 
   /** Returns the content of a member's file {@code events}. */
-public static byte[] encodeFile(String clusterId, List<HistoryRecord> records) {
-return TimelineFileMessage.newBuilder().setClusterId(clusterId).addAllRecords(records.stream().map(HistoryPageCodec::encode).toList()).build().toByteArray();
-}
+  public static byte[] encodeFile(String clusterId, List<HistoryRecord> records) {
+    return TimelineFileMessage.newBuilder()
+        .setClusterId(clusterId)
+        .addAllRecords(records.stream().map(HistoryPageCodec::encode).toList())
+        .build()
+        .toByteArray();
+  }
 
-/** Returns no records if the file belongs to another cluster. */
-public static List<HistoryRecord> decodeFile(String clusterId, InputStream content) throws IOException {
-var file = TimelineFileMessage.parseFrom(content);
-return file.getClusterId().equals(clusterId) ? file.getRecordsList().stream().map(HistoryPageCodec::decode).filter(Objects::nonNull).toList() : List.of();
-}
+  /** Returns no records if the file belongs to another cluster. */
+  public static List<HistoryRecord> decodeFile(String clusterId, InputStream content)
+      throws IOException {
+    var file = TimelineFileMessage.parseFrom(content);
+    return file.getClusterId().equals(clusterId)
+        ? file.getRecordsList().stream()
+            .map(HistoryPageCodec::decode)
+            .filter(Objects::nonNull)
+            .toList()
+        : List.of();
+  }
 
-public static HistoryCursorMessage encode(HistoryPage.Cursor cursor) {
+  public static HistoryCursorMessage encode(HistoryPage.Cursor cursor) {
     return HistoryCursorMessage.newBuilder()
         .setSource(cursor.source())
         .setRevision(cursor.revision())

@@ -174,7 +174,7 @@ public final class CallRunner {
       services.pipeline().finish(method.operation(), context, error, nanos);
       var timeline = context.memory().timeline();
       timeline.setCaller(context.principal().arn(), context.principal().origin()::sourceIp);
-reporter.describe(timeline, requestId, method.operation(), context.firstTableName(), error);
+      reporter.describe(timeline, requestId, method.operation(), context.firstTableName(), error);
       reporter.sample(timeline, _ -> null);
     }
     if (auditor != null) {

@@ -1,11 +1,11 @@
 package dev.stator.router.dax;
 
-import dev.stator.runtime.net.Acceptor;
 import dev.stator.router.dax.discovery.DaxNode;
 import dev.stator.router.request.http.ClientConnection;
 import dev.stator.router.request.http.ClientConnections;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
+import dev.stator.runtime.net.Acceptor;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.tls.ProcessTls;
 import java.io.Closeable;
@@ -34,8 +34,6 @@ public final class DaxServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DaxServer.class);
   private static final int BACKLOG = 4096;
 
-
-  
   private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(10);
 
   /** A client that used its connection more recently may be sending the next call. */
@@ -89,16 +87,18 @@ public final class DaxServer implements AutoCloseable {
   }
 
   private void accept(CallRunner runner, Function<InetSocketAddress, List<DaxNode>> discovery) {
-    Acceptor.acceptAll(listener, socket -> {
-        var client = connections.opened(() -> closeQuietly(socket));
-        clients.add(client);
-        if ((client.isExcess() && excessClients.incrementAndGet() > connections.excessMax())
-            || listener.isClosed()) {
-          closed(client);
-        } else {
-          Thread.ofVirtual().name("dax").start(() -> serve(socket, client, runner, discovery));
-        }
-      });
+    Acceptor.acceptAll(
+        listener,
+        socket -> {
+          var client = connections.opened(() -> closeQuietly(socket));
+          clients.add(client);
+          if ((client.isExcess() && excessClients.incrementAndGet() > connections.excessMax())
+              || listener.isClosed()) {
+            closed(client);
+          } else {
+            Thread.ofVirtual().name("dax").start(() -> serve(socket, client, runner, discovery));
+          }
+        });
   }
 
   private void serve(

@@ -61,7 +61,11 @@ class SupportBundleTest {
         assertEquals(Set.of("members/c1/", "nodes/n1/"), bundle.paths("sameProcess"));
         String router = "routers/127.0.0.1_" + local.endpoint().getPort() + "/";
         bundle.assertHas(
-            router + "log.txt", "node n1 of cluster", "Starting trigger", "of table Orders", "jvm: JDK");
+            router + "log.txt",
+            "node n1 of cluster",
+            "Starting trigger",
+            "of table Orders",
+            "jvm: JDK");
         bundle.assertHas(router + "metrics.txt", "stator_build_info");
         bundle.assertHas(router + "threads.txt", "\" virtual ");
         bundle.assertHas(router + "settings.txt", "single-node = true  # flag");
@@ -187,7 +191,7 @@ class SupportBundleTest {
     partial.assertMissing("members/c2/", "Connection refused");
     partial.assertMissing("routers/", "No router");
     partial.assertMissing("cluster/jobs.json", "no leader");
-partial.assertMissing("cluster/slow-requests.json", "does not respond");
+    partial.assertMissing("cluster/slow-requests.json", "does not respond");
     partial.assertHasServer(directories.get(2));
     partial.assertHasServer("members/c3/");
     partial.assertHas("cluster/status.json", "The control plane has no leader.");

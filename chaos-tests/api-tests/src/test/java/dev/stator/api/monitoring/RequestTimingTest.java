@@ -137,6 +137,8 @@ class RequestTimingTest {
     stator.process().awaitOutput("Slow request " + id + " operation=SearchVectors");
     var entry = list("{\"requestId\":\"" + id + "\"}").objects("requests").getFirst();
     assertEquals("Vectors", entry.text("table"));
+    assertEquals("COSINE", entry.text("index"));
+    assertEquals("127.0.0.1", entry.text("sourceIp"));
     assertEquals("answered", entry.objects("calls").getLast().text("outcome"));
     receiver.awaitRequest(id);
     assertFalse((stator.process().output() + receiver.spans).contains(ELEMENT));

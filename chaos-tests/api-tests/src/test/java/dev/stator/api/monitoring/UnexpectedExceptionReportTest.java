@@ -15,6 +15,7 @@ import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +52,8 @@ class UnexpectedExceptionReportTest {
     var signal = directory.resolve("fail");
     var environment = FailingThread.environment(signal);
     try (var cluster =
-        ThrowawayCluster.start(new ClusterSpec(1, 3, 1, null), 3, _ -> environment, _ -> {})) {
+        ThrowawayCluster.start(
+            new ClusterSpec(1, 3, 1, null), 3, _ -> environment, Duration.ofMinutes(2), _ -> {})) {
       var router = cluster.process("r1");
       Files.createFile(signal);
       Await.until("the router logs it", () -> router.logTail(100).contains(LOGGED));

@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.application;
 
-import dev.stator.runtime.net.Acceptor;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
+import dev.stator.runtime.net.Acceptor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,15 +54,17 @@ final class MeasuringProxy implements AutoCloseable {
   }
 
   private void acceptAll() {
-    Acceptor.acceptAll(listener, socket -> {
-var connection = new Connection(socket);
-        if (connections.size() < CONNECTIONS_MAX) {
-          connections.add(connection);
-          Thread.startVirtualThread(connection::forwardRequests);
-        } else {
-          connection.close("");
-        }
-      });
+    Acceptor.acceptAll(
+        listener,
+        socket -> {
+          var connection = new Connection(socket);
+          if (connections.size() < CONNECTIONS_MAX) {
+            connections.add(connection);
+            Thread.startVirtualThread(connection::forwardRequests);
+          } else {
+            connection.close("");
+          }
+        });
   }
 
   private Socket connect() throws IOException {

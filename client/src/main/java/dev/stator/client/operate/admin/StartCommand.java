@@ -1,6 +1,5 @@
 package dev.stator.client.operate.admin;
 
-import dev.stator.runtime.retry.Poll;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.lab.Lab;
@@ -17,6 +16,7 @@ import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.client.support.sizing.MemorySetting;
 import dev.stator.model.settings.Quantity;
 import dev.stator.runtime.pki.SecurityChoice;
+import dev.stator.runtime.retry.Poll;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -169,7 +169,8 @@ final class StartCommand implements Callable<Integer> {
             ThrowawayCluster.start(
                 lab ? spec.withLab() : spec,
                 nodes,
-                router -> labServer == null ? Map.of() : labServer.authorize(router).variables(), Poll.NO_TIMEOUT,
+                router -> labServer == null ? Map.of() : labServer.authorize(router).variables(),
+                Poll.NO_TIMEOUT,
                 StartCommand::say)) {
       cluster.finalizeUpgrade(StartCommand::say);
       var limits = new PartitionLimitOverride(cluster.admin(), cluster.folder());

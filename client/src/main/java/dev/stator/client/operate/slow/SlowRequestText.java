@@ -57,7 +57,10 @@ final class SlowRequestText {
         List.of(
             List.of("Request", request.requestId()),
             List.of("Operation", request.operation()),
-            List.of("Table", request.table()), List.of("Index", request.index()), List.of("Caller", request.caller()), List.of("Source IP", request.sourceIp()),
+            List.of("Table", request.table()),
+            List.of("Index", request.index()),
+            List.of("Caller", request.caller()),
+            List.of("Source IP", request.sourceIp()),
             List.of("Error", request.error()),
             List.of("Started", Instant.ofEpochMilli(request.startMillis()).toString()),
             List.of("Total", Figures.latency(request.durationMicros())),

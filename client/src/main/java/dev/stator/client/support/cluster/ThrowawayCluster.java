@@ -39,7 +39,7 @@ public final class ThrowawayCluster implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
-private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterFolder folder;
   private final Closing renewals = new Closing();
@@ -98,7 +98,9 @@ private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
   public static ThrowawayCluster start(
       ClusterSpec spec,
       int initialNodes,
-      Function<String, Map<String, String>> routerVariables, Duration timeout, Consumer<String> progress) {
+      Function<String, Map<String, String>> routerVariables,
+      Duration timeout,
+      Consumer<String> progress) {
     var memory = spec.divideMemory();
     var cluster =
         new ThrowawayCluster(
@@ -118,12 +120,14 @@ private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
         cluster.await(
             poll,
             "the control plane has no leader",
-            () -> !cluster.admin.image().clusterId().isEmpty(), progress);
-cluster.finalizeUpgrade(progress);
+            () -> !cluster.admin.image().clusterId().isEmpty(),
+            progress);
+        cluster.finalizeUpgrade(progress);
       }
       cluster.awaitPartitions(Layout.INITIAL_PARTITIONS, poll, progress);
       cluster.awaitRouters(poll, progress);
-      cluster.await(poll, "a control plane member has no leader", cluster::everyMemberIsInTouch, progress);
+      cluster.await(
+          poll, "a control plane member has no leader", cluster::everyMemberIsInTouch, progress);
       cluster.failIfAnyExited();
       return cluster;
     } catch (RuntimeException e) {
@@ -155,7 +159,8 @@ cluster.finalizeUpgrade(progress);
     await(
         Poll.of(START_TIMEOUT, POLL_INTERVAL),
         "the storage node in " + node.dataFolder() + " has not registered",
-        () -> node.nodeId().isPresent());
+        () -> node.nodeId().isPresent(),
+        _ -> {});
   }
 
   /**
@@ -301,7 +306,8 @@ cluster.finalizeUpgrade(progress);
         await(
             poll,
             "router " + router.name() + " does not answer",
-            () -> !router.isAlive() || probe.isHealthy(router), progress);
+            () -> !router.isAlive() || probe.isHealthy(router),
+            progress);
       }
     }
   }
@@ -314,10 +320,14 @@ cluster.finalizeUpgrade(progress);
             .allMatch(each -> each.active() && snapshot.servingLeader(each.partitionId()) != null);
   }
 
-  private void await(Poll poll, String otherwise, BooleanSupplier condition, Consumer<String> progress) {
-while (!satisfied(condition)) {
-failIfAnyExited();
-if (poll.isReportDue(REPORT_INTERVAL)) { progress.accept("still waiting, because " + otherwise + "; see " + folder().resolve("logs")); }
+  private void await(
+      Poll poll, String otherwise, BooleanSupplier condition, Consumer<String> progress) {
+    while (!satisfied(condition)) {
+      failIfAnyExited();
+      if (poll.isReportDue(REPORT_INTERVAL)) {
+        progress.accept(
+            "still waiting, because " + otherwise + "; see " + folder().resolve("logs"));
+      }
       if (!pause(poll)) {
         keepFolder = true;
         throw new CommandFailure(

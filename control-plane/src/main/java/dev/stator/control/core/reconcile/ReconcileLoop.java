@@ -1,9 +1,9 @@
 package dev.stator.control.core.reconcile;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
+import dev.stator.runtime.text.Shareable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

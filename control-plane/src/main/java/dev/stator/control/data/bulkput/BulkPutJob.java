@@ -1,6 +1,5 @@
 package dev.stator.control.data.bulkput;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.bulkput.BulkPutManifest;
 import dev.stator.archive.bulkput.BulkPutPlan;
 import dev.stator.archive.bulkput.ReportWriter;
@@ -13,6 +12,7 @@ import dev.stator.model.bulkput.BulkPutSpec;
 import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +97,10 @@ public final class BulkPutJob implements DataJobHandler {
         ReportWriter.deleteAbandoned(stores, BulkPutSpec.of(job), job.id(), progress.attempts());
       }
     } catch (ObjectStoreException e) {
-      LOG.warn("The reports of bulk put {} may list records twice: {}", new Shareable(job.id()), e.getMessage());
+      LOG.warn(
+          "The reports of bulk put {} may list records twice: {}",
+          new Shareable(job.id()),
+          e.getMessage());
     }
     BulkPutManifest.write(stores, job, plan, progress.checkpoints());
   }

@@ -1,9 +1,9 @@
 package dev.stator.control.data.datajob;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.runtime.text.Shareable;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +34,19 @@ public final class JobFailureLog {
     String subject = JobExecution.subject(job);
     if (isCausedByCaller(job.kind(), failure.code())
         && !store.isArchiveNamedIn(failure.message())) {
-      LOG.info("{} job {} of {} failed: {}", job.kind(), new Shareable(job.id()), subject, failure.message());
+      LOG.info(
+          "{} job {} of {} failed: {}",
+          job.kind(),
+          new Shareable(job.id()),
+          subject,
+          failure.message());
     } else {
-      LOG.error("{} job {} of {} failed: {}", job.kind(), new Shareable(job.id()), subject, failure.message());
+      LOG.error(
+          "{} job {} of {} failed: {}",
+          job.kind(),
+          new Shareable(job.id()),
+          subject,
+          failure.message());
     }
   }
 

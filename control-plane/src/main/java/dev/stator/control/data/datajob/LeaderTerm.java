@@ -1,6 +1,5 @@
 package dev.stator.control.data.datajob;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
@@ -9,6 +8,7 @@ import dev.stator.model.datajob.ObjectStoreProperty;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +94,9 @@ final class LeaderTerm implements AutoCloseable {
           }
           UnexpectedExceptions.check(loop.getClass().getSimpleName(), e);
           LOG.warn(
-              "{} will be retried: {}", new Shareable(loop.getClass().getSimpleName()), TaskFailures.describe(e));
+              "{} will be retried: {}",
+              new Shareable(loop.getClass().getSimpleName()),
+              TaskFailures.describe(e));
           LOG.debug("Cause", e);
         }
         Thread.sleep(backoff.nextWithJitter());

@@ -1,6 +1,5 @@
 package dev.stator.control.data.export;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.cut.SnapshotPart;
 import dev.stator.archive.export.ExportManifests;
 import dev.stator.archive.export.ExportTask;
@@ -18,6 +17,7 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.proto.export.StoredExportFilter;
 import dev.stator.proto.item.RangeCodec;
 import dev.stator.runtime.concurrent.Parallel;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -145,7 +145,10 @@ public final class ExportJob implements DataJobHandler {
           context.services().tasks().parallelism(),
           index -> bucket.delete(layout.dataFile(index)));
     } catch (ObjectStoreException e) {
-      LOG.warn("Cannot delete the objects of the failed export {}: {}", new Shareable(job.id()), e.getMessage());
+      LOG.warn(
+          "Cannot delete the objects of the failed export {}: {}",
+          new Shareable(job.id()),
+          e.getMessage());
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.stator.control.data.tablebackup;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.data.datajob.ControlService;
@@ -11,6 +10,7 @@ import dev.stator.model.datajob.DataJob;
 import dev.stator.model.settings.BackupSettings;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.tablebackup.BackupRecords;
+import dev.stator.runtime.text.Shareable;
 import io.prometheus.client.Collector;
 import java.io.IOException;
 import java.time.Duration;

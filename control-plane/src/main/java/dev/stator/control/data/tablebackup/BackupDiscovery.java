@@ -1,6 +1,5 @@
 package dev.stator.control.data.tablebackup;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.task.TaskFailures;
@@ -12,6 +11,7 @@ import dev.stator.model.settings.BackupSettings;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.tablebackup.BackupCodec;
 import dev.stator.proto.tablebackup.BackupRecords;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -113,7 +113,9 @@ final class BackupDiscovery {
       if (properties.change(
           List.of(BackupRecords.put(image, backup.damaged(problem, nowMillis.getAsLong()))))) {
         LOG.error(
-            "Backup {} is damaged, or another cluster is deleting it. {}", new Shareable(backup.arn()), problem);
+            "Backup {} is damaged, or another cluster is deleting it. {}",
+            new Shareable(backup.arn()),
+            problem);
       }
     }
   }

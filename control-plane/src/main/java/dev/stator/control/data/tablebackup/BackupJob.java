@@ -1,6 +1,5 @@
 package dev.stator.control.data.tablebackup;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.task.DataJobException;
@@ -17,6 +16,7 @@ import dev.stator.model.feed.FeedSubscription;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.recovery.CopyBack;
 import dev.stator.proto.tablebackup.BackupRecords;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;

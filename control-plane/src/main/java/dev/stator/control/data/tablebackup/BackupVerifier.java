@@ -1,6 +1,5 @@
 package dev.stator.control.data.tablebackup;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
@@ -14,6 +13,7 @@ import dev.stator.model.settings.BackupSettings;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupRecord.Status;
 import dev.stator.proto.tablebackup.BackupRecords;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;

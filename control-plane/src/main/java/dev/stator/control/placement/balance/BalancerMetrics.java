@@ -1,11 +1,11 @@
 package dev.stator.control.placement.balance;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.placement.balance.policy.model.Action;
 import dev.stator.control.placement.balance.policy.model.Finding;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.settings.BalancerState;
+import dev.stator.runtime.text.Shareable;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;

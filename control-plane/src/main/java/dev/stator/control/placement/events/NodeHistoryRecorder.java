@@ -10,10 +10,12 @@ import dev.stator.model.history.ClusterEvent;
 import dev.stator.model.history.ClusterEvent.Category;
 import dev.stator.model.history.ClusterEvent.Level;
 import dev.stator.model.history.HistoryRecord.NodeStatus;
+import dev.stator.proto.node.LatencyReport;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +50,8 @@ public final class NodeHistoryRecorder {
   }
 
   /** Call this about every two seconds while the member leads. */
-  public void runRound(long term, ClusterImage image, ClusterHeat heat) {
+  public void runRound(
+      long term, ClusterImage image, ClusterHeat heat, Function<String, LatencyReport> latencies) {
     long now = clock.millis();
     if (term != recordedTerm) {
       recordedTerm = term;
@@ -57,7 +60,7 @@ public final class NodeHistoryRecorder {
       history.recordEvents(List.of(ClusterEvent.info(Category.CONTROL_PLANE, text).at(now, 0)));
     }
     boolean listenedLongEnough = listening.observe(term).compareTo(NodeReports.SILENCE_MAX) >= 0;
-    history.recordNodeLoad(heat);
+    history.recordNodeLoad(heat, latencies);
     for (var node : image.nodes().values()) {
       String nodeId = node.nodeId();
       var known =

@@ -1,6 +1,5 @@
 package dev.stator.control.placement.history;
 
-import java.util.stream.Stream;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.ClusterHeat;
 import dev.stator.model.heat.HotKey;
@@ -28,13 +27,16 @@ import dev.stator.model.history.TimeSeries;
 import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.UsageKey;
 import dev.stator.model.table.IndexSchema;
+import dev.stator.proto.node.LatencyReport;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,24 +148,25 @@ public final class LoadHistory {
   }
 
   /** See {@link RecordLog#timelineChanges}. */
-synchronized long timelineChanges() {
-return log.timelineChanges();
-}
+  synchronized long timelineChanges() {
+    return log.timelineChanges();
+  }
 
-/** Returns the records that must survive a restart. */
-synchronized List<HistoryRecord> timelineRecords() {
-return Stream.<HistoryRecord>concat(log.all(Event.class), log.all(NodeStatus.class)).toList();
-}
+  /** Returns the records that must survive a restart. */
+  synchronized List<HistoryRecord> timelineRecords() {
+    return Stream.<HistoryRecord>concat(log.all(Event.class), log.all(NodeStatus.class)).toList();
+  }
 
-/** Adds records from this member's file, or another member's events. */
-synchronized void addTimelineRecords(List<HistoryRecord> records) {
-records.forEach(log::put);
-timeline.limit();
-}
+  /** Adds records from this member's file, or another member's events. */
+  synchronized void addTimelineRecords(List<HistoryRecord> records) {
+    records.forEach(log::put);
+    timeline.limit();
+  }
 
-/** Records one measurement of the nodes' load. */
-  public synchronized void recordNodeLoad(ClusterHeat heat) {
-    nodeSteps.add(heat, clock.millis());
+  /** Records one measurement of the nodes' load. */
+  public synchronized void recordNodeLoad(
+      ClusterHeat heat, Function<String, LatencyReport> latencies) {
+    nodeSteps.add(heat, latencies, clock.millis());
     nodeSteps.limit();
   }
 
@@ -218,24 +221,24 @@ timeline.limit();
   /** Returns the next records for a member that copies this history. */
   public synchronized HistoryPage changesAfter(HistoryPage.Cursor cursor) {
     usage.begin(clock.millis());
-return pageAfter(cursor, HistoryRecord.class);
-}
+    return pageAfter(cursor, HistoryRecord.class);
+  }
 
-/** Returns the next events for a leader that collects them. */
-public synchronized HistoryPage eventsAfter(HistoryPage.Cursor cursor) {
-return pageAfter(cursor, Event.class);
-}
+  /** Returns the next events for a leader that collects them. */
+  public synchronized HistoryPage eventsAfter(HistoryPage.Cursor cursor) {
+    return pageAfter(cursor, Event.class);
+  }
 
-private HistoryPage pageAfter(HistoryPage.Cursor cursor, Class<? extends HistoryRecord> type) {
+  private HistoryPage pageAfter(HistoryPage.Cursor cursor, Class<? extends HistoryRecord> type) {
     long revision = cursor.source() == source ? cursor.revision() : 0;
     var changed = log.after(revision).iterator();
     var records = new ArrayList<HistoryRecord>();
     for (long bytes = 0; bytes < PAGE_BYTES_MAX && changed.hasNext(); ) {
-var entry = changed.next();
-if (type.isInstance(entry.record())) {
-records.add(entry.record());
-bytes += entry.bytes();
-}
+      var entry = changed.next();
+      if (type.isInstance(entry.record())) {
+        records.add(entry.record());
+        bytes += entry.bytes();
+      }
       revision = entry.revision();
     }
     return new HistoryPage(

@@ -6,9 +6,11 @@ import dev.stator.model.heat.NodeHeat;
 import dev.stator.model.heat.PartitionHeat;
 import dev.stator.model.history.HistoryRecord.NodeStep;
 import dev.stator.model.history.TimeSeries;
+import dev.stator.proto.node.LatencyReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +22,8 @@ final class NodeSteps {
 
   private static final Map<String, ToDoubleFunction<NodeStep>> SERIES =
       Stream.of(
+              "fsyncMillis",
+              "commitMillis",
               "cpu",
               "machineCpu",
               "heapBytes",
@@ -32,6 +36,9 @@ final class NodeSteps {
               "writeUnits")
           .collect(Collectors.toUnmodifiableMap(name -> name, NodeSteps::mean));
 
+  /** The suffix of the count of samples, for a series that has no value while the node is idle. */
+  private static final String SAMPLES = "Samples";
+
   private final RecordLog log;
   private final long bytesMax;
 
@@ -41,11 +48,13 @@ final class NodeSteps {
   }
 
   private static ToDoubleFunction<NodeStep> mean(String name) {
-    return step -> step.sums().getOrDefault(name, Double.NaN) / step.samples();
+    return step ->
+        step.sums().getOrDefault(name, Double.NaN)
+            / step.sums().getOrDefault(name + SAMPLES, (double) step.samples());
   }
 
   /** Adds one measurement of each node that has reported. */
-  void add(ClusterHeat heat, long nowMillis) {
+  void add(ClusterHeat heat, Function<String, LatencyReport> latencies, long nowMillis) {
     var led =
         heat.partitions().values().stream().collect(Collectors.groupingBy(PartitionHeat::leader));
     long start = nowMillis / STEP_MILLIS * STEP_MILLIS;
@@ -55,7 +64,25 @@ final class NodeSteps {
                 sum(
                     log.nodeStep(nodeId, start),
                     new NodeStep(
-                        nodeId, start, 1, sample(node, led.getOrDefault(nodeId, List.of()))))));
+                        nodeId,
+                        start,
+                        1,
+                        withLatency(
+                            sample(node, led.getOrDefault(nodeId, List.of())),
+                            latencies.apply(nodeId))))));
+  }
+
+  private static Map<String, Double> withLatency(Map<String, Double> load, LatencyReport latency) {
+    var sample = new HashMap<>(load);
+    if (latency.fsyncMicros() > 0) {
+      sample.put("fsyncMillis", latency.fsyncMicros() / 1e3);
+      sample.put("fsyncMillis" + SAMPLES, 1.0);
+    }
+    if (latency.commitMicros() > 0) {
+      sample.put("commitMillis", latency.commitMicros() / 1e3);
+      sample.put("commitMillis" + SAMPLES, 1.0);
+    }
+    return sample;
   }
 
   /** A value that the node does not report is NaN. */

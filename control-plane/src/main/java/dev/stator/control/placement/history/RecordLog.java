@@ -39,7 +39,7 @@ final class RecordLog {
   private final LinkedHashMap<Id, Entry> entries = new LinkedHashMap<>();
   private final Map<Class<?>, Long> bytesByType = new HashMap<>();
   private long revision;
-private long timelineChanges;
+  private long timelineChanges;
 
   private static Id idOf(HistoryRecord record) {
     var type = record.getClass();
@@ -80,12 +80,12 @@ private long timelineChanges;
 
   /** Adds a record, or replaces the one about the same subject and time. */
   void put(HistoryRecord record) {
-if (record instanceof Event && entries.containsKey(idOf(record))) {
-return; // With a new revision, members would copy it from each other forever.
-}
-if (record instanceof Event || (record instanceof NodeStatus status && isNewProcess(status))) {
-timelineChanges++;
-}
+    if (record instanceof Event && entries.containsKey(idOf(record))) {
+      return; // With a new revision, members would copy it from each other forever.
+    }
+    if (record instanceof Event || (record instanceof NodeStatus status && isNewProcess(status))) {
+      timelineChanges++;
+    }
     var entry = new Entry(++revision, record, heapBytes(record));
     var replaced = entries.putLast(idOf(record), entry);
     bytesByType.merge(
@@ -93,18 +93,18 @@ timelineChanges++;
   }
 
   private boolean isNewProcess(NodeStatus status) {
-var known = nodeStatus(status.nodeId());
-var before = known == null ? null : known.process();
-var process = status.process();
-return process != null && (before == null || before.startedMillis() != process.startedMillis());
-}
+    var known = nodeStatus(status.nodeId());
+    var before = known == null ? null : known.process();
+    var process = status.process();
+    return process != null && (before == null || before.startedMillis() != process.startedMillis());
+  }
 
-/** Counts the new events and node processes. */
-long timelineChanges() {
-return timelineChanges;
-}
+  /** Counts the new events and node processes. */
+  long timelineChanges() {
+    return timelineChanges;
+  }
 
-@Nullable TrafficStep step(long startMillis) {
+  @Nullable TrafficStep step(long startMillis) {
     return get(TrafficStep.class, "", startMillis);
   }
 

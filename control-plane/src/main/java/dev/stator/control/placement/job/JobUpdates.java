@@ -1,11 +1,11 @@
 package dev.stator.control.placement.job;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.MetadataCommand.EndJob;
 import dev.stator.control.core.metadata.MetadataCommand.NoteProgress;
 import dev.stator.control.core.reconcile.PolledOperation;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.model.cluster.JobRecord;
+import dev.stator.runtime.text.Shareable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package dev.stator.control.placement.job;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.ReplaceVoter;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -15,6 +14,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.settings.BalancerSettings;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.ReplicaReport;
+import dev.stator.runtime.text.Shareable;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -362,7 +362,8 @@ final class MoveSteps {
 
   private boolean retryOrFail(ReconcileContext context, JobRecord job, String reason)
       throws InterruptedException {
-    LOG.info("Job {} ({}) is not done yet: {}", job.jobId(), new Shareable(job.spec().text()), reason);
+    LOG.info(
+        "Job {} ({}) is not done yet: {}", job.jobId(), new Shareable(job.spec().text()), reason);
     return stalls.stalledFor(job.jobId(), stallTimeout(job))
         && JobUpdates.failed(context, job, reason);
   }

@@ -12,6 +12,7 @@ import dev.stator.model.heat.NodeProcess;
 import dev.stator.model.history.ClusterEvent;
 import dev.stator.proto.history.HistoryPageCodec;
 import dev.stator.proto.history.TrafficCodec;
+import dev.stator.proto.node.LatencyReport;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -49,7 +50,8 @@ class NodeHistoryRecorderTest {
           process == null
               ? Map.<String, NodeHeat>of()
               : Map.of("n1", new NodeHeat("n1", i % 10 / 10.0, 1, 5, 10, Map.of(1L, 7L), process));
-      monitor.runRound(term, IMAGE, new ClusterHeat(nodes, Map.of()));
+      var latency = new LatencyReport(i * 1_000L, 0, 0, 0, 0, 0, Map.of(), false);
+      monitor.runRound(term, IMAGE, new ClusterHeat(nodes, Map.of()), _ -> latency);
       now += 2_000;
     }
   }
@@ -110,5 +112,8 @@ class NodeHistoryRecorderTest {
     assertEquals(last, node.process());
     assertEquals(List.of(0.4, Double.NaN), node.series().series().get("cpu"));
     assertEquals(List.of(300.0, Double.NaN), node.series().series().get("residentBytes"));
+    // Samples without an operation do not lower the mean.
+    assertEquals(List.of(5.0, Double.NaN), node.series().series().get("fsyncMillis"));
+    assertEquals(List.of(Double.NaN, Double.NaN), node.series().series().get("commitMillis"));
   }
 }

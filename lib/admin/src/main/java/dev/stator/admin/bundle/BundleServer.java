@@ -1,17 +1,17 @@
 package dev.stator.admin.bundle;
 
-import java.util.Optional;
-import java.time.Duration;
 import dev.stator.admin.AdminClient;
 import dev.stator.rpc.diagnostics.BundleFileClient;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.health.Server;
 import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.concurrent.Parallel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,7 +31,8 @@ record BundleServer(
     Supplier<DiagnosticsClient.Answer> facts) {
 
   /** Lists the routers, the members and the nodes, and records whose list may be incomplete. */
-  static List<BundleServer> list(AdminClient admin, KnownCluster cluster, BundleArchive archive, Duration timeout)
+  static List<BundleServer> list(
+      AdminClient admin, KnownCluster cluster, BundleArchive archive, Duration timeout)
       throws InterruptedException {
     var diagnostics = new DiagnosticsClient(admin::channel, /* quick= */ true);
     var taken = new HashSet<String>();
@@ -96,8 +97,15 @@ record BundleServer(
       throws InterruptedException {
     var members = cluster.members().members();
     var running = members.stream().filter(MemberReport.Member::running).toList();
-    var lists = Parallel.map(running, member -> diagnostics.routersOf(member.recorded().serviceAddress(), timeout)).stream().flatMap(Optional::stream).toList();
-var routers = lists.stream()
+    var lists =
+        Parallel.map(
+                running,
+                member -> diagnostics.routersOf(member.recorded().serviceAddress(), timeout))
+            .stream()
+            .flatMap(Optional::stream)
+            .toList();
+    var routers =
+        lists.stream()
             .flatMap(List::stream)
             .sorted(Comparator.comparing(DiagnosticsClient.AttachedRouter::apiAddress))
             .toList();

@@ -1,7 +1,5 @@
 package dev.stator.admin.bundle;
 
-import java.util.function.BiConsumer;
-import java.time.Duration;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.SettingsAdmin;
 import dev.stator.admin.doctor.Doctor;
@@ -20,10 +18,12 @@ import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.health.ClusterSurveyor;
 import dev.stator.rpc.membership.MemberReport;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** The files of a bundle that describe the cluster as a whole. */
@@ -33,17 +33,20 @@ final class ClusterReports {
       "No member has the cluster map. Name a storage node with --node to use its copy.";
 
   private static final String SLOW_REQUESTS = "slow-requests.json";
-private static final int SLOW_REQUESTS_MAX = 500;
+  private static final int SLOW_REQUESTS_MAX = 500;
 
   private final AdminClient admin;
   private final KnownCluster cluster;
-private final Duration timeout;
-private final BiConsumer<String, String> gaps;
+  private final Duration timeout;
+  private final BiConsumer<String, String> gaps;
 
-  /** @param gaps receives the name of an incomplete report, and what it lacks */
-ClusterReports(AdminClient admin, KnownCluster cluster, Duration timeout, BiConsumer<String, String> gaps) {
-this.timeout = timeout;
-this.gaps = gaps;
+  /**
+   * @param gaps receives the name of an incomplete report, and what it lacks
+   */
+  ClusterReports(
+      AdminClient admin, KnownCluster cluster, Duration timeout, BiConsumer<String, String> gaps) {
+    this.timeout = timeout;
+    this.gaps = gaps;
     this.admin = admin;
     this.cluster = cluster;
   }
@@ -90,15 +93,27 @@ this.gaps = gaps;
   private String events() throws IOException {
     requireLeader();
     return EventsJson.format(
-        admin.ask(leader -> new HistoryClient(leader).events(/* nodeId= */ "", /* tableId= */ 0, timeout)));
+        admin.ask(leader ->
+            new HistoryClient(leader).events(/* nodeId= */ "", /* tableId= */ 0, timeout)));
   }
 
   private String slowRequests() throws IOException, InterruptedException {
     // The calls end before the report's own timeout, so that one router cannot cost all entries.
-var report = SlowRequestReport.read(admin, members(), SlowRequestQuery.recent(SLOW_REQUESTS_MAX), timeout.dividedBy(4), timeout.multipliedBy(2).dividedBy(3));
-if (!report.unanswered().isEmpty()) {
-gaps.accept(SLOW_REQUESTS, report.unanswered().stream().map(each -> "Entries from %s are missing: %s.".formatted(each.server(), each.error())).collect(Collectors.joining(" ")));
-}
+    var report =
+        SlowRequestReport.read(
+            admin,
+            members(),
+            SlowRequestQuery.recent(SLOW_REQUESTS_MAX),
+            timeout.dividedBy(4),
+            timeout.multipliedBy(2).dividedBy(3));
+    if (!report.unanswered().isEmpty()) {
+      gaps.accept(
+          SLOW_REQUESTS,
+          report.unanswered().stream()
+              .map(
+                  each -> "Entries from %s are missing: %s.".formatted(each.server(), each.error()))
+              .collect(Collectors.joining(" ")));
+    }
     var tables =
         cluster.image().tables().values().stream()
             .map(TableRecord::name)

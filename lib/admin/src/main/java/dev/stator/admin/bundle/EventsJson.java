@@ -16,7 +16,7 @@ final class EventsJson {
       json.writeArrayFieldStart("events");
       for (var event : events) {
         // A finding was filtered when it was recorded.
-boolean failure = event.level() == ClusterEvent.Level.ERROR && event.findingId().isEmpty();
+        boolean failure = event.level() == ClusterEvent.Level.ERROR && event.findingId().isEmpty();
         json.writeStartObject();
         json.writeStringField("time", Instant.ofEpochMilli(event.millis()).toString());
         json.writeStringField("category", event.category().name());

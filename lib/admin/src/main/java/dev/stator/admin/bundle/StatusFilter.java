@@ -1,6 +1,5 @@
 package dev.stator.admin.bundle;
 
-import dev.stator.runtime.health.FindingFilter;
 import dev.stator.admin.slow.SlowRequestReport;
 import dev.stator.admin.status.StatusReport;
 import dev.stator.model.cluster.JobRecord;
@@ -8,8 +7,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.timing.SlowRequest;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.rpc.health.HealthReport;
-import dev.stator.runtime.health.Finding;
-import dev.stator.runtime.health.FindingSources;
+import dev.stator.runtime.health.FindingFilter;
 import dev.stator.runtime.text.FreeText;
 import java.util.List;
 import java.util.Set;
@@ -40,8 +38,6 @@ final class StatusFilter {
   static HealthReport health(HealthReport report) {
     return new HealthReport(report.findings().stream().map(FindingFilter::apply).toList());
   }
-
-  
 
   /** The range shows only the table IDs of its bounds. */
   private static StatusReport.Partition partition(StatusReport.Partition partition) {
@@ -97,9 +93,9 @@ final class StatusFilter {
         request.router(),
         request.operation(),
         tables.contains(request.table()) ? request.table() : FreeText.filter(request.table()),
-request.index(),
-FreeText.filter(request.caller()), // A user or session can have the name of a person.
-request.sourceIp(),
+        request.index(),
+        FreeText.filter(request.caller()), // A user or session can have the name of a person.
+        request.sourceIp(),
         request.error(),
         request.traceId(),
         request.stageMicros(),

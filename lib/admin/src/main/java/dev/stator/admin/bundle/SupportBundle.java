@@ -74,7 +74,11 @@ public final class SupportBundle {
   public Summary collect() throws InterruptedException {
     var cluster = KnownCluster.find(admin, options.nodes(), options.timeout());
     var reports = new TreeMap<String, TimedTask<String>>();
-    new ClusterReports(admin, cluster, options.timeout(), (name, gap) -> archive.missing("cluster/" + name, gap))
+    new ClusterReports(
+            admin,
+            cluster,
+            options.timeout(),
+            (name, gap) -> archive.missing("cluster/" + name, gap))
         .all()
         .forEach((name, report) -> reports.put("cluster/" + name, start(report)));
     var servers = BundleServer.list(admin, cluster, archive, listTimeout());
@@ -99,10 +103,10 @@ public final class SupportBundle {
   }
 
   private Duration listTimeout() {
-return Duration.ofSeconds(Math.ceilDiv(options.timeout().toSeconds(), 3));
-}
+    return Duration.ofSeconds(Math.ceilDiv(options.timeout().toSeconds(), 3));
+  }
 
-private void attempt(String path, Download download) throws InterruptedException {
+  private void attempt(String path, Download download) throws InterruptedException {
     try {
       download.run(path);
     } catch (IOException e) {
@@ -112,7 +116,7 @@ private void attempt(String path, Download download) throws InterruptedException
 
   /** Returns the downloads by path. Servers that share a process get one copy of each file. */
   private Map<String, Download> plan(List<BundleServer> servers) throws InterruptedException {
-    
+
     var listings = new ArrayList<TimedTask<Listing>>();
     servers.forEach(server -> listings.add(start(() -> server.files().list(listTimeout()))));
     var downloads = new TreeMap<String, Download>();

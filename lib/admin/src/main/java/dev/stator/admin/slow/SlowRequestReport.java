@@ -1,8 +1,5 @@
 package dev.stator.admin.slow;
 
-import dev.stator.rpc.membership.MemberReport;
-import java.util.Optional;
-import java.time.Duration;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
@@ -14,11 +11,14 @@ import dev.stator.proto.json.JsonText;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.diagnostics.DiagnosticsClient.AttachedRouter;
 import dev.stator.rpc.diagnostics.SlowRequestClient;
+import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The slow requests of all routers.
@@ -37,7 +37,7 @@ public record SlowRequestReport(
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
-public record Unanswered(String server, String error) {}
+  public record Unanswered(String server, String error) {}
 
   /**
    * Asks every router, through the control plane's members. Needs no leader.
@@ -47,18 +47,36 @@ public record Unanswered(String server, String error) {}
   public static SlowRequestReport read(AdminClient admin, SlowRequestQuery query)
       throws InterruptedException {
     return read(admin, admin.memberReport(), query, CALL_TIMEOUT, CALL_TIMEOUT);
-}
+  }
 
-/** The same with timeouts for listing the routers, and then for reading their logs. */
-public static SlowRequestReport read(AdminClient admin, MemberReport members, SlowRequestQuery query, Duration listTimeout, Duration readTimeout) throws InterruptedException {
-var diagnostics = new DiagnosticsClient(admin::channel);
+  /** The same with timeouts for listing the routers, and then for reading their logs. */
+  public static SlowRequestReport read(
+      AdminClient admin,
+      MemberReport members,
+      SlowRequestQuery query,
+      Duration listTimeout,
+      Duration readTimeout)
+      throws InterruptedException {
+    var diagnostics = new DiagnosticsClient(admin::channel);
     var unanswered = new ArrayList<Unanswered>();
     var routers = new ArrayList<AttachedRouter>();
-    var lists = Parallel.map(members.members(), member -> member.running() ? diagnostics.routersOf(member.recorded().serviceAddress(), listTimeout) : Optional.<List<AttachedRouter>>empty());
-for (int i = 0; i < lists.size(); i++) {
-String address = members.members().get(i).recorded().serviceAddress();
-lists.get(i).ifPresentOrElse(routers::addAll, () -> unanswered.add(new Unanswered(address, "this control plane member does not respond")));
-}
+    var lists =
+        Parallel.map(
+            members.members(),
+            member ->
+                member.running()
+                    ? diagnostics.routersOf(member.recorded().serviceAddress(), listTimeout)
+                    : Optional.<List<AttachedRouter>>empty());
+    for (int i = 0; i < lists.size(); i++) {
+      String address = members.members().get(i).recorded().serviceAddress();
+      lists
+          .get(i)
+          .ifPresentOrElse(
+              routers::addAll,
+              () ->
+                  unanswered.add(
+                      new Unanswered(address, "this control plane member does not respond")));
+    }
     var client = new SlowRequestClient(admin::channel);
     var answers = Parallel.map(routers, router -> client.read(router, query, readTimeout));
     var pages = new ArrayList<SlowRequestPage>();
@@ -126,9 +144,9 @@ lists.get(i).ifPresentOrElse(routers::addAll, () -> unanswered.add(new Unanswere
     json.writeStringField("router", request.router());
     json.writeStringField("operation", request.operation());
     json.writeStringField("table", request.table());
-json.writeStringField("index", request.index());
-json.writeStringField("caller", request.caller());
-json.writeStringField("sourceIp", request.sourceIp());
+    json.writeStringField("index", request.index());
+    json.writeStringField("caller", request.caller());
+    json.writeStringField("sourceIp", request.sourceIp());
     json.writeStringField("error", request.error());
     json.writeStringField("traceId", request.traceId());
     json.writeObjectFieldStart("stageMicros");

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param millis since 1970, by the control plane's clock
  * @param logIndex the control plane's log entry that caused it, or 0
- * @param text one or two sentences for an operator. Only a finding can name a table other than {@code table}
+ * @param text one or two sentences for an operator. Only a finding can name a table other than
+ *     {@code table}
  * @param nodes the IDs of the storage nodes that it concerns
  * @param partitionId the partition that it concerns, or 0
- * @param findingId equal for the start and the end of a health finding, and otherwise empty. The end has the level INFO
+ * @param findingId equal for the start and the end of a health finding, and otherwise empty. The
+ *     end has the level INFO
  */
 public record ClusterEvent(
     long millis,
@@ -24,7 +26,8 @@ public record ClusterEvent(
     String text,
     List<String> nodes,
     long partitionId,
-    @Nullable Table table, String findingId) {
+    @Nullable Table table,
+    String findingId) {
   public static final Comparator<ClusterEvent> OLDEST_FIRST =
       Comparator.comparingLong(ClusterEvent::millis).thenComparingLong(ClusterEvent::logIndex);
 
@@ -39,7 +42,7 @@ public record ClusterEvent(
     BACKUPS,
     SETTINGS,
     UPGRADES,
-HEALTH
+    HEALTH
   }
 
   public enum Level {
@@ -73,29 +76,35 @@ HEALTH
   }
 
   public ClusterEvent at(long millis, long logIndex) {
-    return new ClusterEvent(millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
+    return new ClusterEvent(
+        millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
   }
 
   public ClusterEvent withNodes(List<String> nodes) {
-    return new ClusterEvent(millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
+    return new ClusterEvent(
+        millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
   }
 
   public ClusterEvent withPartition(long partitionId) {
-    return new ClusterEvent(millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
+    return new ClusterEvent(
+        millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
   }
 
-  public ClusterEvent withTable(Table table) {
-    return new ClusterEvent(millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
+  public ClusterEvent withTable(@Nullable Table table) {
+    return new ClusterEvent(
+        millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
   }
 
   public ClusterEvent withFindingId(String findingId) {
-return new ClusterEvent(millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
-}
+    return new ClusterEvent(
+        millis, logIndex, category, level, text, nodes, partitionId, table, findingId);
+  }
 
-/** Estimates the heap that the event retains. */
+  /** Estimates the heap that the event retains. */
   public long heapBytes() {
     return 128
-        + 2L * (text.length() + findingId.length()) + 64L * nodes.size()
+        + 2L * (text.length() + findingId.length())
+        + 64L * nodes.size()
         + (table == null ? 0 : 192 + table.name.length());
   }
 }

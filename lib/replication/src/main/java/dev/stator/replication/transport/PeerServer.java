@@ -1,8 +1,8 @@
 package dev.stator.replication.transport;
 
-import dev.stator.runtime.net.Acceptor;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.runtime.lifecycle.EssentialTask;
+import dev.stator.runtime.net.Acceptor;
 import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.PendingHandshakes;
 import dev.stator.runtime.security.connection.ThrottledWarning;
@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +35,6 @@ public final class PeerServer implements AutoCloseable {
    * and all are slow. Further connections wait in the backlog.
    */
   private static final int CONNECTIONS_MAX = 4_096;
-
-  
 
   static final long ANSWER_SECONDS_MAX = 60;
 
@@ -101,7 +98,7 @@ public final class PeerServer implements AutoCloseable {
   }
 
   private void accept() {
-var retrying = new Acceptor(listener.getLocalPort(), listener::isClosed);
+    var retrying = new Acceptor(listener.getLocalPort(), listener::isClosed);
     while (!listener.isClosed()) {
       places.acquireUninterruptibly();
       try {
@@ -113,7 +110,7 @@ var retrying = new Acceptor(listener.getLocalPort(), listener::isClosed);
             .name("peer-" + socket.getPort())
             .start(() -> serve(socket, pending));
       } catch (IOException closed) {
-places.release();
+        places.release();
       }
     }
   }

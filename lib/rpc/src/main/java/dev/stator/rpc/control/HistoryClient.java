@@ -1,7 +1,5 @@
 package dev.stator.rpc.control;
 
-import org.jspecify.annotations.Nullable;
-import io.grpc.Channel;
 import dev.stator.model.history.ClusterEvent;
 import dev.stator.model.history.ClusterUsage;
 import dev.stator.model.history.HeatGrid;
@@ -26,6 +24,7 @@ import dev.stator.proto.wire.RangeLoadRequest;
 import dev.stator.proto.wire.SeriesRequest;
 import dev.stator.proto.wire.TableSeriesRequest;
 import dev.stator.proto.wire.UsagePageRequest;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -33,6 +32,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports and reads the cluster's load history. Calls block, and throw {@link RefusedException} or
@@ -89,10 +89,10 @@ public final class HistoryClient {
    * @param tableId the table that they must concern, or 0
    */
   public List<ClusterEvent> events(String nodeId, int tableId) {
-return events(nodeId, tableId, READ_TIMEOUT);
-}
+    return events(nodeId, tableId, READ_TIMEOUT);
+  }
 
-public List<ClusterEvent> events(String nodeId, int tableId, Duration timeout) {
+  public List<ClusterEvent> events(String nodeId, int tableId, Duration timeout) {
     var request = EventsRequest.newBuilder().setNodeId(nodeId).setTableId(tableId).build();
     var reply = call(timeout, stub -> stub.readEvents(request));
     return EventCodec.decode(reply);
@@ -157,17 +157,23 @@ public List<ClusterEvent> events(String nodeId, int tableId, Duration timeout) {
     return HistoryPageCodec.decode(reply);
   }
 
-  /** Returns one member's events after a cursor, or null if it does not answer. Only control plane members may call this. */
-public static @Nullable HistoryPage copyEvents(Channel member, HistoryPage.Cursor after) {
-var request = HistoryPageCodec.encode(after).toBuilder().setEventsOnly(true).build();
-try {
-return HistoryPageCodec.decode(HistoryServiceGrpc.newBlockingStub(member).withDeadlineAfter(BACKGROUND_TIMEOUT).copyHistory(request));
-} catch (StatusRuntimeException e) {
-return null;
-}
-}
+  /**
+   * Returns one member's events after a cursor, or null if it does not answer. Only control plane
+   * members may call this.
+   */
+  public static @Nullable HistoryPage copyEvents(Channel member, HistoryPage.Cursor after) {
+    var request = HistoryPageCodec.encode(after).toBuilder().setEventsOnly(true).build();
+    try {
+      return HistoryPageCodec.decode(
+          HistoryServiceGrpc.newBlockingStub(member)
+              .withDeadlineAfter(BACKGROUND_TIMEOUT)
+              .copyHistory(request));
+    } catch (StatusRuntimeException e) {
+      return null;
+    }
+  }
 
-private <T> T call(Duration timeout, Function<HistoryServiceBlockingStub, T> call) {
+  private <T> T call(Duration timeout, Function<HistoryServiceBlockingStub, T> call) {
     return calls.leader(
         HistoryServiceGrpc::newBlockingStub,
         timeout,

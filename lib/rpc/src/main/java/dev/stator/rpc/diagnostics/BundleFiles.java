@@ -1,8 +1,8 @@
 package dev.stator.rpc.diagnostics;
 
-import dev.stator.model.membership.ControlPlaneMembers;
 import com.google.protobuf.ByteString;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.proto.wire.DiagnoseRequest;
 import dev.stator.proto.wire.ProcessFactsMessage;
 import dev.stator.proto.wire.ProcessFactsMessage.BundleFile;
@@ -57,13 +57,13 @@ public final class BundleFiles {
   private static Set<String> names(ClusterImage map, List<String> peers) {
     var names = new HashSet<>(peers);
     names.add(map.clusterId());
-ControlPlaneMembers.of(map).all().forEach(member -> names.add(member.id()));
+    ControlPlaneMembers.of(map).all().forEach(member -> names.add(member.id()));
     for (var node : map.nodes().values()) {
       names.addAll(List.of(node.nodeId(), node.az(), node.region(), node.raftAddress()));
     }
     for (var table : map.tables().values()) {
-table.schema().indexes().forEach(index -> names.add(index.name()));
-table.schema().vectorIndexes().forEach(index -> names.add(index.name()));
+      table.schema().indexes().forEach(index -> names.add(index.name()));
+      table.schema().vectorIndexes().forEach(index -> names.add(index.name()));
       names.addAll(
           List.of(
               table.name(), ClusterImage.tableKey(table.account(), table.region(), table.name())));

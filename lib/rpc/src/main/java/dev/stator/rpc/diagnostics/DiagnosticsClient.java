@@ -1,6 +1,5 @@
 package dev.stator.rpc.diagnostics;
 
-import java.util.Optional;
 import dev.stator.proto.wire.DiagnoseRequest;
 import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.ListRoutersRequest;
@@ -10,6 +9,7 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -83,26 +83,28 @@ public final class DiagnosticsClient {
 
   /** Returns no routers if the member does not respond, or runs an older release. */
   public List<AttachedRouter> routersOf(String member) {
-return routersOf(member, Duration.ofSeconds(QUICK_CALL_SECONDS)).orElse(List.of());
-}
+    return routersOf(member, Duration.ofSeconds(QUICK_CALL_SECONDS)).orElse(List.of());
+  }
 
-/** Returns nothing if the member does not respond in time, or runs an older release. */
-public Optional<List<AttachedRouter>> routersOf(String member, Duration timeout) {
-try {
-return Optional.of(DiagnosticsServiceGrpc.newBlockingStub(channels.apply(member)).withDeadlineAfter(timeout)
-          .listRouters(ListRoutersRequest.getDefaultInstance())
-          .getRoutersList()
-          .stream()
-          .map(each ->
-              new AttachedRouter(
-                  member,
-                  each.getRouterId(),
-                  each.getName(),
-                  each.getApiAddress(),
-                  each.getSourceIp()))
-          .toList());
-} catch (StatusRuntimeException e) {
-return Optional.empty();
+  /** Returns nothing if the member does not respond in time, or runs an older release. */
+  public Optional<List<AttachedRouter>> routersOf(String member, Duration timeout) {
+    try {
+      return Optional.of(
+          DiagnosticsServiceGrpc.newBlockingStub(channels.apply(member))
+              .withDeadlineAfter(timeout)
+              .listRouters(ListRoutersRequest.getDefaultInstance())
+              .getRoutersList()
+              .stream()
+              .map(each ->
+                  new AttachedRouter(
+                      member,
+                      each.getRouterId(),
+                      each.getName(),
+                      each.getApiAddress(),
+                      each.getSourceIp()))
+              .toList());
+    } catch (StatusRuntimeException e) {
+      return Optional.empty();
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.rpc.diagnostics;
 
-import java.time.Duration;
 import dev.stator.model.timing.SlowRequestPage;
 import dev.stator.model.timing.SlowRequestQuery;
 import dev.stator.proto.wire.DiagnoseRequest;
@@ -8,12 +7,11 @@ import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.rpc.diagnostics.DiagnosticsClient.AttachedRouter;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.Function;
 
 /** Reads a router's slow-request log through the member that it is attached to. Thread-safe. */
 public final class SlowRequestClient {
-  
 
   private final Function<String, Channel> channels;
 

@@ -47,7 +47,10 @@ final class SlowRequestCodec {
             .setDurationMicros(request.durationMicros())
             .setRouter(request.router())
             .setOperation(request.operation())
-            .setTable(request.table()).setIndex(request.index()).setCaller(request.caller()).setSourceIp(request.sourceIp())
+            .setTable(request.table())
+            .setIndex(request.index())
+            .setCaller(request.caller())
+            .setSourceIp(request.sourceIp())
             .setError(request.error())
             .setTraceId(request.traceId())
             .setCallCount(request.callCount())
@@ -76,7 +79,10 @@ final class SlowRequestCodec {
         message.getDurationMicros(),
         message.getRouter(),
         message.getOperation(),
-        message.getTable(), message.getIndex(), message.getCaller(), message.getSourceIp(),
+        message.getTable(),
+        message.getIndex(),
+        message.getCaller(),
+        message.getSourceIp(),
         message.getError(),
         message.getTraceId(),
         stages,

@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Surveys the cluster from a control plane member, for the console, the metrics and the timeline. It works only
- * while one of them has recently asked, and all callers share one survey. Thread-safe.
+ * Surveys the cluster from a control plane member, for the console, the metrics and the timeline.
+ * It works only while one of them has recently asked, and all callers share one survey.
+ * Thread-safe.
  */
 public final class HealthMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -30,7 +31,7 @@ public final class HealthMonitor implements AutoCloseable {
   private long surveyedNanos;
   private long askedNanos;
   private boolean surveying;
-private boolean singleRequested;
+  private boolean singleRequested;
 
   /** Surveys the cluster. */
   public interface Source {
@@ -54,19 +55,19 @@ private boolean singleRequested;
   public synchronized @Nullable HealthReport report(Duration timeout) {
     askedNanos = nanoTime.getAsLong();
     awaitFresh(timeout);
-return hasReportWithin(AGE_MAX) ? latest : null;
-}
+    return hasReportWithin(AGE_MAX) ? latest : null;
+  }
 
-/** Returns a fresh report, or null if the survey fails or hangs. It causes no further surveys. */
-public synchronized @Nullable HealthReport reportOnce() {
-singleRequested = true;
-awaitFresh(AGE_MAX);
-singleRequested = false;
-return hasReportWithin(INTERVAL) ? latest : null;
-}
+  /** Returns a fresh report, or null if the survey fails or hangs. It causes no further surveys. */
+  public synchronized @Nullable HealthReport reportOnce() {
+    singleRequested = true;
+    awaitFresh(AGE_MAX);
+    singleRequested = false;
+    return hasReportWithin(INTERVAL) ? latest : null;
+  }
 
-private void awaitFresh(Duration timeout) {
-if (!hasReportWithin(FRESH) && !surveying) {
+  private void awaitFresh(Duration timeout) {
+    if (!hasReportWithin(FRESH) && !surveying) {
       loop.wake();
     }
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -76,7 +77,7 @@ if (!hasReportWithin(FRESH) && !surveying) {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-}
+    }
   }
 
   private boolean hasReportWithin(Duration age) {

@@ -1,6 +1,5 @@
 package dev.stator.rpc.keys;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.encryption.CustomerKey;
 import dev.stator.model.encryption.EncryptionState;
@@ -13,6 +12,7 @@ import dev.stator.rpc.keys.provider.KeyProvider;
 import dev.stator.rpc.keys.provider.ProviderException;
 import dev.stator.rpc.keys.provider.VaultToken;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
+import dev.stator.runtime.text.Shareable;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -209,7 +209,8 @@ public final class CustomerKeyMonitor implements AutoCloseable {
     entry.check = check;
     if (check.result() != Result.ACCEPTED
         && (before == null || !before.problem().equals(check.problem()))) {
-      LOG.warn("Cannot use the customer key {}: {}", new Shareable(entry.key.name()), check.problem());
+      LOG.warn(
+          "Cannot use the customer key {}: {}", new Shareable(entry.key.name()), check.problem());
     } else if (check.result() == Result.ACCEPTED
         && before != null
         && before.result() != Result.ACCEPTED) {

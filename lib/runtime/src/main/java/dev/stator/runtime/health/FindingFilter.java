@@ -1,9 +1,10 @@
 package dev.stator.runtime.health;
 
 import dev.stator.runtime.text.FreeText;
+
 /** Removes quoted errors, which may contain item data, from findings that are stored or shared. */
 public final class FindingFilter {
-private FindingFilter() {}
+  private FindingFilter() {}
 
   public static Finding apply(Finding finding) {
     boolean quotesCauses =

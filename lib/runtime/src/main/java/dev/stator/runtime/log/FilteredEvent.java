@@ -1,8 +1,7 @@
 package dev.stator.runtime.log;
 
-import java.util.UUID;
-import dev.stator.runtime.text.Shareable;
 import dev.stator.runtime.text.FreeText;
+import dev.stator.runtime.text.Shareable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class FilteredEvent {
-  
 
   /** Attribute values are never of these types: their numbers are decimals. */
   private static final Set<Class<?>> PLAIN_TYPES =
@@ -61,8 +60,8 @@ final class FilteredEvent {
     if (event instanceof TemplateRecord parts && FreeText.isLiteral(parts.template())) {
       addMessage(parts.template(), parts.arguments());
     } else if (reviewed) {
-addValue(event.getMessage());
-} else {
+      addValue(event.getMessage());
+    } else {
       add(FreeText.filter(String.valueOf(event.getMessage())));
     }
     fragments.add(new Fragment("\n" + stackTrace(event.getThrown()), null));

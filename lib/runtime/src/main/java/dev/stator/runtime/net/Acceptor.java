@@ -1,77 +1,97 @@
 package dev.stator.runtime.net;
 
-import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import java.net.Socket;
-import java.util.function.Consumer;
-import java.util.concurrent.locks.LockSupport;
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.util.concurrent.TimeUnit;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Accepts a listener's connections, and retries after an error such as a lack of open files. The
  * port stays open meanwhile, so clients wait in its backlog. One thread accepts; any may check.
  */
 public final class Acceptor {
-private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
-private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-/** A call that has not failed for this long is waiting for a client. */
-private static final long RECOVERED_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /** A call that has not failed for this long is waiting for a client. */
+  private static final long RECOVERED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-private static final int FAILURES_PER_LOG_LINE = 300;
+  private static final int FAILURES_PER_LOG_LINE = 300;
 
-/** A blocking call that accepts one connection. */
-public interface Call<T> { T accept() throws IOException; }
+  /** A blocking call that accepts one connection. */
+  public interface Call<T> {
+    T accept() throws IOException;
+  }
 
-private final int port;
-private final BooleanSupplier closed;
-private volatile long failedNanos = System.nanoTime() - RECOVERED_NANOS;
-private volatile long failuresInARow;
-private long recentFailures;
+  private final int port;
+  private final BooleanSupplier closed;
+  private volatile long failedNanos = System.nanoTime() - RECOVERED_NANOS;
+  private volatile long failuresInARow;
+  private long recentFailures;
 
-public Acceptor(int port, BooleanSupplier closed) { this.port = port; this.closed = closed; }
+  public Acceptor(int port, BooleanSupplier closed) {
+    this.port = port;
+    this.closed = closed;
+  }
 
-/** Passes each connection to a handler, and returns when the listener is closed. */
-public static void acceptAll(ServerSocket listener, Consumer<Socket> handler) {
-var acceptor = new Acceptor(listener.getLocalPort(), listener::isClosed);
-try {
-while (true) { handler.accept(acceptor.accept(listener::accept)); }
-} catch (IOException e) {
-LOG.debug("Port {} is closed", acceptor.port);
-}
-}
+  /** Passes each connection to a handler, and returns when the listener is closed. */
+  public static void acceptAll(ServerSocket listener, Consumer<Socket> handler) {
+    var acceptor = new Acceptor(listener.getLocalPort(), listener::isClosed);
+    try {
+      while (true) {
+        handler.accept(acceptor.accept(listener::accept));
+      }
+    } catch (IOException e) {
+      LOG.debug("Port {} is closed", acceptor.port);
+    }
+  }
 
-/**
- * Returns the next connection.
- *
- * @throws IOException only if the listener is closed
- */
-public <T> T accept(Call<T> call) throws IOException {
-for (long failures = 1; ; failures++) {
-try {
-T connection = call.accept();
-failuresInARow = 0;
-return connection;
-} catch (IOException e) {
-if (closed.getAsBoolean()) { throw e; }
-if (hasRecovered()) { failures = 1; recentFailures = 0; }
-failuresInARow = failures;
-failedNanos = System.nanoTime();
-if (recentFailures++ % FAILURES_PER_LOG_LINE == 0) {
-LOG.warn("Cannot accept a connection on port {}, and will try again. Check the open file limit: {}", port, e.toString());
-}
-LockSupport.parkNanos(RETRY_NANOS);
-}
-}
-}
+  /**
+   * Returns the next connection.
+   *
+   * @throws IOException only if the listener is closed
+   */
+  public <T> T accept(Call<T> call) throws IOException {
+    for (long failures = 1; ; failures++) {
+      try {
+        T connection = call.accept();
+        failuresInARow = 0;
+        return connection;
+      } catch (IOException e) {
+        if (closed.getAsBoolean()) {
+          throw e;
+        }
+        if (hasRecovered()) {
+          failures = 1;
+          recentFailures = 0;
+        }
+        failuresInARow = failures;
+        failedNanos = System.nanoTime();
+        if (recentFailures++ % FAILURES_PER_LOG_LINE == 0) {
+          LOG.warn(
+              "Cannot accept a connection on port {}, and will try again. Check the open file limit: {}",
+              port,
+              e.toString());
+        }
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
+    }
+  }
 
-private boolean hasRecovered() { return System.nanoTime() - failedNanos >= RECOVERED_NANOS; }
+  private boolean hasRecovered() {
+    return System.nanoTime() - failedNanos >= RECOVERED_NANOS;
+  }
 
-/** Returns how long every attempt has failed, without the time in which the process was paused. */
-public Duration failingFor() {
-return Duration.ofNanos(hasRecovered() ? 0 : failuresInARow * RETRY_NANOS);
-}
+  /**
+   * Returns how long every attempt has failed, without the time in which the process was paused.
+   */
+  public Duration failingFor() {
+    return Duration.ofNanos(hasRecovered() ? 0 : failuresInARow * RETRY_NANOS);
+  }
 }

@@ -80,8 +80,8 @@ public final class SimulatedLink implements AutoCloseable {
   }
 
   private void acceptAll() {
-Acceptor.acceptAll(listener, client -> Thread.startVirtualThread(() -> connect(client)));
-}
+    Acceptor.acceptAll(listener, client -> Thread.startVirtualThread(() -> connect(client)));
+  }
 
   private void connect(Socket client) {
     var server = new Socket();

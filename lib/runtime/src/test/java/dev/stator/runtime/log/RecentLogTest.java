@@ -1,12 +1,12 @@
 package dev.stator.runtime.log;
 
-import dev.stator.runtime.security.connection.ThrottledWarning;
-import dev.stator.runtime.security.connection.RefusalLog;
-import dev.stator.runtime.text.Shareable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.runtime.security.connection.RefusalLog;
+import dev.stator.runtime.security.connection.ThrottledWarning;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -122,10 +122,16 @@ class RecentLogTest {
     assertEquals("Items: Event 99", lines.getLast());
   }
 
-@Test void refusalsSizingAndShareableArgumentsAreReadable() {
-new ThrottledWarning(logger(RefusalLog.class.getName())).warn(copy("Refused 10.0.0.1"));
-logger("dev.stator.deploy.sizing.ProcessSizing").info(copy("heap: 1 GiB"));
-new ThrottledWarning(log).warn("Job {} failed: {}", new Shareable(copy("split 3")), SECRET);
-assertEquals(List.of("RefusalLog: Refused 10.0.0.1", "ProcessSizing: heap: 1 GiB", "Items: Job split 3 failed: [withheld]"), lines());
-}
+  @Test
+  void refusalsSizingAndShareableArgumentsAreReadable() {
+    new ThrottledWarning(logger(RefusalLog.class.getName())).warn(copy("Refused 10.0.0.1"));
+    logger("dev.stator.deploy.sizing.ProcessSizing").info(copy("heap: 1 GiB"));
+    new ThrottledWarning(log).warn("Job {} failed: {}", new Shareable(copy("split 3")), SECRET);
+    assertEquals(
+        List.of(
+            "RefusalLog: Refused 10.0.0.1",
+            "ProcessSizing: heap: 1 GiB",
+            "Items: Job split 3 failed: [withheld]"),
+        lines());
+  }
 }

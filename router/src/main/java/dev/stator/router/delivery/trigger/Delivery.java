@@ -1,6 +1,5 @@
 package dev.stator.router.delivery.trigger;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
@@ -14,6 +13,7 @@ import dev.stator.router.delivery.trigger.TriggerLease.LeaseEndedException;
 import dev.stator.router.delivery.trigger.TriggerMetrics.Reason;
 import dev.stator.router.support.memory.FairMemory;
 import dev.stator.runtime.retry.Backoff;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -251,7 +251,12 @@ final class Delivery {
   private void failed(String why) {
     tracker.failed(why);
     metrics.failed(trigger);
-    LOG.info("Trigger {} at {} of {}: {}", new Shareable(trigger.name()), shard, trigger.spec().table(), why);
+    LOG.info(
+        "Trigger {} at {} of {}: {}",
+        new Shareable(trigger.name()),
+        shard,
+        trigger.spec().table(),
+        why);
   }
 
   private void pause() throws InterruptedException, LeaseEndedException, SuspendedException {

@@ -1,6 +1,5 @@
 package dev.stator.router.delivery.trigger;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.stream.ItemChange;
@@ -11,6 +10,7 @@ import dev.stator.model.trigger.ShardCheckpoint;
 import dev.stator.proto.item.ChangePage;
 import dev.stator.router.delivery.trigger.TriggerLease.LeaseEndedException;
 import dev.stator.router.support.memory.FairMemory;
+import dev.stator.runtime.text.Shareable;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

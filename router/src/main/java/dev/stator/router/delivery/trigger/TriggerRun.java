@@ -1,6 +1,5 @@
 package dev.stator.router.delivery.trigger;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.stream.SequenceNumber;
@@ -11,6 +10,7 @@ import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.proto.item.ChangePage;
 import dev.stator.router.delivery.trigger.TriggerLease.LeaseEndedException;
 import dev.stator.runtime.health.UnexpectedExceptions;
+import dev.stator.runtime.text.Shareable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -148,11 +148,15 @@ public final class OperationRunner {
   }
 
   private void describe(
-      ApiRequest request, Catalogue.Entry entry, @Nullable Principal principal, @Nullable Call call, Reply reply) {
+      ApiRequest request,
+      Catalogue.Entry entry,
+      @Nullable Principal principal,
+      @Nullable Call call,
+      Reply reply) {
     var timeline = request.memory().timeline();
     String table = call == null ? "" : call.context().firstTableName();
     timeline.setCaller(principal == null ? "" : principal.arn(), () -> request.origin().sourceIp());
-reporter.describe(timeline, request.requestId(), entry.name(), table, reply.error());
+    reporter.describe(timeline, request.requestId(), entry.name(), table, reply.error());
     if (reporter.isTracing()) {
       reporter.sample(timeline, request::header);
     }

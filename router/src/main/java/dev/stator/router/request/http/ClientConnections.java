@@ -30,10 +30,10 @@ public final class ClientConnections extends Collector {
 
   private static final int EXCESS_MAX = 128;
 
-/** Probes and a few clients must get through, however few files are left. */
-private static final int CONNECTIONS_MIN = 8;
+  /** Probes and a few clients must get through, however few files are left. */
+  private static final int CONNECTIONS_MIN = 8;
 
-private final HttpLimits configured;
+  private final HttpLimits configured;
   private final MemoryAccount account;
   private final LongSupplier nanoClock;
   private final Set<ClientConnection> admitted = ConcurrentHashMap.newKeySet();
@@ -44,33 +44,42 @@ private final HttpLimits configured;
   private final LongAdder evicted = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private boolean keepAlive = true;
-private volatile HttpLimits limits;
-private volatile int excessMax = EXCESS_MAX;
+  private volatile HttpLimits limits;
+  private volatile int excessMax = EXCESS_MAX;
 
   public ClientConnections(HttpLimits limits, MemoryAccount account, LongSupplier nanoClock) {
     this.configured = limits;
-this.limits = limits;
+    this.limits = limits;
     this.account = account;
     this.nanoClock = nanoClock;
   }
 
   /** Limits the connections to half of the files that the rest of the process leaves. */
-void fitTo(MachineFacts machine) {
-if (machine.openFilesMax() > 0) {
-long otherFiles = Math.max(0, machine.openFiles() - admitted.size() - excess.size());
-long available = machine.openFilesMax() - otherFiles;
-limits = configured.withConnectionsMax((int) Math.min(configured.connectionsMax(), Math.max(CONNECTIONS_MIN, available / 2)));
-excessMax = Math.clamp(available / 8, 1, EXCESS_MAX);
-}
-}
+  void fitTo(MachineFacts machine) {
+    if (machine.openFilesMax() > 0) {
+      long otherFiles = Math.max(0, machine.openFiles() - admitted.size() - excess.size());
+      long available = machine.openFilesMax() - otherFiles;
+      limits =
+          configured.withConnectionsMax(
+              (int)
+                  Math.min(configured.connectionsMax(), Math.max(CONNECTIONS_MIN, available / 2)));
+      excessMax = Math.clamp(available / 8, 1, EXCESS_MAX);
+    }
+  }
 
-/** Returns how many connections beyond the limit a port accepts at a time, to send them an error. */
-public int excessMax() { return excessMax; }
+  /**
+   * Returns how many connections beyond the limit a port accepts at a time, to send them an error.
+   */
+  public int excessMax() {
+    return excessMax;
+  }
 
-/** Returns how many sockets a port may have open. Admitted ones stay when the limit falls. */
-int socketsMax() { return Math.max(limits.connectionsMax(), admitted.size()) + excessMax; }
+  /** Returns how many sockets a port may have open. Admitted ones stay when the limit falls. */
+  int socketsMax() {
+    return Math.max(limits.connectionsMax(), admitted.size()) + excessMax;
+  }
 
-/** Registers a new connection, which must be passed to {@link #closed} in the end. */
+  /** Registers a new connection, which must be passed to {@link #closed} in the end. */
   public synchronized ClientConnection opened(Runnable closeSocket) {
     boolean room = admitted.size() < limits.connectionsMax() || evictIdlest();
     var connection =

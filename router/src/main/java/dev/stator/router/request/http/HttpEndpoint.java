@@ -1,10 +1,10 @@
 package dev.stator.router.request.http;
 
-import dev.stator.runtime.diagnostics.MachineFacts;
-import dev.stator.runtime.observe.Health;
 import dev.stator.router.request.dispatch.OperationRunner;
+import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.runtime.observe.Health;
 import dev.stator.runtime.security.tls.ProcessTls;
 import io.helidon.service.registry.ServiceRegistry;
 import io.helidon.service.registry.ServiceRegistryConfig;
@@ -27,10 +27,10 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final Duration DEADLINE_CHECK_INTERVAL = Duration.ofMillis(250);
 
   /** Counting takes time for each open file, so it is less frequent with many. */
-private static final int FILES_COUNTED_PER_SECOND = 2_000;
+  private static final int FILES_COUNTED_PER_SECOND = 2_000;
 
-private static final Duration ACCEPT_FAILURE_UNREADY = Duration.ofSeconds(1);
-private static final Duration ACCEPT_FAILURE_MAX = Duration.ofMinutes(1);
+  private static final Duration ACCEPT_FAILURE_UNREADY = Duration.ofSeconds(1);
+  private static final Duration ACCEPT_FAILURE_MAX = Duration.ofMinutes(1);
 
   /** Never expires, because {@link #drain} ends the wait itself. */
   private static final Duration HELIDON_GRACE_PERIOD = Duration.ofDays(1_000);
@@ -48,8 +48,8 @@ private static final Duration ACCEPT_FAILURE_MAX = Duration.ofMinutes(1);
   private final BackgroundLoop deadlines =
       new BackgroundLoop("http-deadlines", this::enforceDeadlines).withoutRetries();
   private final BackgroundLoop fileCount = BackgroundLoop.virtual("open-files", this::countFiles);
-private final RetryingListener listener;
-private final Thread stopper;
+  private final RetryingListener listener;
+  private final Thread stopper;
   private boolean stopped;
 
   /** A page for GET. */
@@ -72,19 +72,19 @@ private final Thread stopper;
   }
 
   private HttpEndpoint(WebServer server, RetryingListener listener, ClientConnections connections) {
-this.listener = listener;
+    this.listener = listener;
     this.server = server;
     this.connections = connections;
     this.stopper = Thread.ofPlatform().name("http-stop").daemon().unstarted(server::stop);
     deadlines.start();
-fileCount.start();
-}
+    fileCount.start();
+  }
 
-private Duration countFiles() {
-var machine = MachineFacts.measure();
-connections.fitTo(machine);
-return Duration.ofSeconds(1 + machine.openFiles() / FILES_COUNTED_PER_SECOND);
-}
+  private Duration countFiles() {
+    var machine = MachineFacts.measure();
+    connections.fitTo(machine);
+    return Duration.ofSeconds(1 + machine.openFiles() / FILES_COUNTED_PER_SECOND);
+  }
 
   private Duration enforceDeadlines() {
     connections.enforceDeadlines();
@@ -127,8 +127,8 @@ return Duration.ofSeconds(1 + machine.openFiles() / FILES_COUNTED_PER_SECOND);
             .addConnectionSelector(new HttpConnectionSelector(connections, tls, handler))
             .build();
     RetryingListener listener;
-try {
-listener = RetryingListener.start(server, connections::socketsMax);
+    try {
+      listener = RetryingListener.start(server, connections::socketsMax);
     } catch (RuntimeException e) {
       throw new IOException("cannot listen on " + host + ":" + port + ": " + bindFailure(e), e);
     }
@@ -159,18 +159,20 @@ listener = RetryingListener.start(server, connections::socketsMax);
   }
 
   /** Makes the probes fail while this port accepts no connections. */
-public void reportTo(Health health) {
-String name = "port-" + port();
-health.requireToBeReady(name, () -> problem(ACCEPT_FAILURE_UNREADY));
-health.requireToBeAlive(name, () -> problem(ACCEPT_FAILURE_MAX));
-}
+  public void reportTo(Health health) {
+    String name = "port-" + port();
+    health.requireToBeReady(name, () -> problem(ACCEPT_FAILURE_UNREADY));
+    health.requireToBeAlive(name, () -> problem(ACCEPT_FAILURE_MAX));
+  }
 
-private @Nullable String problem(Duration tolerated) {
-boolean failed = !listener.isOpen() || listener.failingFor().compareTo(tolerated) >= 0;
-return failed && stopper.getState() == Thread.State.NEW ? "the API port accepts no connections; see the log" : null;
-}
+  private @Nullable String problem(Duration tolerated) {
+    boolean failed = !listener.isOpen() || listener.failingFor().compareTo(tolerated) >= 0;
+    return failed && stopper.getState() == Thread.State.NEW
+        ? "the API port accepts no connections; see the log"
+        : null;
+  }
 
-public int port() {
+  public int port() {
     return server.port();
   }
 
@@ -232,6 +234,6 @@ public int port() {
   public void close() {
     stop(CLOSE_TIMEOUT, Duration.ZERO);
     deadlines.close();
-fileCount.close();
+    fileCount.close();
   }
 }

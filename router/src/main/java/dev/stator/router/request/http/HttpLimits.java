@@ -1,7 +1,5 @@
 package dev.stator.router.request.http;
 
-import com.sun.management.UnixOperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
@@ -27,11 +25,9 @@ public record HttpLimits(
    */
   private static final long HEAP_BYTES_PER_CONNECTION = 96 << 10;
 
-  /**
-   * Returns the limits for a process with this heap. 
-   */
+  /** Returns the limits for a process with this heap. */
   public static HttpLimits forHeap(long heapBytes) {
-    
+
     return new HttpLimits(
         Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, 64, 100_000),
         Duration.ofMinutes(5),
@@ -40,7 +36,7 @@ public record HttpLimits(
         Duration.ofSeconds(2));
   }
 
-HttpLimits withConnectionsMax(int connections) {
-return new HttpLimits(connections, idleTimeout, stallTimeout, bytesPerSecondMin, memoryWait);
-}
+  HttpLimits withConnectionsMax(int connections) {
+    return new HttpLimits(connections, idleTimeout, stallTimeout, bytesPerSecondMin, memoryWait);
+  }
 }

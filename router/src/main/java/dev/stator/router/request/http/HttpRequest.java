@@ -1,7 +1,5 @@
 package dev.stator.router.request.http;
 
-import java.io.UncheckedIOException;
-import java.nio.channels.ClosedChannelException;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -16,8 +14,10 @@ import io.helidon.http.Method;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -152,8 +152,10 @@ final class HttpRequest implements ApiRequest {
   }
 
   private InetAddress peer() {
-    if (request.remotePeer().address() instanceof InetSocketAddress address) { return address.getAddress(); }
-throw new UncheckedIOException(new ClosedChannelException());
+    if (request.remotePeer().address() instanceof InetSocketAddress address) {
+      return address.getAddress();
+    }
+    throw new UncheckedIOException(new ClosedChannelException());
   }
 
   /** Returns the response's Access-Control-Allow-Origin, or null if it has none. */

@@ -1,24 +1,24 @@
 package dev.stator.router.request.http;
 
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import dev.stator.runtime.net.Acceptor;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Map;
-import java.io.IOException;
-import java.util.Set;
-import java.net.ServerSocket;
-import java.time.Duration;
-import java.net.SocketAddress;
-import java.util.concurrent.Semaphore;
-import java.util.function.IntSupplier;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.AsynchronousCloseException;
 import io.helidon.webserver.WebServer;
+import java.io.IOException;
 import java.lang.reflect.Field;
+import java.net.ServerSocket;
+import java.net.SocketAddress;
 import java.net.SocketOption;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps Helidon's listening socket, so that a failed {@code accept} is retried.
@@ -29,73 +29,110 @@ import java.nio.channels.SocketChannel;
  * renames it, every start fails.
  */
 final class RetryingListener extends ServerSocketChannel {
-/** Helidon's own connection limit. It only counts the sockets, because the real limit changes. */
-static final int PERMITS = 1 << 20;
+  /** Helidon's own connection limit. It only counts the sockets, because the real limit changes. */
+  static final int PERMITS = 1 << 20;
 
-private static final long FULL_POLL_NANOS = 5_000_000;
+  private static final long FULL_POLL_NANOS = 5_000_000;
 
-private final ServerSocketChannel channel;
-private final BooleanSupplier full;
-private final Acceptor acceptor;
+  private final ServerSocketChannel channel;
+  private final BooleanSupplier full;
+  private final Acceptor acceptor;
 
-private RetryingListener(ServerSocketChannel channel, BooleanSupplier full) {
-super(channel.provider());
-this.channel = channel;
-this.full = full;
-this.acceptor = new Acceptor(channel.socket().getLocalPort(), () -> !channel.isOpen());
-}
+  private RetryingListener(ServerSocketChannel channel, BooleanSupplier full) {
+    super(channel.provider());
+    this.channel = channel;
+    this.full = full;
+    this.acceptor = new Acceptor(channel.socket().getLocalPort(), () -> !channel.isOpen());
+  }
 
-/**
- * Starts a server that was built with {@link #PERMITS}. Returns null if it cannot listen.
- *
- * @param socketsMax further connections wait in the backlog
- */
-static @Nullable RetryingListener start(WebServer server, IntSupplier socketsMax) {
-try {
-Object listener = ((Map<?, ?>) field(server, "listeners").get(server)).values().iterator().next();
-var permits = (Semaphore) field(listener, "connectionSemaphore").get(listener);
-var socket = field(listener, "serverSocket");
-permits.drainPermits(); // Helidon takes a permit before each accept.
-if (!server.start().isRunning()) { return null; }
-var retrying = new RetryingListener((ServerSocketChannel) socket.get(listener), () -> PERMITS - permits.availablePermits() > socketsMax.getAsInt());
-socket.set(listener, retrying);
-permits.release(PERMITS);
-return retrying;
-} catch (ReflectiveOperationException e) {
-throw new LinkageError("Adapt RetryingListener to this version of Helidon", e);
-}
-}
+  /**
+   * Starts a server that was built with {@link #PERMITS}. Returns null if it cannot listen.
+   *
+   * @param socketsMax further connections wait in the backlog
+   */
+  static @Nullable RetryingListener start(WebServer server, IntSupplier socketsMax) {
+    try {
+      Object listener =
+          ((Map<?, ?>) field(server, "listeners").get(server)).values().iterator().next();
+      var permits = (Semaphore) field(listener, "connectionSemaphore").get(listener);
+      var socket = field(listener, "serverSocket");
+      permits.drainPermits(); // Helidon takes a permit before each accept.
+      if (!server.start().isRunning()) {
+        return null;
+      }
+      var retrying =
+          new RetryingListener(
+              (ServerSocketChannel) socket.get(listener),
+              () -> PERMITS - permits.availablePermits() > socketsMax.getAsInt());
+      socket.set(listener, retrying);
+      permits.release(PERMITS);
+      return retrying;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Adapt RetryingListener to this version of Helidon", e);
+    }
+  }
 
-private static Field field(Object owner, String name) throws NoSuchFieldException {
-var field = owner.getClass().getDeclaredField(name);
-field.setAccessible(true);
-return field;
-}
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    var field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
 
-Duration failingFor() { return acceptor.failingFor(); }
+  Duration failingFor() {
+    return acceptor.failingFor();
+  }
 
-@Override public SocketChannel accept() throws IOException {
-while (isOpen() && full.getAsBoolean()) { LockSupport.parkNanos(FULL_POLL_NANOS); }
-try {
-return acceptor.accept(channel::accept);
-} catch (ClosedChannelException e) {
-throw new AsynchronousCloseException(); // Helidon logs any other type as an error.
-}
-}
+  @Override
+  public SocketChannel accept() throws IOException {
+    while (isOpen() && full.getAsBoolean()) {
+      LockSupport.parkNanos(FULL_POLL_NANOS);
+    }
+    try {
+      return acceptor.accept(channel::accept);
+    } catch (ClosedChannelException e) {
+      throw new AsynchronousCloseException(); // Helidon logs any other type as an error.
+    }
+  }
 
-@Override public ServerSocketChannel bind(SocketAddress local, int backlog) throws IOException { channel.bind(local, backlog); return this; }
+  @Override
+  public ServerSocketChannel bind(SocketAddress local, int backlog) throws IOException {
+    channel.bind(local, backlog);
+    return this;
+  }
 
-@Override public <T> ServerSocketChannel setOption(SocketOption<T> name, T value) throws IOException { channel.setOption(name, value); return this; }
+  @Override
+  public <T> ServerSocketChannel setOption(SocketOption<T> name, T value) throws IOException {
+    channel.setOption(name, value);
+    return this;
+  }
 
-@Override public <T> T getOption(SocketOption<T> name) throws IOException { return channel.getOption(name); }
+  @Override
+  public <T> T getOption(SocketOption<T> name) throws IOException {
+    return channel.getOption(name);
+  }
 
-@Override public Set<SocketOption<?>> supportedOptions() { return channel.supportedOptions(); }
+  @Override
+  public Set<SocketOption<?>> supportedOptions() {
+    return channel.supportedOptions();
+  }
 
-@Override public ServerSocket socket() { return channel.socket(); }
+  @Override
+  public ServerSocket socket() {
+    return channel.socket();
+  }
 
-@Override public SocketAddress getLocalAddress() throws IOException { return channel.getLocalAddress(); }
+  @Override
+  public SocketAddress getLocalAddress() throws IOException {
+    return channel.getLocalAddress();
+  }
 
-@Override protected void implCloseSelectableChannel() throws IOException { channel.close(); }
+  @Override
+  protected void implCloseSelectableChannel() throws IOException {
+    channel.close();
+  }
 
-@Override protected void implConfigureBlocking(boolean block) throws IOException { channel.configureBlocking(block); }
+  @Override
+  protected void implConfigureBlocking(boolean block) throws IOException {
+    channel.configureBlocking(block);
+  }
 }

@@ -122,7 +122,7 @@ public final class Pipeline {
   public <R> R execute(Plan<R> plan, RequestContext request) {
     var deniedParts = authorizer.authorize(plan, request.access());
     nameIndex(plan, request);
-var requestFaults = request.faults();
+    var requestFaults = request.faults();
     if (requestFaults != null) {
       requestFaults.begin(plan);
     }
@@ -217,15 +217,15 @@ var requestFaults = request.faults();
   }
 
   private static void nameIndex(Plan<?> plan, RequestContext request) {
-var index = plan instanceof RangePlan range ? range.order().index() : null;
-if (index != null) {
-request.memory().timeline().setIndex(index.name());
-} else if (plan instanceof SearchPlan search) {
-request.memory().timeline().setIndex(search.index().name());
-}
-}
+    var index = plan instanceof RangePlan range ? range.order().index() : null;
+    if (index != null) {
+      request.memory().timeline().setIndex(index.name());
+    } else if (plan instanceof SearchPlan search) {
+      request.memory().timeline().setIndex(search.index().name());
+    }
+  }
 
-private SearchPlan.Result search(SearchPlan plan, RequestContext request) {
+  private SearchPlan.Result search(SearchPlan plan, RequestContext request) {
     request.kind(RequestKind.READ);
     if (request.fault(plan) != null) { // Other faults of a search affect the whole request.
       request.markThrottleCounted();

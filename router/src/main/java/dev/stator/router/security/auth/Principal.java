@@ -48,9 +48,11 @@ public record Principal(
   }
 
   /** Returns the ARN of the user or role session, or an empty string if there is none. */
-public String arn() { return identity == null ? "" : identity.arn(); }
+  public String arn() {
+    return identity == null ? "" : identity.arn();
+  }
 
-/** Whether an ARN with this AWS partition and region can name one of the caller's tables. */
+  /** Whether an ARN with this AWS partition and region can name one of the caller's tables. */
   public boolean acceptsArnIn(String arnPartition, String arnRegion) {
     return acceptsPartition(arnPartition)
         && (arnRegion.equals(region) || arnRegion.equals(signingRegion));

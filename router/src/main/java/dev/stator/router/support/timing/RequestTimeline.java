@@ -1,13 +1,13 @@
 package dev.stator.router.support.timing;
 
-import java.util.function.Supplier;
-import java.net.InetAddress;
-import java.io.UncheckedIOException;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.timing.Stage;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +52,9 @@ public final class RequestTimeline {
   String requestId = "";
   String operation = "";
   String table = "";
-String index = "";
-String caller = "";
-private @Nullable Supplier<@Nullable InetAddress> source;
+  String index = "";
+  String caller = "";
+  private @Nullable Supplier<@Nullable InetAddress> source;
   @Nullable ErrorCode error;
   RequestTracer.@Nullable Trace trace;
 
@@ -86,27 +86,34 @@ private @Nullable Supplier<@Nullable InetAddress> source;
   }
 
   /** Names the index that the request reads. */
-public void setIndex(String name) { if (records) { index = name; } }
+  public void setIndex(String name) {
+    if (records) {
+      index = name;
+    }
+  }
 
-/**
- * Names the caller.
- *
- * @param address is called only for a slow request
- */
-public void setCaller(String arn, Supplier<@Nullable InetAddress> address) {
-if (records) { caller = arn; source = address; }
-}
+  /**
+   * Names the caller.
+   *
+   * @param address is called only for a slow request
+   */
+  public void setCaller(String arn, Supplier<@Nullable InetAddress> address) {
+    if (records) {
+      caller = arn;
+      source = address;
+    }
+  }
 
-String sourceIp() {
-try {
-var address = source == null ? null : source.get();
-return address == null ? "" : address.getHostAddress();
-} catch (UncheckedIOException connectionClosed) {
-return "";
-}
-}
+  String sourceIp() {
+    try {
+      var address = source == null ? null : source.get();
+      return address == null ? "" : address.getHostAddress();
+    } catch (UncheckedIOException connectionClosed) {
+      return "";
+    }
+  }
 
-/** Adds a call that has just returned or failed, given its last attempt. */
+  /** Adds a call that has just returned or failed, given its last attempt. */
   public void addCall(Attempt last) {
     if (!records) {
       return;
@@ -154,6 +161,6 @@ return "";
     if (reporter != null) {
       reporter.report(this, nowNanos);
     }
-source = null; // It refers to the request, which an idle connection must not retain.
+    source = null; // It refers to the request, which an idle connection must not retain.
   }
 }

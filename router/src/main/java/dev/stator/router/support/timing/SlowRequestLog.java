@@ -100,7 +100,12 @@ public final class SlowRequestLog {
   }
 
   private static long heapBytes(SlowRequest request) {
-    long total = ENTRY_BYTES + request.table().length() + request.index().length() + request.caller().length() + request.sourceIp().length();
+    long total =
+        ENTRY_BYTES
+            + request.table().length()
+            + request.index().length()
+            + request.caller().length()
+            + request.sourceIp().length();
     for (var call : request.calls()) {
       total += CALL_BYTES + call.node().length();
     }
@@ -125,9 +130,9 @@ public final class SlowRequestLog {
           field(line, "replica", call.node());
         });
     field(line, "index", request.index());
-field(line, "caller", request.caller());
-field(line, "source", request.sourceIp());
-field(line, "trace", request.traceId());
+    field(line, "caller", request.caller());
+    field(line, "source", request.sourceIp());
+    field(line, "trace", request.traceId());
     return line.toString();
   }
 

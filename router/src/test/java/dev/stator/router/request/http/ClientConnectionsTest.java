@@ -1,11 +1,11 @@
 package dev.stator.router.request.http;
 
-import dev.stator.runtime.diagnostics.MachineFacts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.router.request.http.ClientConnection.Phase;
+import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.memory.MemoryAccount;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,16 +89,18 @@ class ClientConnectionsTest {
     assertEquals(List.of("idle", "excess"), closed);
   }
 
-@Test void theLimitAllowsForTheFilesOfTheRestOfTheProcess() {
-var pool = new ClientConnections(HttpLimits.forHeap(384 << 20), new MemoryAccount(1 << 20), () -> 0);
-pool.fitTo(new MachineFacts("", 900, 1_024));
-for (int i = 1; i <= 62; i++) {
-assertFalse(pool.opened(() -> {}).isExcess());
-pool.fitTo(new MachineFacts("", 900 + i, 1_024));
-}
-assertTrue(pool.opened(() -> {}).isExcess());
-assertEquals(62 + 15, pool.socketsMax());
-pool.fitTo(new MachineFacts("", 500, 1_024));
-assertFalse(pool.opened(() -> {}).isExcess());
-}
+  @Test
+  void theLimitAllowsForTheFilesOfTheRestOfTheProcess() {
+    var pool =
+        new ClientConnections(HttpLimits.forHeap(384 << 20), new MemoryAccount(1 << 20), () -> 0);
+    pool.fitTo(new MachineFacts("", 900, 1_024));
+    for (int i = 1; i <= 62; i++) {
+      assertFalse(pool.opened(() -> {}).isExcess());
+      pool.fitTo(new MachineFacts("", 900 + i, 1_024));
+    }
+    assertTrue(pool.opened(() -> {}).isExcess());
+    assertEquals(62 + 15, pool.socketsMax());
+    pool.fitTo(new MachineFacts("", 500, 1_024));
+    assertFalse(pool.opened(() -> {}).isExcess());
+  }
 }

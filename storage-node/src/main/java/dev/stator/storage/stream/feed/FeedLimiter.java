@@ -1,6 +1,5 @@
 package dev.stator.storage.stream.feed;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -13,6 +12,7 @@ import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.text.Figures;
+import dev.stator.runtime.text.Shareable;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.partition.HybridClock;

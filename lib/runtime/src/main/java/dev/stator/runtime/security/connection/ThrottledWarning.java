@@ -15,17 +15,21 @@ public final class ThrottledWarning {
     this.log = log;
   }
 
-  public void warn(String message) { warn("{}", message); }
+  public void warn(String message) {
+    warn("{}", message);
+  }
 
-/** Keeps the template separate, so that a support bundle can show it. */
-public synchronized void warn(String template, Object... arguments) {
+  /** Keeps the template separate, so that a support bundle can show it. */
+  public synchronized void warn(String template, Object... arguments) {
     long nowNanos = System.nanoTime();
     if (nowNanos - nextNanos < 0) {
       suppressed++;
       return;
     }
     log.warn(template, arguments);
-if (suppressed > 0) { log.warn("{} more warnings like the previous one were not logged", suppressed); }
+    if (suppressed > 0) {
+      log.warn("{} more warnings like the previous one were not logged", suppressed);
+    }
     nextNanos = nowNanos + INTERVAL_NANOS;
     suppressed = 0;
   }

@@ -1,10 +1,10 @@
 package dev.stator.router.delivery.global.link;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.runtime.security.connection.ThrottledWarning;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package dev.stator.router.delivery.global.link.copy;
 
-import dev.stator.runtime.text.Shareable;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.global.ReplicatedChange;
 import dev.stator.model.global.link.Link;
@@ -11,6 +10,7 @@ import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.runtime.security.connection.ThrottledWarning;
+import dev.stator.runtime.text.Shareable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +117,10 @@ public final class TableCopy implements AutoCloseable {
         if (!closed) {
           UnexpectedExceptions.check("global-copy", e);
           boolean expected = e instanceof IOException || e instanceof RequestException;
-          warning.warn("The copy of {} is retrying: {}", new Shareable(name), expected ? String.valueOf(e.getMessage()) : e.toString());
+          warning.warn(
+              "The copy of {} is retrying: {}",
+              new Shareable(name),
+              expected ? String.valueOf(e.getMessage()) : e.toString());
           Thread.sleep(backoff.nextWithJitter());
         }
       }
