@@ -75,7 +75,8 @@ public interface ReplicatedLog<R> {
    * applied all but {@code unappliedEntriesMax} of the committed entries. Does not block.
    *
    * <p>The default goes by {@link #status}, whose commit index leaves out the entries that a
-   * follower has not received. An implementation that knows the leader's commit index uses that.
+   * follower has not received. An implementation that knows the leader's commit index uses that,
+   * and also limits the {@link #lag} to a few seconds more than the silence.
    */
   default boolean isCurrent(long silenceMillisMax, long unappliedEntriesMax) {
     var status = status();

@@ -78,7 +78,7 @@ public final class LoopbackCluster implements AutoCloseable {
   }
 
   /** Sets the election timeout of servers that start after this call. */
-  LoopbackCluster electionTimeout(Duration timeout) {
+  public LoopbackCluster electionTimeout(Duration timeout) {
     electionTimeout = timeout;
     return this;
   }

@@ -43,6 +43,7 @@ public final class RpcHooks implements AutoCloseable {
         "RaftServerImpl.requestVote",
         (voter, candidate, arguments) -> {
           for (var hooks : OPEN) {
+            hooks.vote.accept(voter.toString(), (Long) arguments[0]);
             if (hooks.countedVotes.matches(
                 voter.toString(), candidate.toString(), (TermIndex) arguments[1])) {
               hooks.voteRequests.incrementAndGet();
@@ -59,6 +60,7 @@ public final class RpcHooks implements AutoCloseable {
   private final AtomicInteger voteRequests = new AtomicInteger();
   private volatile BiConsumer<String, AppendEntriesRequestProto> append = (_, _) -> {};
   private volatile Consumer<InstallSnapshotRequestProto> install = _ -> {};
+  private volatile BiConsumer<String, Long> vote = (_, _) -> {};
   private volatile VoteFilter countedVotes = (_, _, _) -> false;
 
   public RpcHooks() {
@@ -90,6 +92,11 @@ public final class RpcHooks implements AutoCloseable {
             hook.run();
           }
         };
+  }
+
+  /** Calls the hook with the voter's ID and the candidate's term, for all clusters of this JVM. */
+  public void onVote(BiConsumer<String, Long> hook) {
+    vote = hook;
   }
 
   void removeAppendHook() {

@@ -55,7 +55,7 @@ final class UnsafeLeaseRules {
       @Override
       public @Nullable Lease begin(Moment now) {
         var began = super.begin(now);
-        return began != null && lasts(began, 0, now) ? began : null;
+        return began != null && lasts(began, Long.MAX_VALUE, now) ? began : null;
       }
 
       @Override

@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>To release a lease, the leader stops serving and then proposes a release entry. Replicas
  *       that apply it need not wait. Only an instance that serves and has waited may release, and
  *       the entry counts only in the term of the released lease.
- *   <li>With quorum reads, the second check needs an own entry that was sent after the read arrived
- *       and applied in the same term. No clock is trusted.
+ *   <li>The second check also passes, without a lease, given an own entry that was sent after the
+ *       read arrived and applied in the same term. This trusts no clock, and is the only way with
+ *       quorum reads.
  * </ol>
  *
  * <p><b>Why it holds.</b> The lease of p comes from its entry x, committed in p's term. A leader q
@@ -239,7 +240,7 @@ public class LeaseRule {
    * The check after a read: whether its value was current at some moment since it arrived.
    *
    * @param began what {@link #begin} returned
-   * @param sequence {@link #nextSequence} when the read arrived; only quorum reads use it
+   * @param sequence {@link #nextSequence} when the read arrived
    */
   public boolean holds(Lease began, long sequence, Moment now) {
     var current = lease;
@@ -270,12 +271,12 @@ public class LeaseRule {
     return current.term() != 0 && now.monotonic() >= current.from();
   }
 
-  /** Returns whether the lease is unexpired or, with quorum reads, covers {@code sequence}. */
+  /** Returns whether the lease is unexpired or an entry since {@code sequence} is applied. */
   protected boolean lasts(Lease current, long sequence, Moment now) {
-    if (times.quorumReads()) {
-      return current.lastSequence() >= sequence;
+    if (current.lastSequence() >= sequence) {
+      return true;
     }
     var from = current.sent();
-    return from != null && now.elapsedAtMost(from) < times.leaseNanos();
+    return !times.quorumReads() && from != null && now.elapsedAtMost(from) < times.leaseNanos();
   }
 }

@@ -1,6 +1,7 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.memory.BufferPool;
+import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.leader.DepartingVoterLimit;
 import dev.stator.replication.ratis.leader.FollowerPacing;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
@@ -143,6 +144,17 @@ final class Appender extends LogAppenderBase {
         new LaneSender(new LaneFollower(), () -> calls.laneTo(follower.getId()), calls.scheduler());
   }
 
+  /** Also false after a resignation, so that nothing more is sent in this term. */
+  @Override
+  public boolean isRunning() {
+    return super.isRunning() && !hasResigned();
+  }
+
+  private boolean hasResigned() {
+    return getServer().getStateMachine() instanceof RatisStateMachine<?> own
+        && own.log().hasResigned(getServer().getInfo().getCurrentTerm());
+  }
+
   @Override
   public void run() throws InterruptedException {
     calls.heartbeats().add(getFollowerId().toString(), batched);
@@ -158,9 +170,10 @@ final class Appender extends LogAppenderBase {
 
   private void replicate() throws InterruptedException {
     long failedSteps = 0;
-    while (isRunning()) {
+    while (super.isRunning()) {
       woken.drainPermits();
-      long idleNanos = idleNanos();
+      long idleNanos =
+          hasResigned() ? TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS_MAX) : idleNanos();
       if (idleNanos > 0) {
         var _ = woken.tryAcquire(idleNanos, TimeUnit.NANOSECONDS);
       } else if (!lane.tryAcquire()) {
@@ -406,10 +419,8 @@ final class Appender extends LogAppenderBase {
     getFollower().updateLastRpcResponseTime();
     if (getServer().getStateMachine() instanceof RatisStateMachine<?> own) {
       own.log().notices().readFrom(getFollowerId().toString(), reply);
-      if (taken) {
-        own.log().acks().accepted(getFollowerId(), request.getLeaderTerm(), sent.sentNanos);
-      }
     }
+    recordConfirmation(request, reply, sent.sentNanos);
     disks.readFrom(getFollowerId().toString(), reply, this::configurations);
     answers = true;
     long now = System.nanoTime();
@@ -430,6 +441,17 @@ final class Appender extends LogAppenderBase {
     long next = getFollower().getNextIndex();
     holds.replicating(getFollowerId().toString(), next, taken && next > sent.committed);
     return taken;
+  }
+
+  /** A follower that lacks earlier entries confirms the term too. */
+  private void recordConfirmation(
+      AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long sentNanos) {
+    boolean confirms =
+        reply.getResult() == AppendResult.SUCCESS
+            || reply.getResult() == AppendResult.INCONSISTENCY;
+    if (confirms && getServer().getStateMachine() instanceof RatisStateMachine<?> own) {
+      own.log().acks().accepted(getFollowerId(), request.getLeaderTerm(), sentNanos);
+    }
   }
 
   private final class LaneFollower implements LaneSender.Follower {
@@ -505,9 +527,7 @@ final class Appender extends LogAppenderBase {
 
     @Override
     public void meanwhile() {
-      if (isRunning()) {
-        heartbeatIfDue(sent.request);
-      }
+      heartbeatIfDue(sent.request);
     }
 
     @Override
@@ -576,15 +596,25 @@ final class Appender extends LogAppenderBase {
 
   /** Sends a parallel heartbeat if one is due. Called during a request; must not block. */
   private void heartbeatIfDue(AppendEntriesRequestProto request) {
-    if (getHeartbeatWaitTimeMs() <= 0 && parallelHeartbeat.compareAndSet(false, true)) {
-      Thread.startVirtualThread(() -> sendInParallel(request.toBuilder().clearEntries().build()));
+    if (isRunning()
+        && getHeartbeatWaitTimeMs() <= 0
+        && parallelHeartbeat.compareAndSet(false, true)) {
+      var heartbeat = request.toBuilder().clearEntries();
+      // The follower measures its lag by this index, and commits nothing because of it.
+      heartbeat
+          .addCommitInfosBuilder()
+          .setServer(getServer().getPeer().getRaftPeerProto())
+          .setCommitIndex(getRaftLog().getLastCommittedIndex());
+      Thread.startVirtualThread(() -> sendInParallel(heartbeat.build()));
     }
   }
 
   private void sendInParallel(AppendEntriesRequestProto heartbeat) {
     try {
       getFollower().updateLastRpcSendTime(true);
+      long sentNanos = System.nanoTime();
       var reply = calls.appendEntries(heartbeat);
+      recordConfirmation(heartbeat, reply, sentNanos);
       getFollower().updateLastRpcResponseTime();
       if (reply.getResult() == AppendResult.NOT_LEADER) {
         onFollowerTerm(reply.getTerm());

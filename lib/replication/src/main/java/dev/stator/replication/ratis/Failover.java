@@ -4,11 +4,8 @@ import dev.stator.replication.ratis.monitor.PeerWatch;
 import dev.stator.runtime.security.Security;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts elections as soon as a peer's process is known to have exited, without waiting for the
@@ -16,7 +13,6 @@ import org.slf4j.LoggerFactory;
  * attempts of different replicas do not disrupt each other.
  */
 final class Failover {
-  private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
   private static final long RETRY_MILLIS_MIN = 50;
   private static final long RETRY_MILLIS_MAX = 150;
 
@@ -75,15 +71,6 @@ final class Failover {
       Thread.currentThread().interrupt();
     } finally {
       election.end();
-    }
-    if (group.alive()) {
-      LOG.info(
-          "group {}: {} refused connections {} ms ago; the leader of term {} is {}",
-          group.groupId(),
-          exited,
-          (System.nanoTime() - startNanos) / 1_000_000,
-          group.term(),
-          Objects.requireNonNullElse(group.leader(), "unknown"));
     }
   }
 

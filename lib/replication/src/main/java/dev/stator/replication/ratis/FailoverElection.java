@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.ratis.election.Candidacy;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -44,6 +45,8 @@ final class FailoverElection {
         // A request that the leader sent before it exited may have been handled since begin().
         DivisionBridge.forgetLeader(division, exited);
         if (log.leader() == null) {
+          log.candidacy()
+              .starting(Candidacy.Cause.LEADER_EXITED, division.getInfo().getCurrentTerm());
           DivisionBridge.campaign(division, false);
         }
       }
@@ -65,6 +68,7 @@ final class FailoverElection {
       boolean winsTie =
           activeFailovers.get() > 0
               && DivisionBridge.isElectable(division)
+              && !StallFailover.isStalled(division)
               && reply.getLastEntry().equals(request.getCandidateLastEntry())
               && division.getId().toString().compareTo(candidate) < 0;
       return winsTie

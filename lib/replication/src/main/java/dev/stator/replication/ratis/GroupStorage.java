@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.impl.CandidateTimeouts;
 import org.apache.ratis.server.impl.PollingBridge;
 import org.apache.ratis.server.raftlog.segmented.FlushBridge;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -72,6 +73,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
               e -> executor.execute(() -> faults.stop(e)));
       FlushBridge.install(opened, listener);
       PollingBridge.stopApplyPolling(log.division());
+      CandidateTimeouts.install(log.division(), log.candidacy()::extraWaitNanos);
       durability = listener;
     }
     return state.vote();
@@ -80,10 +82,17 @@ final class GroupStorage implements RaftStorageMetadataFile {
   @Override
   public void persist(RaftStorageMetadata vote) throws IOException {
     try {
-      if (!vote.equals(state.vote()) && log.division().getId().equals(vote.getVotedFor())) {
+      boolean campaigns =
+          !vote.equals(state.vote()) && log.division().getId().equals(vote.getVotedFor());
+      if (campaigns) {
         votes.requireElectable(); // a shortened log can end at a configuration with no other voter
       }
+      long startNanos = System.nanoTime();
       state.saveVote(vote);
+      if (campaigns) {
+        log.candidacy().votedForSelf(System.nanoTime() - startNanos);
+        CandidateTimeouts.endFirstElection(log.division());
+      }
     } catch (IOException failed) {
       faults.stop(failed);
       throw failed;
@@ -115,6 +124,17 @@ final class GroupStorage implements RaftStorageMetadataFile {
       Objects.requireNonNull(mark).sync();
     } catch (IOException failed) {
       faults.stop(failed);
+    }
+  }
+
+  /** See {@link FsyncMark#rewrite}. Returns whether it succeeded. */
+  boolean rewriteMark() {
+    try {
+      Objects.requireNonNull(mark).rewrite();
+      return true;
+    } catch (IOException failed) {
+      faults.stop(failed);
+      return false;
     }
   }
 

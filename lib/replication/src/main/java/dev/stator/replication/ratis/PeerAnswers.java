@@ -1,7 +1,10 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
+import dev.stator.replication.ratis.message.ProgressReport;
+import dev.stator.replication.ratis.message.ProgressRequest;
 import dev.stator.replication.transport.PeerServer;
 import java.io.IOException;
 import java.util.Collections;
@@ -9,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -29,6 +33,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.impl.VoteBridge;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,10 +73,14 @@ import org.slf4j.LoggerFactory;
  * <p>It grants no vote that its {@link VoteGuard} forbids.
  *
  * <p>It rejects entries while it lags far behind in applying committed ones.
+ *
+ * <p>It rejects requests while several threads are blocked in the same group. Callers retry after
+ * each timeout, so a stalled disk would otherwise use up all threads and connections.
  */
 final class PeerAnswers implements PeerServer.Service {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAnswers.class);
   private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS);
+  private static final int THREADS_PER_GROUP_MAX = 8;
   private static final long FIRST_TERM = 1;
   private static final long OPEN_POLL_NANOS = 2_000_000;
   private static final int OPEN_POLLS_MAX = 100;
@@ -90,6 +99,12 @@ final class PeerAnswers implements PeerServer.Service {
   private final Map<RaftServer.Division, Latest> latestRequests =
       Collections.synchronizedMap(new WeakHashMap<>());
 
+  private final Map<ByteString, Integer> threadsByGroup = new ConcurrentHashMap<>();
+
+  private interface Handler<T> {
+    T handle() throws IOException;
+  }
+
   PeerAnswers(RaftServer server) {
     this.server = server;
   }
@@ -97,31 +112,76 @@ final class PeerAnswers implements PeerServer.Service {
   @Override
   public CompletableFuture<byte[]> answer(int kind, byte[] request) throws IOException {
     return switch (kind) {
-      case PeerCalls.APPEND_ENTRIES ->
-          append(AppendEntriesRequestProto.parseFrom(request)).thenApply(MessageLite::toByteArray);
-      case PeerCalls.REQUEST_VOTE -> atOnce(vote(RequestVoteRequestProto.parseFrom(request)));
-      case PeerCalls.INSTALL_SNAPSHOT ->
-          atOnce(install(InstallSnapshotRequestProto.parseFrom(request)));
+      case PeerCalls.APPEND_ENTRIES -> {
+        var append = AppendEntriesRequestProto.parseFrom(request);
+        yield limited(append.getServerRequest(), () -> append(append))
+            .thenApply(MessageLite::toByteArray);
+      }
+      case PeerCalls.REQUEST_VOTE -> {
+        var vote = RequestVoteRequestProto.parseFrom(request);
+        yield atOnce(limited(vote.getServerRequest(), () -> vote(vote)));
+      }
+      case PeerCalls.INSTALL_SNAPSHOT -> {
+        var install = InstallSnapshotRequestProto.parseFrom(request);
+        yield atOnce(limited(install.getServerRequest(), () -> install(install)));
+      }
       case PeerCalls.START_ELECTION -> {
         var election = StartLeaderElectionRequestProto.parseFrom(request);
-        if (division(election.getServerRequest()).getStateMachine()
-            instanceof RatisStateMachine<?> own) {
-          if (own.log().notices().isStopping()) {
-            throw new IOException(server.getId() + " is shutting down");
-          }
-          own.storage().votes().requireElectable();
-        }
-        yield atOnce(server.startLeaderElection(election));
+        yield atOnce(limited(election.getServerRequest(), () -> startElection(election)));
       }
       case PeerCalls.HEARTBEATS ->
           CompletableFuture.completedFuture(
               new HeartbeatReceiver(server).receive(HeartbeatBatch.decode(request)).toByteArray());
       case PeerCalls.LOG_REPORT -> {
-        var guard = VoteGuard.of(division(RaftRpcRequestProto.parseFrom(request)));
-        yield CompletableFuture.completedFuture(Objects.requireNonNull(guard).report().encode());
+        var header = RaftRpcRequestProto.parseFrom(request);
+        var guard = Objects.requireNonNull(VoteGuard.of(division(header)));
+        yield CompletableFuture.completedFuture(limited(header, guard::report).encode());
+      }
+      case PeerCalls.PROGRESS -> {
+        var asked = ProgressRequest.decode(request);
+        yield CompletableFuture.completedFuture(
+            limited(asked.header(), () -> progress(asked)).encode());
       }
       default -> throw new IOException("requests of kind " + kind + " are not known here");
     };
+  }
+
+  private <T> T limited(RaftRpcRequestProto header, Handler<T> handler) throws IOException {
+    var group = header.getRaftGroupId().getId();
+    int threads = threadsByGroup.merge(group, 1, Integer::sum);
+    try {
+      if (threads > THREADS_PER_GROUP_MAX) {
+        throw new IOException("earlier requests for this group are blocked on " + server.getId());
+      }
+      return handler.handle();
+    } finally {
+      threadsByGroup.computeIfPresent(group, (_, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  private MessageLite startElection(StartLeaderElectionRequestProto request) throws IOException {
+    var division = division(request.getServerRequest());
+    if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
+      if (own.log().notices().isStopping()) {
+        throw new IOException(server.getId() + " is shutting down");
+      }
+      if (StallFailover.isStalled(division)) {
+        throw new IOException(division.getMemberId() + " is stalled");
+      }
+      own.storage().votes().requireElectable();
+      own.log()
+          .candidacy()
+          .starting(Candidacy.Cause.TRANSFER, request.getLeaderLastEntry().getTerm());
+    }
+    return server.startLeaderElection(request);
+  }
+
+  private ProgressReport progress(ProgressRequest request) throws IOException {
+    if (division(request.header()).getStateMachine() instanceof RatisStateMachine<?> own
+        && !own.installsSnapshot()) {
+      return own.stallFailover().answer(request);
+    }
+    throw new IOException(server.getId() + " is installing a snapshot");
   }
 
   private static CompletableFuture<byte[]> atOnce(MessageLite reply) {

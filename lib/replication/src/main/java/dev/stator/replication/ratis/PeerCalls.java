@@ -2,10 +2,13 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.memory.LogMemory;
+import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch.Heartbeat;
 import dev.stator.replication.ratis.message.LogReport;
+import dev.stator.replication.ratis.message.ProgressReport;
+import dev.stator.replication.ratis.message.ProgressRequest;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.replication.transport.Lane;
 import dev.stator.replication.transport.LaneScheduler;
@@ -45,11 +48,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Raft's four calls as Ratis messages, batches of heartbeats, and requests for a {@link
- * LogReport}. {@link PeerAnswers} handles them. Ratis's client and admin APIs are not exposed.
+ * LogReport} or a {@link ProgressReport}. {@link PeerAnswers} handles them. Ratis's client and
+ * admin APIs are not exposed.
  */
 final class PeerCalls implements RaftServerRpc {
-  /** The Ratis property with the listen address, as host:port. */
-  static final String ADDRESS_KEY = "stator.peer.address";
 
   // The request kinds of the wire format.
   static final int APPEND_ENTRIES = 1;
@@ -58,6 +60,7 @@ final class PeerCalls implements RaftServerRpc {
   static final int START_ELECTION = 4;
   static final int HEARTBEATS = 5;
   static final int LOG_REPORT = 6;
+  static final int PROGRESS = 8;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -111,7 +114,7 @@ final class PeerCalls implements RaftServerRpc {
     try {
       port =
           PeerServer.start(
-              server.getProperties().get(ADDRESS_KEY),
+              server.getProperties().get(RaftSettings.ADDRESS_KEY),
               cluster.addTo(new PeerAnswers(server)),
               memory.receiving(),
               security);
@@ -126,7 +129,7 @@ final class PeerCalls implements RaftServerRpc {
     var listening = port;
     return listening != null
         ? listening.address()
-        : PeerClient.resolve(server.getProperties().get(ADDRESS_KEY));
+        : PeerClient.resolve(server.getProperties().get(RaftSettings.ADDRESS_KEY));
   }
 
   @Override
@@ -159,12 +162,21 @@ final class PeerCalls implements RaftServerRpc {
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     var group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
-    var guard = VoteGuard.of(server.getDivision(group));
+    var division = server.getDivision(group);
+    if (request.getPreVote() && StallFailover.isStalled(division)) {
+      throw new IOException(division.getMemberId() + " is stalled");
+    }
+    var guard = VoteGuard.of(division);
     if (guard != null) {
       guard.requireAllowed(request); // a candidate counts its own vote
     }
+    long extraNanos =
+        !request.getPreVote() && division.getStateMachine() instanceof RatisStateMachine<?> own
+            ? own.log().candidacy().extraWaitNanos()
+            : 0;
+    var address = address(request.getServerRequest().getReplyId());
     return RequestVoteReplyProto.parseFrom(
-        call(REQUEST_VOTE, request.getServerRequest(), request, () -> {}));
+        client.call(address, REQUEST_VOTE, request.toByteArray(), extraNanos, () -> {}));
   }
 
   @Override
@@ -183,13 +195,25 @@ final class PeerCalls implements RaftServerRpc {
 
   /** Asks a peer where its log ends. Releases before version 3 refuse the request. */
   LogReport logReport(RaftGroupId group, RaftPeer peer) throws IOException {
+    return LogReport.decode(
+        client.call(
+            peer.getAddress(), LOG_REPORT, header(group, peer.getId()).toByteArray(), () -> {}));
+  }
+
+  ProgressReport progress(RaftGroupId group, RaftPeerId follower, long term, boolean takeOver)
+      throws IOException {
+    var request = new ProgressRequest(header(group, follower), term, takeOver);
+    return ProgressReport.decode(
+        client.call(address(follower.toByteString()), PROGRESS, request.encode(), () -> {}));
+  }
+
+  private RaftRpcRequestProto header(RaftGroupId group, RaftPeerId peer) {
     var request =
         RaftRpcRequestProto.newBuilder()
             .setRequestorId(server.getId().toByteString())
-            .setReplyId(peer.getId().toByteString());
+            .setReplyId(peer.toByteString());
     request.getRaftGroupIdBuilder().setId(group.toByteString());
-    return LogReport.decode(
-        client.call(peer.getAddress(), LOG_REPORT, request.build().toByteArray(), () -> {}));
+    return request.build();
   }
 
   private BitSet sendHeartbeats(String peerId, List<Heartbeat> groups, Runnable meanwhile)

@@ -128,15 +128,19 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     try {
       var division = log.division();
       var info = division.getInfo();
+      var role =
+          info.isLeader() && log.hasResigned(info.getCurrentTerm())
+              ? RaftPeerRole.FOLLOWER
+              : info.getCurrentRole();
       return new GroupStatus(
-          info.getCurrentRole().name(),
+          role.name(),
           log.leader(),
           replica.serving(),
           info.getCurrentTerm(),
           division.getRaftLog().getLastCommittedIndex(),
           replica.applied().index(),
           voters(division.getRaftConf()),
-          info.isLeader() ? 0 : leaderContactMillis(division),
+          role == RaftPeerRole.LEADER ? 0 : leaderContactMillis(division),
           alive(),
           fault());
     } catch (IOException gone) {
@@ -324,6 +328,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   @Override
   public CompletableFuture<Boolean> transferLeadership(String peer) {
     if (peerExited.test(peer)
+        || isSilent(peer)
         || log.notices().isStopping(peer)
         || log.notices().disks().isPaused(peer)) {
       // The attempt would block the group until it times out.
@@ -365,6 +370,15 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
             server.transferLeadershipAsync(
                 calls.transfer(RatisCalls.id(groupId), peer, timeoutMillis)),
         "transfer to " + peer);
+  }
+
+  private boolean isSilent(String peer) {
+    try {
+      return DivisionBridge.silentFollowers(log.division(), 2 * contactLimitMillis())
+          .contains(RaftPeerId.valueOf(peer));
+    } catch (IOException gone) {
+      return false;
+    }
   }
 
   Successors successors(Predicate<String> gone) {
@@ -450,6 +464,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   /** Detects role changes and closures that Ratis did not report. Called once a second. */
   void check() {
     replica.roleChanged();
+    replica.expireReads();
     if (!alive()) {
       stop(new Faults.ClosedByRatisException());
     }

@@ -2,12 +2,14 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.memory.LogMemory;
+import dev.stator.replication.ratis.election.Candidacy;
 import dev.stator.replication.ratis.leader.FollowerAcks;
 import dev.stator.replication.ratis.leader.FollowerPacing;
 import dev.stator.replication.ratis.message.FollowerNotices;
 import dev.stator.replication.ratis.message.PeerGate;
 import dev.stator.replication.ratis.message.PendingAppend;
 import dev.stator.replication.ratis.message.RatisCalls;
+import dev.stator.replication.ratis.monitor.LagTracker;
 import dev.stator.replication.replica.EntryLog;
 import dev.stator.replication.replica.EntryLog.Role;
 import java.io.IOException;
@@ -16,12 +18,14 @@ import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
@@ -41,7 +45,13 @@ final class RatisLog implements EntryLog {
   private final PeerGate peers = new PeerGate();
   private final FollowerAcks acks = new FollowerAcks();
   private final Object configurationLock = new Object();
+  private final Duration electionTimeout;
+  private final Candidacy candidacy;
   private volatile RaftServer.@Nullable Division division;
+  private volatile long resignedTerm = -1;
+
+  /** Until when a majority's last known confirmation keeps this leader current. */
+  private volatile long confirmedUntilNanos = System.nanoTime();
 
   RatisLog(
       RaftServer server,
@@ -54,6 +64,9 @@ final class RatisLog implements EntryLog {
     this.cpuPressure = cpuPressure;
     this.pacing = new FollowerPacing(cpuPressure, contended);
     this.server = server;
+    this.electionTimeout =
+        Duration.ofMillis(Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
+    this.candidacy = new Candidacy(electionTimeout);
     this.group = group;
     this.calls = calls;
     this.executor = executor;
@@ -70,6 +83,32 @@ final class RatisLog implements EntryLog {
 
   FailoverElection failoverElection() {
     return failoverElection;
+  }
+
+  Duration electionTimeout() {
+    return electionTimeout;
+  }
+
+  Candidacy candidacy() {
+    return candidacy;
+  }
+
+  /** Stops leading in {@code term}, whatever role Ratis has. Returns false unless it led then. */
+  boolean resign(long term) {
+    var known = division;
+    boolean resigns = known != null && leads() && known.getInfo().getCurrentTerm() == term;
+    if (resigns) {
+      resignedTerm = term;
+    }
+    return resigns;
+  }
+
+  boolean hasResigned(long term) {
+    return term == resignedTerm;
+  }
+
+  boolean leads() {
+    return role() != Role.FOLLOWING;
   }
 
   FollowerNotices notices() {
@@ -184,14 +223,28 @@ final class RatisLog implements EntryLog {
         return false;
       }
       var info = known.getInfo();
+      if (hasResigned(info.getCurrentTerm())) {
+        return false;
+      }
       if (!info.isLeader()) {
         return state.lag().isCurrent(silenceMillisMax, unappliedEntriesMax);
       }
       long commitIndex = known.getRaftLog().getLastCommittedIndex();
-      return state.lag().isNearlyApplied(info.getCurrentTerm(), commitIndex, unappliedEntriesMax);
+      return state.lag().isNearlyApplied(info.getCurrentTerm(), commitIndex, unappliedEntriesMax)
+          && isRecentlyConfirmed(info.getCurrentTerm());
     } catch (IOException notThere) {
       return false;
     }
+  }
+
+  /** A deposed or isolated leader cannot step down while its disk blocks the division's monitor. */
+  private boolean isRecentlyConfirmed(long term) {
+    long now = System.nanoTime();
+    if (confirmedUntilNanos - now <= 0) {
+      long limitNanos = electionTimeout.plus(LagTracker.APPLY_DELAY_MAX).toNanos();
+      confirmedNanos(term).ifPresent(nanos -> confirmedUntilNanos = nanos + limitNanos);
+    }
+    return confirmedUntilNanos - now > 0;
   }
 
   /** See {@link dev.stator.replication.ReplicatedLog#lag}. A leader is compared with itself. */
@@ -202,7 +255,7 @@ final class RatisLog implements EntryLog {
         return null;
       }
       long term = known.getInfo().getCurrentTerm();
-      if (role() == Role.LEADING) {
+      if (role() == Role.LEADING && isRecentlyConfirmed(term)) {
         state.lag().announced(term, known.getRaftLog().getLastCommittedIndex());
       }
       return state.lag().lag();
@@ -224,7 +277,7 @@ final class RatisLog implements EntryLog {
   public Role role() {
     try {
       var info = division().getInfo();
-      if (!info.isAlive() || !info.isLeader()) {
+      if (!info.isAlive() || !info.isLeader() || hasResigned(info.getCurrentTerm())) {
         return Role.FOLLOWING;
       }
       return info.isLeaderReady() ? Role.LEADING : Role.PREPARING;
@@ -236,8 +289,9 @@ final class RatisLog implements EntryLog {
   @Override
   public @Nullable String leader() {
     try {
-      var leader = division().getInfo().getLeaderId();
-      return leader == null ? null : leader.toString();
+      var info = division().getInfo();
+      var leader = info.getLeaderId();
+      return leader == null || hasResigned(info.getCurrentTerm()) ? null : leader.toString();
     } catch (IOException notThere) {
       return null;
     }

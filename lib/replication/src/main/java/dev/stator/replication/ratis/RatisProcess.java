@@ -11,6 +11,8 @@ import dev.stator.replication.lease.ElapsedClock;
 import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.disk.GroupFolders;
+import dev.stator.replication.ratis.election.StallTimer;
+import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.internals.RatisCheck;
 import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.replication.ratis.monitor.CpuPressure;
@@ -21,6 +23,7 @@ import dev.stator.replication.replica.SharedLinger;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.health.UnexpectedExceptions;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.PeriodicTask;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -75,6 +78,7 @@ public final class RatisProcess implements AutoCloseable {
 
   private final CpuPressure cpuPressure = CpuPressure.ofMachine();
   private final StallDetector stalls = new StallDetector(System::nanoTime);
+  private final BackgroundLoop progress = new BackgroundLoop("raft-progress", this::checkProgress);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
   private boolean logsOutdated;
   private volatile boolean drained;
@@ -92,7 +96,7 @@ public final class RatisProcess implements AutoCloseable {
     this.server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(config.nodeId()))
-            .setProperties(RaftSettings.of(config, folders.log(), folders.trash()))
+            .setProperties(RaftSettings.of(config, new PeerRpc(), folders.log(), folders.trash()))
             .setParameters(
                 PeerRpc.parameters(memory, config.security(), new ClusterCheck(config.clusterId())))
             .setOption(RaftStorage.StartupOption.RECOVER)
@@ -120,6 +124,7 @@ public final class RatisProcess implements AutoCloseable {
       var process = new RatisProcess(config, folders);
       process.server.start();
       process.purger.start();
+      process.progress.start();
       process.timers.scheduleWithFixedDelay(
           new PeriodicTask(process::check), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
       return process;
@@ -290,6 +295,17 @@ public final class RatisProcess implements AutoCloseable {
         .forgetUnreachable(id -> groups.values().stream().anyMatch(group -> group.hasVoter(id)));
   }
 
+  /** Has its own thread, because {@link #check} can wait for a group's monitor. */
+  private Duration checkProgress() {
+    var tick = StallTimer.tickInterval(config.electionTimeout());
+    for (var each : stateMachines.values()) {
+      if (each.runs()) {
+        each.stallFailover().tick(null, false);
+      }
+    }
+    return tick;
+  }
+
   /** Fsyncs the logs' marks on one background thread, and tries to end vote restrictions. */
   private void checkStorage() {
     var running =
@@ -347,6 +363,7 @@ public final class RatisProcess implements AutoCloseable {
     }
     closing = true;
     failover.watch().close();
+    progress.close();
     purger.close();
     closeStoppedGroups();
     try {

@@ -73,6 +73,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final LogScrub scrub;
   private final LogHolds holds;
   private final LagTracker lag;
+  private final StallFailover stallFailover;
   private final FollowerSnapshots snapshots;
   private final AtomicReference<@Nullable EntryCache> cache = new AtomicReference<>();
   private final PollingBridge polling = new PollingBridge();
@@ -108,6 +109,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     this.snapshotWanted = snapshotWanted;
     this.entriesKeptAtOpen = entriesKeptAtOpen;
     this.storage = new GroupStorage(hardState, log, faults, executor);
+    this.stallFailover = new StallFailover(log, replica, storage, executor);
     this.scrub = new LogScrub(this, faults, executor);
     this.holds = new LogHolds(monotonic);
     this.lag = new LagTracker(replica::applied, System::nanoTime);
@@ -173,6 +175,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   LogHolds holds() {
     return holds;
+  }
+
+  StallFailover stallFailover() {
+    return stallFailover;
   }
 
   LagTracker lag() {
@@ -406,6 +412,19 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     executor.execute(replica::roleChanged);
+    try {
+      var division = log.division();
+      if (leader.equals(member.getPeerId()) && division.getRaftConf().getAllPeers().size() > 1) {
+        log.candidacy()
+            .won(
+                member.getGroupId().getUuid(),
+                leader.toString(),
+                division.getInfo().getCurrentTerm());
+      }
+      log.candidacy().leaderKnown(leader.toString());
+    } catch (IOException closed) {
+      // A closed replica takes no part in elections.
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 record Successors(boolean haveMajority, @Nullable String best) {
   private static final Successors NONE = new Successors(false, null);
+
+  /** Orders voters differently in each group, which spreads the leaders. */
+  static Comparator<RaftPeerId> spreading(RaftServer.Division division) {
+    int seed = division.getMemberId().getGroupId().hashCode();
+    return Comparator.comparingInt(id -> Integer.reverse(Objects.hash(seed, id.toString())));
+  }
 
   /** Excludes voters that have exited, are shutting down or have been silent for too long. */
   static Successors of(RatisLog log, Predicate<String> gone, long silenceMillisMax) {
@@ -38,8 +45,7 @@ record Successors(boolean haveMajority, @Nullable String best) {
         return NONE;
       }
       var matchIndexes = DivisionBridge.matchIndexes(division);
-      // Equal logs are ordered differently in each group, which spreads the leaders.
-      int seed = division.getMemberId().getGroupId().hashCode();
+
       return new Successors(
           true,
           staying.stream()
@@ -48,7 +54,7 @@ record Successors(boolean haveMajority, @Nullable String best) {
               .max(
                   Comparator.comparing((RaftPeerId id) -> log.notices().isFit(id.toString()))
                       .thenComparing(id -> matchIndexes.getOrDefault(id, -1L))
-                      .thenComparingInt(id -> Integer.reverse(Objects.hash(seed, id.toString()))))
+                      .thenComparing(spreading(division)))
               .map(RaftPeerId::toString)
               .orElse(null));
     } catch (IOException closed) {

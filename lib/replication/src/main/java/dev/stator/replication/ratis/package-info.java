@@ -4,8 +4,8 @@
  *
  * <p>Start at {@link dev.stator.replication.ratis.RatisStateMachine}, which Ratis calls, and {@link
  * dev.stator.replication.ratis.RatisLog}, which calls Ratis. {@link
- * dev.stator.replication.ratis.RaftSettings} has the settings that durability depends on. The
- * subpackages do not import this package.
+ * dev.stator.replication.ratis.internals.RaftSettings} has the settings that durability depends on.
+ * The subpackages do not import this package.
  */
 @NullMarked
 package dev.stator.replication.ratis;

@@ -474,6 +474,29 @@ final class GroupCommit<R> {
     turn.end();
   }
 
+  synchronized boolean hasEntriesInFlight() {
+    return entriesInFlight > 0;
+  }
+
+  /**
+   * Rejects the queued commands, and completes those in flight with an unknown outcome. Unlike
+   * {@link #pump}, this works while the sending thread is blocked.
+   */
+  void resigned() {
+    List<Batch<R>> open;
+    List<Waiting<R>> dropped;
+    synchronized (this) {
+      if (log.role() != Role.FOLLOWING) {
+        return; // elected again, so the log has already reported the earlier entries as lost
+      }
+      open = List.copyOf(inFlight.values());
+      List.copyOf(inFlight.keySet()).forEach(this::abandon);
+      dropped = drain();
+    }
+    dropped.forEach(waiting -> waiting.future.complete(new Proposal.NotLeader<>(null)));
+    open.forEach(batch -> batch.unknown(null));
+  }
+
   synchronized int queued() {
     return queue.size();
   }

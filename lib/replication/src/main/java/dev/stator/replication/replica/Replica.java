@@ -318,6 +318,22 @@ public final class Replica<R> {
     commit.sendEntry();
   }
 
+  /** Whether an entry was handed to the log and is not applied yet. */
+  public boolean hasEntriesInFlight() {
+    return commit.hasEntriesInFlight();
+  }
+
+  /** Ends all waiting requests of a former leader whose log is too stalled to report them lost. */
+  public void resigned() {
+    reads.failed();
+    commit.resigned();
+  }
+
+  /** Ends the reads that have passed their deadline. Call about once a second. */
+  public void expireReads() {
+    reads.expire();
+  }
+
   /** Called after any role change other than {@link #ready}. */
   public void roleChanged() {
     commit.pump();

@@ -6,6 +6,8 @@ import dev.stator.replication.replica.EntryLog.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,22 +16,27 @@ import org.jspecify.annotations.Nullable;
  * immediately on the caller's thread, without a lock or a Raft round. Otherwise it waits for one of
  * this leader's entries, shared by all waiting reads, and retries.
  *
- * <p>A quorum read needs an entry sent after the read arrived; one already in flight is not enough.
+ * <p>An entry that was sent after the read arrived confirms it even if the lease has expired by
+ * then, as it has when commits are slow. A quorum read always needs such an entry.
  */
 final class StrongReads {
+  /** Longer than any caller waits. The wait for an earlier lease is added. */
+  private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
   private final LeaseRule rule;
   private final EntryLog log;
   private final ReplicaContext context;
   private final GroupCommit<?> commit;
   private final Object lock = new Object();
-  private List<Waiter> waiters = new ArrayList<>();
+  private final List<Waiter> waiters = new ArrayList<>();
   private volatile boolean closed;
 
   /**
    * @param sequence the earliest entry that satisfies the read
+   * @param deadline in monotonic time
    * @param woken completes with true when that is applied, or false if leadership may be lost
    */
-  private record Waiter(long sequence, CompletableFuture<Boolean> woken) {}
+  private record Waiter(long sequence, long deadline, CompletableFuture<Boolean> woken) {}
 
   private record Found<T>(T value) {}
 
@@ -44,7 +51,7 @@ final class StrongReads {
     long arrived = rule.nextSequence();
     if (!context.times().quorumReads()) {
       try {
-        var found = attempt(read, 0);
+        var found = attempt(read, arrived);
         if (found != null) {
           return CompletableFuture.completedFuture(new Reading.Value<>(found.value()));
         }
@@ -52,8 +59,9 @@ final class StrongReads {
         return CompletableFuture.failedFuture(failure);
       }
     }
+    long deadline = now() + context.times().startWaitNanos() + WAIT_NANOS_MAX;
     var answer = new CompletableFuture<Reading<T>>();
-    waitAndRead(read, arrived, answer);
+    waitAndRead(read, arrived, deadline, answer);
     return answer;
   }
 
@@ -72,8 +80,8 @@ final class StrongReads {
   }
 
   private <T> void waitAndRead(
-      Supplier<T> read, long arrived, CompletableFuture<Reading<T>> answer) {
-    if (closed) {
+      Supplier<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
+    if (closed || now() >= deadline) {
       answer.complete(new Reading.NotLeader<>(null));
       return;
     }
@@ -86,14 +94,15 @@ final class StrongReads {
       context
           .timers()
           .after(
-              waitNanos, () -> context.executor().execute(() -> tryAgain(read, arrived, answer)));
+              waitNanos,
+              () -> context.executor().execute(() -> tryAgain(read, arrived, deadline, answer)));
       return;
     }
-    awaitEntry(arrived)
+    awaitEntry(arrived, deadline)
         .thenAcceptAsync(
             applied -> {
               if (applied) {
-                tryAgain(read, arrived, answer);
+                tryAgain(read, arrived, deadline, answer);
               } else {
                 answer.complete(new Reading.NotLeader<>(log.leader()));
               }
@@ -101,13 +110,14 @@ final class StrongReads {
             context.executor());
   }
 
-  private <T> void tryAgain(Supplier<T> read, long arrived, CompletableFuture<Reading<T>> answer) {
+  private <T> void tryAgain(
+      Supplier<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
     try {
       var found = attempt(read, arrived);
       if (found != null) {
         answer.complete(new Reading.Value<>(found.value()));
       } else {
-        waitAndRead(read, arrived, answer);
+        waitAndRead(read, arrived, deadline, answer);
       }
     } catch (RuntimeException failure) {
       answer.completeExceptionally(failure);
@@ -120,14 +130,18 @@ final class StrongReads {
    */
   private long waitNanos() {
     var lease = rule.lease();
-    return lease.term() == 0 ? 0 : Math.max(0, lease.from() - context.clock().get().monotonic());
+    return lease.term() == 0 ? 0 : Math.max(0, lease.from() - now());
   }
 
-  private CompletableFuture<Boolean> awaitEntry(long arrived) {
+  private long now() {
+    return context.clock().get().monotonic();
+  }
+
+  private CompletableFuture<Boolean> awaitEntry(long arrived, long deadline) {
     boolean quorum = context.times().quorumReads();
     var woken = new CompletableFuture<Boolean>();
     synchronized (lock) {
-      waiters.add(new Waiter(quorum ? arrived : 0, woken));
+      waiters.add(new Waiter(quorum ? arrived : 0, deadline, woken));
     }
     if (quorum) {
       commit.sendEntry();
@@ -142,27 +156,30 @@ final class StrongReads {
 
   /** Called after the lease rule has recorded one of this replica's entries as applied. */
   void applied(long sequence) {
+    wake(waiter -> waiter.sequence() <= sequence, true);
+  }
+
+  /** Ends the reads that have passed their deadline. */
+  void expire() {
+    long now = now();
+    wake(waiter -> now >= waiter.deadline(), false);
+  }
+
+  private void wake(Predicate<Waiter> due, boolean applied) {
     List<Waiter> ready;
     synchronized (lock) {
       if (waiters.isEmpty()) {
         return;
       }
-      ready = waiters.stream().filter(waiter -> waiter.sequence() <= sequence).toList();
-      var rest = new ArrayList<>(waiters);
-      rest.removeAll(ready);
-      waiters = rest;
+      ready = waiters.stream().filter(due).toList();
+      waiters.removeIf(due);
     }
-    ready.forEach(waiter -> waiter.woken().complete(true));
+    ready.forEach(waiter -> waiter.woken().complete(applied));
   }
 
   /** Called when one of this replica's entries was rejected or lost, or leadership was lost. */
   void failed() {
-    List<Waiter> all;
-    synchronized (lock) {
-      all = waiters;
-      waiters = new ArrayList<>();
-    }
-    all.forEach(waiter -> waiter.woken().complete(false));
+    wake(_ -> true, false);
   }
 
   /** Fails all waiting and future reads. */

@@ -104,8 +104,14 @@ public final class PeerClient implements AutoCloseable {
    */
   public byte[] call(String address, int kind, byte[] request, Runnable meanwhile)
       throws IOException {
+    return call(address, kind, request, 0, meanwhile);
+  }
+
+  /** Makes a call that may take {@code extraNanos} longer than others. */
+  public byte[] call(String address, int kind, byte[] request, long extraNanos, Runnable meanwhile)
+      throws IOException {
     long started = System.nanoTime();
-    long deadline = started + timeoutNanos + request.length * NANOS_PER_BYTE;
+    long deadline = started + timeoutNanos + extraNanos + request.length * NANOS_PER_BYTE;
     var reply =
         call(
             address,

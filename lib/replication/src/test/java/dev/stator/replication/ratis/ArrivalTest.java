@@ -7,6 +7,7 @@ import dev.stator.replication.Futures;
 import dev.stator.replication.LoopbackCluster;
 import dev.stator.replication.Peer;
 import dev.stator.replication.memory.TestMemory;
+import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.runtime.security.Security;
@@ -158,7 +159,7 @@ class ArrivalTest {
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(peer.id()))
             .setGroup(group)
-            .setProperties(RaftSettings.of(config, log, trash))
+            .setProperties(RaftSettings.of(config, new PeerRpc(), log, trash))
             .setParameters(PeerRpc.parameters(TestMemory.ample(), Security.NONE, ClusterCheck.NONE))
             .setOption(RaftStorage.StartupOption.FORMAT)
             .setStateMachine(machine)

@@ -66,6 +66,7 @@ class DamagedLogTest {
       cluster.log(id).campaign();
     }
     Await.until("n2 restricts its vote", () -> cluster.log("n2").isVoteRestricted());
+    Await.until("n2 awaits n1", () -> cluster.log("n2").awaitedVoters().equals(List.of("n1")));
     Await.throughout(
         "no leader is elected",
         Duration.ofSeconds(2),

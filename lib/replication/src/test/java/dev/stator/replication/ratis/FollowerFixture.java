@@ -3,6 +3,7 @@ package dev.stator.replication.ratis;
 import dev.stator.replication.LoopbackCluster;
 import dev.stator.replication.Peer;
 import dev.stator.replication.memory.TestMemory;
+import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.runtime.security.Security;
@@ -85,7 +86,7 @@ abstract class FollowerFixture {
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf("n1"))
             .setGroup(RaftGroup.valueOf(group, RatisCalls.peers(peers)))
-            .setProperties(RaftSettings.of(config, log, trash))
+            .setProperties(RaftSettings.of(config, new PeerRpc(), log, trash))
             .setParameters(PeerRpc.parameters(TestMemory.ample(), Security.NONE, ClusterCheck.NONE))
             .setOption(option)
             .setStateMachine(new SlowToFlush())

@@ -5,6 +5,8 @@ import dev.stator.replication.lease.LeaseStamp;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.ratis.message.LogReport;
+import dev.stator.replication.ratis.message.ProgressReport;
+import dev.stator.replication.ratis.message.ProgressRequest;
 import dev.stator.replication.replica.EntryFrame;
 import dev.stator.testing.GoldenBytes;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -62,7 +65,22 @@ class ReplicationGoldenTest {
         new LogReport(new LogPosition(1, 2), new LogPosition(3, 4), 5, List.of("n1", "n2")),
         LogReport::encode,
         LogReport::decode);
+    checkProgressCall(golden);
     golden.verify();
+  }
+
+  private static void checkProgressCall(GoldenBytes golden) throws IOException {
+    golden.check("kind of a progress request", new byte[] {PeerCalls.PROGRESS});
+    golden.check(
+        "progress request",
+        new ProgressRequest(RaftRpcRequestProto.newBuilder().setCallId(1).build(), 2, true),
+        ProgressRequest::encode,
+        ProgressRequest::decode);
+    golden.check(
+        "progress report",
+        new ProgressReport(1, 2, true, false),
+        ProgressReport::encode,
+        ProgressReport::decode);
   }
 
   private static void checkEntry(GoldenBytes golden, String name, EntryFrame entry)

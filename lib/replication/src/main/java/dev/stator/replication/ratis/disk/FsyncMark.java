@@ -92,10 +92,7 @@ public final class FsyncMark implements AutoCloseable {
   public synchronized void set(long fsyncedIndex, boolean truncating) throws IOException {
     var next = new Value(fsyncedIndex, truncating);
     if (!next.equals(value)) {
-      file.seek(0);
-      file.write(next.encode());
-      value = next;
-      dirty = true;
+      write(next);
     }
   }
 
@@ -107,6 +104,23 @@ public final class FsyncMark implements AutoCloseable {
         file.getFD().sync();
       }
     }
+  }
+
+  /** Writes and fsyncs the unchanged mark, which shows that the disk works. */
+  public void rewrite() throws IOException {
+    synchronized (this) {
+      if (!closed) {
+        write(value);
+      }
+    }
+    sync();
+  }
+
+  private void write(Value next) throws IOException {
+    file.seek(0);
+    file.write(next.encode());
+    value = next;
+    dirty = true;
   }
 
   /** Writes the file again if it is missing or damaged. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public enum RatisField {
   DIVISION_EXECUTOR("server.impl.RaftServerImpl", "serverExecutor", Access.REPLACE),
   DIVISION_LIFE_CYCLE("server.impl.RaftServerImpl", "lifeCycle", Access.READ),
+  DIVISION_PROPERTIES("server.impl.RaftServerImpl", "divisionProperties", Access.REPLACE),
   COMMIT_EVENT("server.impl.LeaderStateImpl", "updateCommitEvent", Access.READ),
   UPDATER("server.impl.ServerState", "stateMachineUpdater", Access.READ),
   UPDATER_SIGNAL("server.impl.StateMachineUpdater", "awaitForSignal", Access.REPLACE),

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
  * announcement counts only once the replica has applied an entry of that leader's term.
  */
 public final class LagTracker {
+  /** How long a current replica may take to apply what its leader has announced. */
+  public static final Duration APPLY_DELAY_MAX = Duration.ofSeconds(3);
+
   private record Announcement(long term, long commitIndex, long nanos) {}
 
   private final Supplier<LogPosition> applied;
   private final LongSupplier nanoClock;
   private @Nullable Announcement pending;
   private volatile @Nullable Announcement latest;
-  private @Nullable Announcement reached;
+  private volatile @Nullable Announcement reached;
 
   public LagTracker(Supplier<LogPosition> applied, LongSupplier nanoClock) {
     this.applied = applied;
@@ -52,13 +55,24 @@ public final class LagTracker {
         : TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - announcement.nanos());
   }
 
-  /** Whether the latest announcement is recent and nearly applied. Takes no lock. */
+  /**
+   * Whether the latest announcement is recent and nearly applied, and the {@link #lag} exceeds
+   * {@code ageMillisMax} by at most {@link #APPLY_DELAY_MAX}. Usually takes no lock.
+   */
   public boolean isCurrent(long ageMillisMax, long unappliedEntriesMax) {
     var announcement = latest;
     return announcement != null
         && nanoClock.getAsLong() - announcement.nanos()
             <= TimeUnit.MILLISECONDS.toNanos(ageMillisMax)
-        && isNearlyApplied(announcement.term(), announcement.commitIndex(), unappliedEntriesMax);
+        && isNearlyApplied(announcement.term(), announcement.commitIndex(), unappliedEntriesMax)
+        && (hasShortLag(ageMillisMax) || (lag() != null && hasShortLag(ageMillisMax)));
+  }
+
+  private boolean hasShortLag(long ageMillisMax) {
+    var known = reached;
+    return known != null
+        && nanoClock.getAsLong() - known.nanos() - APPLY_DELAY_MAX.toNanos()
+            <= TimeUnit.MILLISECONDS.toNanos(ageMillisMax);
   }
 
   /** Compares the applied position with the commit index of the leader of {@code term}. */

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -114,6 +115,15 @@ public final class DivisionBridge {
           .filter(appender -> server.getRaftConf().getPeer(appender.getFollowerId()) == null)
           .forEach(leader::restart); // restarts it only for a member
     }
+  }
+
+  /** Makes the leader of {@code term} a follower once its monitor is free. Writes nothing. */
+  public static void stepDown(RaftServer.Division division, long term) {
+    ((RaftServerImpl) division)
+        .getRole()
+        .getLeaderState()
+        .filter(leader -> leader.getCurrentTerm() == term)
+        .ifPresent(leader -> leader.submitStepDownEvent(StepDownReason.FORCE));
   }
 
   /** Makes this member start no more elections. It still votes and follows. */

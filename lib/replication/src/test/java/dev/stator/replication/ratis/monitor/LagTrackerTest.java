@@ -49,12 +49,24 @@ class LagTrackerTest {
   @Test
   void aReplicaIsCurrentWhileTheLatestAnnouncementIsRecentAndNearlyApplied() {
     assertFalse(tracker.isCurrent(1_000, 5), "no leader has announced anything");
+    tracker.announced(1, 10);
     tracker.announced(1, 16);
     assertFalse(tracker.isCurrent(1_000, 5));
     applied = new LogPosition(1, 11);
     seconds = 1;
     assertTrue(tracker.isCurrent(1_000, 5));
     assertFalse(tracker.isCurrent(999, 5));
+  }
+
+  @Test
+  void aReplicaThatStaysOneEntryBehindStopsBeingCurrent() {
+    tracker.announced(1, 10);
+    for (seconds = 1; seconds < 10; seconds++) {
+      tracker.announced(1, 11);
+      assertEquals(seconds <= 4, tracker.isCurrent(1_000, 5));
+    }
+    applied = new LogPosition(1, 11);
+    assertTrue(tracker.isCurrent(1_000, 5));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package dev.stator.replication.ratis;
+package dev.stator.replication.ratis.internals;
 
 import dev.stator.replication.ReplicationConfig;
 import dev.stator.replication.replica.ReplicaLimits;
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
@@ -16,13 +17,16 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /** The settings in which Stator differs from Ratis's defaults, or that durability depends on. */
-final class RaftSettings {
+public final class RaftSettings {
   /** The largest serialized log entry. */
-  static final int ENTRY_BYTES_MAX = ReplicaLimits.FRAME_BYTES_MAX + (16 << 10);
+  public static final int ENTRY_BYTES_MAX = ReplicaLimits.FRAME_BYTES_MAX + (16 << 10);
+
+  /** The Ratis property with the listen address, as host:port. */
+  public static final String ADDRESS_KEY = "stator.peer.address";
 
   private RaftSettings() {}
 
-  static RaftProperties of(ReplicationConfig config, Path logs, Path trash) {
+  public static RaftProperties of(ReplicationConfig config, RpcType rpc, Path logs, Path trash) {
     var properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(logs.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, trash.toFile());
@@ -30,7 +34,7 @@ final class RaftSettings {
     log(properties);
     durability(properties);
     snapshots(properties, config.logLimits().replayEntries());
-    transport(properties, config);
+    transport(properties, config, rpc);
     return properties;
   }
 
@@ -99,9 +103,9 @@ final class RaftSettings {
     Snapshot.setTriggerWhenRemoveEnabled(properties, false);
   }
 
-  private static void transport(RaftProperties properties, ReplicationConfig config) {
-    RaftConfigKeys.Rpc.setType(properties, new PeerRpc());
-    properties.set(PeerCalls.ADDRESS_KEY, config.host() + ":" + config.raftPort());
+  private static void transport(RaftProperties properties, ReplicationConfig config, RpcType rpc) {
+    RaftConfigKeys.Rpc.setType(properties, rpc);
+    properties.set(ADDRESS_KEY, config.host() + ":" + config.raftPort());
   }
 
   private static TimeDuration millis(long millis) {

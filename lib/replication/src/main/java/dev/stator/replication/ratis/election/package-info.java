@@ -1,0 +1,8 @@
+/**
+ * Decides when a stalled leader resigns and how long a candidate waits for votes, and logs
+ * elections. Uses no running Raft server.
+ */
+@NullMarked
+package dev.stator.replication.ratis.election;
+
+import org.jspecify.annotations.NullMarked;

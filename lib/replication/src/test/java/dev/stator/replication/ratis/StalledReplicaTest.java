@@ -1,0 +1,208 @@
+package dev.stator.replication.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import dev.stator.replication.Futures;
+import dev.stator.replication.LoopbackCluster;
+import dev.stator.replication.Peer;
+import dev.stator.replication.Proposal;
+import dev.stator.replication.Reading;
+import dev.stator.replication.RpcHooks;
+import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.DivisionBridge;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Replicas that answer their peers, but whose log or state is slow or makes no progress. */
+@Execution(ExecutionMode.CONCURRENT)
+@Slow
+class StalledReplicaTest {
+  @TempDir Path dir;
+  private final CompletableFuture<Void> recovered = new CompletableFuture<>();
+  private final RpcHooks hooks = new RpcHooks();
+  private LoopbackCluster cluster;
+
+  @AfterEach
+  void close() {
+    recovered.complete(null);
+    hooks.close();
+    cluster.close();
+  }
+
+  @Test
+  void aLeaderWithAStalledDiskIsReplaced() throws Exception {
+    var leader = start();
+    stallDisk(leader);
+    assertReplaced(leader);
+  }
+
+  @Test
+  void aLeaderThatCannotApplyIsReplaced() throws Exception {
+    var leader = start();
+    cluster.state(leader).beforeApply(recovered::join);
+    assertReplaced(leader);
+  }
+
+  @Test
+  void aLeaderWhoseMonitorIsHeldIsReplaced() throws Exception {
+    var leader = start();
+    block(division(leader));
+    Futures.runAsync(cluster.log(leader)::renew); // this thread waits for the monitor
+    Await.until("another replica serves", () -> !cluster.awaitServing().equals(leader));
+    assertReplaced(leader);
+  }
+
+  @Test
+  void aLeaderDoesNotResignWhileItsFollowersAreStalledToo() throws Exception {
+    var leader = start();
+    var log = ((RatisGroup<?>) cluster.log(leader)).log();
+    long term = cluster.log(leader).status().term();
+    for (var peer : cluster.peers()) {
+      stallDisk(peer.id());
+    }
+    cluster.log(leader).renew();
+    Await.throughout("the leader stays", Duration.ofSeconds(4), () -> !log.hasResigned(term));
+    recovered.complete(null);
+    cluster.put("after");
+  }
+
+  @Test
+  void aTransferFromAStalledLeaderEnds() throws Exception {
+    var leader = start();
+    stallDisk(leader);
+    Futures.get(cluster.log(leader).transferLeadership(follower(leader)));
+    assertReplaced(leader);
+  }
+
+  @Test
+  void aStalledFollowerOfAQuietGroupStopsBeingCurrent() throws Exception {
+    var follower = follower(start());
+    Await.until("the follower is current", () -> isCurrent(follower));
+    stallDisk(follower);
+    cluster.put("missed");
+    Await.until("the follower is not current", () -> !isCurrent(follower));
+    recovered.complete(null);
+    Await.until("the follower is current again", () -> isCurrent(follower));
+  }
+
+  @Test
+  void anIsolatedLeaderThatCannotStepDownStopsBeingCurrent() throws Exception {
+    var leader = start();
+    block(division(leader));
+    cluster.peers().stream().map(Peer::id).filter(id -> !id.equals(leader)).forEach(cluster::stop);
+    Await.until("the leader is not current", () -> !isCurrent(leader));
+  }
+
+  @Test
+  void consistentReadsSucceedWhenCommitsAreSlowerThanTheLease() throws Exception {
+    start();
+    hooks.onAppend(cluster, (_, request) -> delay(request.getEntriesCount() > 0 ? 500 : 0));
+    cluster.put("slow");
+    Await.until(
+        "a read succeeds",
+        () ->
+            Futures.get(cluster.log(cluster.awaitServing()).read(() -> 1))
+                instanceof Reading.Value);
+  }
+
+  @Test
+  void anElectionEndsWhenVotesAreSlowerThanTheElectionTimeout() throws Exception {
+    cluster = new LoopbackCluster(dir, 0, false).electionTimeout(Duration.ofMillis(100));
+    var peers = List.of(cluster.newPeer("candidate"), cluster.newPeer("slow-voter"));
+    cluster.start(peers.getLast(), peers);
+    var voter = division("slow-voter");
+    DivisionBridge.pauseElections(voter);
+    hooks.onVote((id, term) ->
+        delay(id.equals("slow-voter") && term > voter.getInfo().getCurrentTerm() ? 500 : 0));
+    cluster.start(peers.getFirst(), peers);
+    cluster.await("a leader is elected", () -> cluster.log("candidate").status().leader() != null);
+  }
+
+  private String start() throws IOException {
+    cluster = new LoopbackCluster(dir, 3, false).startAll();
+    cluster.put("before");
+    awaitEverywhere("before");
+    return cluster.awaitServing();
+  }
+
+  private void assertReplaced(String stalled) {
+    var log = cluster.log(stalled);
+    var writes =
+        List.of(log.propose(new byte[1]), log.propose(new byte[2]), log.propose(new byte[3]));
+    writes.forEach(write -> assertFalse(Futures.get(write) instanceof Proposal.Committed));
+    cluster.put("during");
+    assertNotEquals(stalled, cluster.awaitServing());
+    assertInstanceOf(Reading.NotLeader.class, Futures.get(log.read(() -> 1)));
+    assertInstanceOf(Proposal.NotLeader.class, Futures.get(log.propose(new byte[4])));
+    assertFalse(isCurrent(stalled));
+
+    recovered.complete(null);
+    awaitEverywhere("during");
+    cluster.await(
+        "the replica leads again",
+        () -> {
+          var leader = cluster.awaitServing();
+          return leader.equals(stalled)
+              || Futures.get(cluster.log(leader).transferLeadership(stalled));
+        });
+    cluster.put("after");
+  }
+
+  private void awaitEverywhere(String command) {
+    cluster.await(
+        "all have applied " + command,
+        () ->
+            cluster.states().values().stream()
+                .allMatch(state -> state.entries().contains(command)));
+  }
+
+  private boolean isCurrent(String node) {
+    return cluster.log(node).isCurrent(cluster.log(node).contactLimitMillis(), 512);
+  }
+
+  private static String follower(String leader) {
+    return leader.equals("n1") ? "n2" : "n1";
+  }
+
+  /** Simulates a slow disk. */
+  private static void delay(long millis) {
+    new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
+  }
+
+  /** Holds the monitors under which entries and votes become durable. */
+  private void stallDisk(String node) throws IOException, ReflectiveOperationException {
+    for (String name : List.of("durability", "state")) {
+      var field = GroupStorage.class.getDeclaredField(name);
+      field.setAccessible(true);
+      block(field.get(((RatisStateMachine<?>) division(node).getStateMachine()).storage()));
+    }
+  }
+
+  private void block(Object monitor) {
+    var held = new CompletableFuture<Void>();
+    Futures.runAsync(() -> {
+      synchronized (monitor) {
+        held.complete(null);
+        recovered.join();
+      }
+    });
+    Futures.get(held);
+  }
+
+  private RaftServer.Division division(String node) throws IOException {
+    return ((RatisGroup<?>) cluster.log(node)).log().division();
+  }
+}
