@@ -440,6 +440,29 @@ groups:
           description: The partitions that node {{ $labels.node }} leads accept only deletions.
           runbook_url: docs/operate/runbook.md#statordiskfull
 
+      - alert: StatorSlowProcess
+        expr: max by (cluster, namespace, process) (stator_slow_process{job=~".*stator.*"}) == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node or member is much slower than its peers
+          description: Leaders are kept off {{ $labels.process }}. Run 'stator cluster status' for the cause.
+          runbook_url: docs/operate/runbook.md#statorslowprocess
+
+      - alert: StatorFsyncSlow
+        expr: |-
+          rate(stator_raft_fsync_seconds_sum{job=~".*stator.*"}[5m]) / rate(stator_raft_fsync_seconds_count{job=~".*stator.*"}[5m]) > 0.1
+          or
+          stator_raft_fsync_pending_seconds{job=~".*stator.*"} > 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Fsyncs of the Raft log are slow
+          description: An fsync on {{ $labels.process }} takes {{ $value | humanizeDuration }}.
+          runbook_url: docs/operate/runbook.md#statorfsyncslow
+
   - name: stator-requests
     rules:
       # Only routers export the connection limit. Those before release 0.2.0 lack stator_ready, and count as ready.

@@ -668,6 +668,42 @@ tests:
           - labels: ALERTS{alertname="StatorDiskFull", alertstate="firing", severity="critical", instance="db1:7202", node="n1", job="stator"}
             value: 1
 
+  - name: StatorSlowProcess
+    interval: 1m
+    input_series:
+      - series: stator_slow_process{job="stator", process="n1", cause="link"}
+        values: 0x39 1x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorSlowProcess"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorSlowProcess"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorSlowProcess", alertstate="firing", severity="warning", process="n1"}
+            value: 1
+
+  - name: StatorFsyncSlow
+    interval: 1m
+    input_series:
+      - series: stator_raft_fsync_seconds_sum{job="stator", process="n1"}
+        values: 0+1x39 60+20x39
+      - series: stator_raft_fsync_seconds_count{job="stator", process="n1"}
+        values: 0+100x79
+      - series: stator_raft_fsync_pending_seconds{job="stator", process="n2"}
+        values: 0x39 60+60x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorFsyncSlow"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorFsyncSlow"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorFsyncSlow", alertstate="firing", severity="warning", job="stator", process="n1"}
+            value: 1
+          - labels: ALERTS{alertname="StatorFsyncSlow", alertstate="firing", severity="warning", job="stator", process="n2"}
+            value: 1
+
   - name: StatorNoRouterReady
     interval: 1m
     input_series:

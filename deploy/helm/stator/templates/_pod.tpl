@@ -150,6 +150,11 @@ env:
   {{- if regexMatch "[1-9]" (toString .values.cpu) }}
   - {name: STATOR_CPU, value: {{ .values.cpu | quote }}}
   {{- end }}
+  {{- if and (eq .component "control-plane") (contains "balancer.leader-zone" (toJson .values.settings)) }}
+  {{- /* The members share a StatefulSet, so only a pod's label has its zone. */}}
+  - name: STATOR_AZ
+    valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .root.Values.zoneLabel }}']"}}
+  {{- end }}
   {{- else }}
   - {name: STATOR_CONTROL_PLANE, value: {{ include "stator.controlPlane" .root | quote }}}
   - {name: AWS_ENDPOINT_URL, value: "{{ include "stator.apiScheme" .root }}://{{ include "stator.apiAddress" .root }}"}

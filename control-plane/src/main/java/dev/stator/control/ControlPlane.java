@@ -163,7 +163,7 @@ public final class ControlPlane implements AutoCloseable {
             folder::clusterId,
             restore::waiting,
             log::seesLeader);
-    var services = new ArrayList<>(leader.start());
+    var services = new ArrayList<>(leader.start(log::latency));
     services.add(CallerAddress.intercept(new DiagnosticsEndpoint(facts(), startHealthMonitor())));
     services.add(
         new MetadataBackupEndpoint(member.leadership(), member.state(), directory, restore));

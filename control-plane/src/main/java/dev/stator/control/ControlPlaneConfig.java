@@ -16,6 +16,7 @@ import java.util.Map;
  *
  * @param data the member's folder; it belongs to one member of one cluster for ever
  * @param memberId for example c1
+ * @param az the availability zone, or empty
  * @param host name or address under which members, nodes and routers reach this member
  * @param bind the address to listen on
  * @param raftPort 0: pick a free one at the first start and keep it in the data folder (only for a
@@ -41,6 +42,7 @@ import java.util.Map;
 public record ControlPlaneConfig(
     Path data,
     String memberId,
+    String az,
     String host,
     String bind,
     int raftPort,

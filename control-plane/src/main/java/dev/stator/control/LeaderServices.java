@@ -2,6 +2,7 @@ package dev.stator.control;
 
 import dev.stator.archive.store.ObjectStores;
 import dev.stator.control.cluster.keys.KeyCoordinator;
+import dev.stator.control.cluster.membership.LeaderPlacement;
 import dev.stator.control.cluster.membership.MemberChanges;
 import dev.stator.control.cluster.membership.NodeRemover;
 import dev.stator.control.cluster.recovery.RecoveryCoordinator;
@@ -21,6 +22,7 @@ import dev.stator.control.data.datajob.ObjectStoreProbe;
 import dev.stator.control.placement.balance.Balancer;
 import dev.stator.control.placement.balance.ClusterHealthMetrics;
 import dev.stator.control.placement.balance.LoadFindings;
+import dev.stator.control.placement.balance.SlownessFindings;
 import dev.stator.control.placement.events.LogEventRecorder;
 import dev.stator.control.placement.events.NodeHistoryRecorder;
 import dev.stator.control.placement.heat.HeatStore;
@@ -57,6 +59,7 @@ import dev.stator.replication.Peer;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.map.MapFindings;
+import dev.stator.rpc.membership.MemberDescription;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.Closing;
@@ -64,11 +67,13 @@ import dev.stator.runtime.memory.MemoryBudget;
 import io.grpc.BindableService;
 import io.prometheus.client.Collector;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -190,7 +195,7 @@ final class LeaderServices {
   }
 
   /** Registers the metrics, starts the balancer, and returns the gRPC services. */
-  List<BindableService> start() {
+  List<BindableService> start(Supplier<LatencyReport> latency) {
     String memberId = config.memberId();
     register(
         new ControlPlaneMetrics(
@@ -210,6 +215,7 @@ final class LeaderServices {
     addLeaderFindings(Finding.Check.LOAD, _ -> LoadFindings.ofReplicas(member.metadata(), reports));
     addMapFindings();
     startClock();
+    startLeaderPlacement();
     closing.add(new BackgroundLoop("balancer", balancer::runRound)).start();
     startDataJobs();
     var backupAge = new BackupAgeRules();
@@ -228,7 +234,8 @@ final class LeaderServices {
         new MembershipEndpoint(
             responder,
             memberChanges,
-            member.clock()::status,
+            () ->
+                memberChanges.describe().with(member.clock().status(), latency.get(), config.az()),
             new NodeRemover(leadership, member::metadata, reports, reconcilers::wake)),
         new RecoveryEndpoint(responder, recoveries),
         new ScrubEndpoint(responder, comparison, compared),
@@ -242,6 +249,29 @@ final class LeaderServices {
             key ->
                 heat.recordThrottled(
                     member.image(), key.id(), key.rowKey(), key.write(), key.count())));
+  }
+
+  private void startLeaderPlacement() {
+    var placement =
+        new LeaderPlacement(
+            config.memberId(),
+            this::describeMembers,
+            member::image,
+            leadership::transferTo,
+            System::nanoTime);
+    closing.add(BackgroundLoop.virtual("leader-placement", placement::runRound)).start();
+    var slowness =
+        new SlownessFindings(
+            leadership::serving, List.of(reports.slowness(), placement.slowness()));
+    register(slowness);
+    addLeaderFindings(Finding.Check.LATENCY, _ -> slowness.findings());
+  }
+
+  private Collection<MemberDescription> describeMembers() {
+    var addresses = member.members().stream().map(Peer::serviceAddress).toList();
+    return leadership.serving() && addresses.size() > 1
+        ? member.probe().describeAll(addresses).values()
+        : List.of();
   }
 
   /** The first update writes the clock's file before the member serves. */

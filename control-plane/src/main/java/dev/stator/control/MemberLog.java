@@ -1,5 +1,6 @@
 package dev.stator.control;
 
+import dev.stator.proto.node.LatencyReport;
 import dev.stator.replication.Faults;
 import dev.stator.replication.LogLimits;
 import dev.stator.replication.Peer;
@@ -10,6 +11,7 @@ import dev.stator.replication.ReplicationConfig;
 import dev.stator.replication.ratis.disk.LogMarker;
 import dev.stator.rpc.directory.DirectoryCounters;
 import dev.stator.rpc.directory.NodeCounterClient;
+import dev.stator.rpc.latency.LatencyMonitor;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.EssentialTask;
@@ -43,6 +45,7 @@ final class MemberLog {
   private volatile @Nullable RatisReplication ownReplication;
   private volatile @Nullable ReplicatedLog<?> opened;
   private volatile @Nullable String damage;
+  private volatile @Nullable LatencyMonitor latency;
   private volatile @Nullable Rejoin rejoin;
   private volatile @Nullable String startFault;
 
@@ -121,6 +124,15 @@ final class MemberLog {
     if (replication == null) {
       var own = closing.add(RatisReplication.start(replicationConfig()));
       ownReplication = own;
+      var config = member.config();
+      latency =
+          closing.add(
+              LatencyMonitor.start(
+                  config.memberId(),
+                  own.timings(),
+                  folder.path().resolve("raft"),
+                  config.durable(),
+                  config.metrics()));
       replication = own;
     }
     var marker = new LogMarker(folder.path(), folder.path().resolve("raft"), folder.group());
@@ -217,6 +229,11 @@ final class MemberLog {
   /** Returns null if the Raft server is shared or has not started. */
   @Nullable RatisReplication ownReplication() {
     return ownReplication;
+  }
+
+  LatencyReport latency() {
+    var monitor = latency;
+    return monitor == null ? LatencyReport.NONE : monitor.report();
   }
 
   boolean seesLeader(UUID groupId, String leader) {

@@ -74,6 +74,7 @@ final class TestControlPlane implements AutoCloseable {
     return new ControlPlaneConfig(
         data,
         self.id(),
+        /* az= */ "",
         "127.0.0.1",
         "127.0.0.1",
         port(self.raftAddress()),

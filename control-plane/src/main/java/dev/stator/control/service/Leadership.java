@@ -68,6 +68,14 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     }
   }
 
+  /** Starts {@link ReplicatedLog#transferLeadership}. */
+  public void transferTo(String memberId) {
+    var joined = log;
+    if (joined != null) {
+      joined.transferLeadership(memberId);
+    }
+  }
+
   /** See {@link ReplicatedLog#scrub}. */
   public void scrub(LongConsumer throttleBytes) {
     var joined = log;

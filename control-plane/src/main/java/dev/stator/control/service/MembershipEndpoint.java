@@ -2,7 +2,6 @@ package dev.stator.control.service;
 
 import dev.stator.control.cluster.membership.MemberChanges;
 import dev.stator.control.cluster.membership.NodeRemover;
-import dev.stator.proto.membership.MemberClock;
 import dev.stator.proto.wire.DescribeMemberReply;
 import dev.stator.proto.wire.DescribeMemberRequest;
 import dev.stator.proto.wire.JoinMemberReply;
@@ -14,6 +13,7 @@ import dev.stator.proto.wire.RemoveNodeReply;
 import dev.stator.proto.wire.RemoveNodeRequest;
 import dev.stator.rpc.control.RefusedException;
 import dev.stator.rpc.membership.JoinRequest;
+import dev.stator.rpc.membership.MemberDescription;
 import dev.stator.runtime.grpc.RpcCaller;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Callable;
@@ -23,21 +23,24 @@ import java.util.function.Supplier;
 public final class MembershipEndpoint extends MembershipServiceGrpc.MembershipServiceImplBase {
   private final Responder responder;
   private final MemberChanges changes;
-  private final Supplier<MemberClock> clock;
+  private final Supplier<MemberDescription> description;
   private final NodeRemover nodes;
 
   public MembershipEndpoint(
-      Responder responder, MemberChanges changes, Supplier<MemberClock> clock, NodeRemover nodes) {
+      Responder responder,
+      MemberChanges changes,
+      Supplier<MemberDescription> description,
+      NodeRemover nodes) {
     this.responder = responder;
     this.changes = changes;
-    this.clock = clock;
+    this.description = description;
     this.nodes = nodes;
   }
 
   @Override
   public void describeMember(
       DescribeMemberRequest request, StreamObserver<DescribeMemberReply> observer) {
-    responder.onAnyMember(observer, () -> changes.describe().with(clock.get()).encode());
+    responder.onAnyMember(observer, () -> description.get().encode());
   }
 
   @Override

@@ -46,6 +46,7 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
     return new ControlPlaneConfig(
         data.resolve("control-plane"),
         "c1",
+        /* az= */ "",
         "127.0.0.1",
         "127.0.0.1",
         0,

@@ -36,6 +36,12 @@ final class ControlPlaneRole implements Role {
 
   private static final Setting<String> ID =
       Setting.of("id", "ID", Values::text, "ID of this member.").withDefault("c1");
+  private static final Setting<String> AZ =
+      Setting.of(
+          "az",
+          "ZONE",
+          Values::text,
+          "Availability zone. Needed only for the cluster setting balancer.leader-zone.");
   private static final Setting<List<Peer>> MEMBERS =
       Setting.of(
           "members",
@@ -96,6 +102,7 @@ final class ControlPlaneRole implements Role {
                 environment,
                 data,
                 ID,
+                AZ,
                 HOST,
                 SERVICE_PORT.withDefault(7100),
                 RAFT_PORT.withDefault(7101),
@@ -160,6 +167,7 @@ final class ControlPlaneRole implements Role {
         new ControlPlaneConfig(
             settings.get(data),
             settings.get(ID),
+            settings.find(AZ).orElse(""),
             AddressSettings.advertised(settings),
             AddressSettings.bind(settings),
             settings.get(RAFT_PORT),

@@ -109,6 +109,7 @@ final class DamageCluster implements AutoCloseable {
         new ControlPlaneConfig(
             directory(name),
             name,
+            /* az= */ "",
             HOST,
             HOST,
             port(self.raftAddress()),

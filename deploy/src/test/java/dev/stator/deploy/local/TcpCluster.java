@@ -95,6 +95,7 @@ final class TcpCluster implements AutoCloseable {
             new ControlPlaneConfig(
                 roles.data().resolve(id),
                 id,
+                /* az= */ "",
                 first.host(),
                 first.bind(),
                 TestPorts.reserve(),

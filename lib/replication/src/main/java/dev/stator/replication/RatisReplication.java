@@ -1,6 +1,7 @@
 package dev.stator.replication;
 
 import dev.stator.replication.ratis.RatisProcess;
+import dev.stator.runtime.observe.RaftTimings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -71,6 +72,10 @@ public final class RatisReplication implements Replication {
 
   public GroupRecovery recovery() {
     return process.recovery();
+  }
+
+  public RaftTimings timings() {
+    return process.timings();
   }
 
   public LogUsage logUsage() {

@@ -140,6 +140,14 @@ public interface ReplicatedLog<R> {
    */
   CompletableFuture<Boolean> transferLeadership(String peer);
 
+  /**
+   * Transfers leadership to the most current voter that responds and is fit to lead. Completes with
+   * false on failure, or if the other voters have no majority.
+   */
+  default CompletableFuture<Boolean> handOver() {
+    return CompletableFuture.completedFuture(false);
+  }
+
   /** On the leader: returns a peer's latest report of {@link ReplicatedState#isFitToLead}. */
   default boolean isFitToLead(String peer) {
     return true;

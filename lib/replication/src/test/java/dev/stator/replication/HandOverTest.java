@@ -54,6 +54,24 @@ class HandOverTest {
     }
   }
 
+  @Test
+  void aHandOverNeedsAFollowerThatIsFitToLead() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startWithStableLeader()) {
+      String leader = cluster.awaitServing();
+      var log = cluster.log(leader);
+      var others = log.status().voters().stream().filter(id -> !id.equals(leader)).toList();
+      others.forEach(id -> cluster.state(id).fitToLead = false);
+      cluster.put("unfit");
+      Await.until("both notices", () -> others.stream().noneMatch(log::isFitToLead));
+      assertEquals(false, log.handOver().getNow(null));
+
+      cluster.state(others.getLast()).fitToLead = true;
+      cluster.put("fit");
+      Await.until("the transfer", () -> Futures.get(log.handOver()));
+      assertEquals(others.getLast(), cluster.awaitServing());
+    }
+  }
+
   /** An attempt would block writes until it times out. */
   @Test
   void aTransferToAnExitedPeerIsRejectedWithoutAnAttempt() throws Exception {

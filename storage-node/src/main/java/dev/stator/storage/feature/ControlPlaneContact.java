@@ -19,6 +19,7 @@ public final class ControlPlaneContact {
   private long lastSentNanos;
   private long gaps;
   private volatile long fencingTerm;
+  private volatile long slowUntilNanos;
 
   /** The right of one task to write. */
   public interface Lease {
@@ -32,6 +33,7 @@ public final class ControlPlaneContact {
 
   public ControlPlaneContact(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
+    this.slowUntilNanos = nanoTime.getAsLong();
     this.lastSentNanos = nanoTime.getAsLong() - GAP_MAX.toNanos();
   }
 
@@ -60,6 +62,16 @@ public final class ControlPlaneContact {
    */
   public long fencingTerm() {
     return fencingTerm;
+  }
+
+  /** The verdict expires, so that an outage of the control plane does not prolong it. */
+  public void learnSlow(boolean slow) {
+    slowUntilNanos = nanoTime.getAsLong() + (slow ? GAP_MAX.toNanos() : 0);
+  }
+
+  /** Whether the control plane finds this node much slower than its peers. */
+  public boolean isSlow() {
+    return nanoTime.getAsLong() - slowUntilNanos < 0;
   }
 
   public synchronized Lease lease() {

@@ -125,6 +125,7 @@ final class ControlPlaneLink implements AutoCloseable {
       var result = client.heartbeat(report.get());
       contact.learnFencingTerm(result.fencingTerm());
       contact.accepted(sentNanos);
+      contact.learnSlow(result.slow());
       leaderKnownUntilNanos = System.nanoTime() + LEADER_KNOWN_FOR.toNanos();
       // A slow round trip says nothing about the clock, because the report may have been delayed.
       if (System.nanoTime() - sentNanos < CLOCK_SAMPLE_ROUND_TRIP_NANOS_MAX) {

@@ -4,6 +4,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.node.ClockReport;
+import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaProgress;
@@ -19,9 +20,10 @@ import dev.stator.storage.vector.VectorHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Builds the replica reports for heartbeats and status requests. */
+/** Builds the replica reports for heartbeats and status requests. It never waits for the disk. */
 final class ReplicaReports {
   /** Clocks that are trusted can differ by this much. */
   private static final long LEAD_MILLIS_IGNORED = 2_000;
@@ -31,6 +33,7 @@ final class ReplicaReports {
   private final ClockGuard clock;
   private final List<String> plantedBugs;
   private final int replicasMax;
+  private final Supplier<LatencyReport> latency;
   private final FirstContacts firstContacts;
 
   ReplicaReports(
@@ -38,7 +41,9 @@ final class ReplicaReports {
       Replicas replicas,
       ClockGuard clock,
       Set<PlantedBug> plantedBugs,
-      int replicasMax) {
+      int replicasMax,
+      Supplier<LatencyReport> latency) {
+    this.latency = latency;
     this.replicasMax = replicasMax;
     this.node = node;
     this.replicas = replicas;
@@ -84,7 +89,8 @@ final class ReplicaReports {
         ClusterVersion.supported(),
         plantedBugs,
         clockReport(),
-        replicasMax);
+        replicasMax,
+        latency.get());
   }
 
   /** A replica that a move is preparing is not in the map yet. */

@@ -10,10 +10,12 @@ import dev.stator.proto.node.NodeIdentity;
 import dev.stator.replication.RatisReplication;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicationConfig;
+import dev.stator.rpc.latency.LatencyMonitor;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingSources;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryUse;
@@ -31,6 +33,7 @@ import dev.stator.storage.health.ClockConfirmer;
 import dev.stator.storage.health.ClockGuard;
 import dev.stator.storage.health.DiskGuard;
 import dev.stator.storage.health.GuardedReplicaClock;
+import dev.stator.storage.health.LeaderEviction;
 import dev.stator.storage.health.NodeMonitor;
 import dev.stator.storage.health.PeerClocks;
 import dev.stator.storage.health.ReplicaReadiness;
@@ -93,6 +96,7 @@ final class ServingNode implements AutoCloseable {
   private final NodeScrubber scrubber;
   private final DisputeResolver disputes;
   private final DiskGuard disk;
+  private final LeaderEviction eviction;
   private final ClockGuard clock;
   private final ClockConfirmer confirmer;
   private final @Nullable EncryptionService encryption;
@@ -190,13 +194,28 @@ final class ServingNode implements AutoCloseable {
             config.electionTimeout(),
             replicas,
             replica -> VectorHealth.verifyingFor(replica.state(), replicas.map()));
+    var latency =
+        closing.add(
+            LatencyMonitor.start(
+                identity.nodeId(),
+                replication.timings(),
+                folder.raft(),
+                config.durable(),
+                config.metrics()));
+    this.eviction =
+        new LeaderEviction(
+            contact::isSlow,
+            latency::readLatency,
+            () -> replicas.all().stream().map(replica -> replica.partition().log()).toList(),
+            System::nanoTime);
     this.reports =
         new ReplicaReports(
             identity,
             replicas,
             clock,
             config.plantedBugs(),
-            config.limits().stores().replicasMax());
+            config.limits().stores().replicasMax(),
+            latency::report);
     var tokens = new OrderTokens(identity.nodeId(), replicas, contact::fencingTerm);
     this.recovery =
         new SurvivorPromoter(
@@ -286,6 +305,7 @@ final class ServingNode implements AutoCloseable {
                 Limits.ITEM_COLLECTION_BYTES_MAX,
                 failpoints));
     state.reportDisk(disk::notice);
+    state.reportSlowness(eviction::isUnfitToLead);
     state.replayWithoutKeys(lostKeys.replayOf(partitionId, replicas.map()));
     scrubber.attach(state);
     disputes.attach(state);
@@ -341,6 +361,7 @@ final class ServingNode implements AutoCloseable {
     var watcher = new NodeMonitor(disk, clock, replicas);
     closing.add(watcher);
     watcher.start();
+    closing.add(new BackgroundLoop("leader-eviction", eviction)).start();
     closing.add(confirmer).start();
 
     var upgrader = new SemanticsUpgrader(replicas, versionFile);

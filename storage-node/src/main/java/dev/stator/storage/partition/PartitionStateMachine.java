@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   private volatile int semanticsVersion = 1;
   private volatile boolean releasedBase;
   private volatile Supplier<DiskNotice> disk = () -> DiskNotice.NONE;
+  private volatile BooleanSupplier slow = () -> false;
   private volatile KeylessReplay replay = KeylessReplay.NONE;
   private volatile @Nullable StoredRange rangeAtClose;
   private @Nullable Bootstrap bootstrap;
@@ -207,7 +209,14 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   /** A leader without a trusted clock rejects writes. */
   @Override
   public boolean isFitToLead() {
-    return environment.clock().millis() != 0 && diskNotice().level() != DiskNotice.Level.EXHAUSTED;
+    return environment.clock().millis() != 0
+        && diskNotice().level() != DiskNotice.Level.EXHAUSTED
+        && !slow.getAsBoolean();
+  }
+
+  /** Makes the replica unfit to lead while its node is slow. */
+  public void reportSlowness(BooleanSupplier source) {
+    slow = source;
   }
 
   /** Sets the source of {@link #diskNotice}. */

@@ -32,7 +32,9 @@ public final class Catalog {
   private static final int CHECKSUM_BYTES = 8;
 
   private final MirroredFile file;
-  private final TreeMap<Long, CatalogEntry> entries = new TreeMap<>();
+
+  /** Replaced after each write, so that heartbeats and requests do not wait for the disk. */
+  private volatile TreeMap<Long, CatalogEntry> entries = new TreeMap<>();
 
   /** The map version at which tombstones were last pruned, or 0. Only format 2 has it. */
   private long prunedAtMapVersion;
@@ -49,11 +51,11 @@ public final class Catalog {
     return catalog;
   }
 
-  public synchronized @Nullable CatalogEntry get(long partitionId) {
+  public @Nullable CatalogEntry get(long partitionId) {
     return entries.get(partitionId);
   }
 
-  public synchronized Collection<CatalogEntry> entries() {
+  public Collection<CatalogEntry> entries() {
     return List.copyOf(entries.values());
   }
 
@@ -62,7 +64,7 @@ public final class Catalog {
     var next = new TreeMap<>(entries);
     if (!entry.equals(next.put(entry.partitionId(), entry))) {
       file.write(out -> out.write(bytes(next.values(), prunedAtMapVersion)), /* fsync= */ true);
-      entries.put(entry.partitionId(), entry);
+      entries = next;
     }
   }
 
@@ -78,7 +80,7 @@ public final class Catalog {
     if (next.values()
         .removeIf(entry -> entry.isTombstone() && isMerged(entry.partitionId(), map))) {
       file.write(out -> out.write(bytes(next.values(), map.version())), /* fsync= */ true);
-      entries.keySet().retainAll(next.keySet());
+      entries = next;
       prunedAtMapVersion = map.version();
     }
   }
@@ -123,7 +125,7 @@ public final class Catalog {
             partitionId, (_, entry) -> entry.isTombstone() ? entry : entry.withPeers(voters)));
     if (!next.equals(entries)) {
       file.write(out -> out.write(bytes(next.values(), prunedAtMapVersion)), /* fsync= */ true);
-      entries.putAll(next);
+      entries = next;
     }
   }
 

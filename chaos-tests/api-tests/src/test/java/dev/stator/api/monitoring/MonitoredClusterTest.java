@@ -32,6 +32,8 @@ class MonitoredClusterTest {
   /** These depend on the speed and the disk of the test machine, or on a backup schedule. */
   private static final Set<String> ENVIRONMENT_ALERTS =
       Set.of(
+          "StatorSlowProcess",
+          "StatorFsyncSlow",
           "StatorHealthCheckWarning",
           "StatorLatencyHigh",
           "StatorFrequentElections",

@@ -1,6 +1,7 @@
 package dev.stator.control.core.nodes;
 
 import dev.stator.model.cluster.ReplicasPerNode;
+import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaReport;
 import java.time.Duration;
@@ -27,6 +28,11 @@ public final class NodeReports {
   /** Nodes that do not support this cluster version always report a trusted clock. */
   private static final int CLOCK_REPORTS_VERSION = 3;
 
+  private static final Duration COMPARISON_INTERVAL = Duration.ofMillis(500);
+  private static final Duration LATENCY_AGE_MAX = Duration.ofSeconds(4);
+
+  private final SlownessDetector slowness = new SlownessDetector();
+  private long comparedNanos;
   private final Duration electionTimeout;
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
@@ -39,6 +45,7 @@ public final class NodeReports {
   public NodeReports(LongSupplier nanoTime, LongSupplier physicalMillis, Duration electionTimeout) {
     this.electionTimeout = electionTimeout;
     this.nanoTime = nanoTime;
+    this.comparedNanos = nanoTime.getAsLong();
     this.physicalMillis = physicalMillis;
   }
 
@@ -96,7 +103,39 @@ public final class NodeReports {
         report.nodeId(),
         new LastContact(
             nanoTime.getAsLong(), clock, report, replicas, report.replicasMax(), wasTrusted));
+    compareLatencies();
     return clock.aheadMillis() - medianAheadMillis();
+  }
+
+  private void compareLatencies() {
+    long now = nanoTime.getAsLong();
+    if (now - comparedNanos < COMPARISON_INTERVAL.toNanos()) {
+      return;
+    }
+    comparedNanos = now;
+    var recent = new HashMap<String, LatencyReport>();
+    contacts.forEach((nodeId, contact) -> {
+      if (contact.report() != null && now - contact.atNanos() < LATENCY_AGE_MAX.toNanos()) {
+        recent.put(nodeId, contact.report().latency());
+      }
+    });
+    slowness.update(
+        recent,
+        nodeId ->
+            Objects.requireNonNull(contacts.get(nodeId)).replicas().values().stream()
+                .map(ReplicaReport::voters)
+                .distinct()
+                .toList(),
+        now);
+  }
+
+  public SlownessDetector slowness() {
+    return slowness;
+  }
+
+  /** Whether the node should get no leaders, because of its clock or because it may be slow. */
+  public boolean unfitToLead(String nodeId) {
+    return clockUntrusted(nodeId) || slowness.isSuspected(nodeId);
   }
 
   /** Returns how far each live node's clock is ahead of their median, by node ID. */

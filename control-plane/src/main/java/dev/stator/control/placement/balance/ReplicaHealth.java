@@ -63,6 +63,7 @@ final class ReplicaHealth {
     boolean receiving =
         snapshot.queued() || (!snapshot.snapshotId().isEmpty() && snapshot.failure().isEmpty());
     return !receiving
+        && replica.progress().lagMillis() <= 2 * leaderSilenceMillisMax
         && replica.leaderContactMillis() <= leaderSilenceMillisMax
         && leader.committedIndex() - replica.appliedIndex() <= LAG_ENTRIES_MAX;
   }

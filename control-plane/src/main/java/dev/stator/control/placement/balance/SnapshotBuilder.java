@@ -93,7 +93,7 @@ final class SnapshotBuilder {
         heat == null ? 0 : heat.busyCpu(),
         heat == null ? 0 : heat.diskTotalBytes(),
         heat == null ? 0 : heat.diskTotalBytes() - heat.diskUsedBytes(),
-        reports.clockUntrusted(node.nodeId()),
+        reports.unfitToLead(node.nodeId()),
         reports.replicasMax(node.nodeId()));
   }
 

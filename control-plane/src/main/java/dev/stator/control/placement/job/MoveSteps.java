@@ -405,12 +405,12 @@ final class MoveSteps {
     return context.orders().transferLeadership(leader.node(), partition.partitionId(), successor);
   }
 
-  /** False if the node's clock is untrusted, or its replica is stopped or missing. */
+  /** False if the node is unfit to lead, or its replica is stopped or missing. */
   private boolean mayLead(String nodeId, PartitionRecord partition) {
     long partitionId = partition.partitionId();
     var replica = reports.replica(nodeId, partitionId);
     return reports.alive(nodeId)
-        && !reports.clockUntrusted(nodeId)
+        && !reports.unfitToLead(nodeId)
         && !reports.lacks(nodeId, partitionId)
         && (replica == null || replica.alive());
   }

@@ -64,7 +64,10 @@ final class NodeHandler {
       throw Responder.refused("There is no node " + request.getNodeId() + " in this cluster.");
     }
     long offset = reports.reported(NodeCodec.decode(request));
-    var reply = HeartbeatReply.newBuilder().setClockOffsetMillis(offset);
+    var reply =
+        HeartbeatReply.newBuilder()
+            .setClockOffsetMillis(offset)
+            .setSlow(reports.slowness().isSlow(request.getNodeId()));
     var status = leadership.status();
     if (status.serving()) {
       reply.setFencingTerm(RestorePoint.of(history.latest()).fencingTerm(status.term()));

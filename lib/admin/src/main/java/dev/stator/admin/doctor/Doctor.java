@@ -35,6 +35,7 @@ public final class Doctor {
           Finding.Check.REGIONS,
           Finding.Check.CONSUMERS,
           Finding.Check.LOAD,
+          Finding.Check.LATENCY,
           Finding.Check.EXCEPTIONS);
 
   private Doctor() {}

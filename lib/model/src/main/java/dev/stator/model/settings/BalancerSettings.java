@@ -15,6 +15,11 @@ public final class BalancerSettings {
   public static final ClusterSetting<Boolean> PAUSED =
       ClusterSetting.flag("balancer.paused", false, "Start no new balancer jobs for the moment.");
 
+  public static final ClusterSetting<String> LEADER_ZONE =
+      ClusterSetting.zone(
+          "balancer.leader-zone",
+          "Keep the leaders of partitions and of the control plane in this zone while it is healthy.");
+
   public static final ClusterSetting<Duration> NODE_TIMEOUT =
       ClusterSetting.duration(
           "balancer.node-timeout",
@@ -152,6 +157,7 @@ public final class BalancerSettings {
       List.of(
           ENABLED,
           PAUSED,
+          LEADER_ZONE,
           NODE_TIMEOUT,
           SILENT_NODES_PERCENT,
           DISK_FULL_PERCENT,

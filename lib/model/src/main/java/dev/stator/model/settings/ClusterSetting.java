@@ -55,6 +55,20 @@ public final class ClusterSetting<T> {
         name, defaultValue, "true or false", Quantity::flag, String::valueOf, help);
   }
 
+  /** Declares the name of a zone. The default is empty, which is written as {@code none}. */
+  public static ClusterSetting<String> zone(String name, String help) {
+    return new ClusterSetting<>(
+        name,
+        "",
+        "a zone as given to --az, or none",
+        text ->
+            Optional.of(text)
+                .filter(zone -> zone.matches("[^,\\p{Cntrl}]{1,255}"))
+                .map(zone -> zone.equals("none") ? "" : zone),
+        zone -> zone.isEmpty() ? "none" : zone,
+        help);
+  }
+
   public static ClusterSetting<Long> number(
       String name, long defaultValue, long min, long max, String help) {
     return new ClusterSetting<>(

@@ -70,6 +70,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
               state,
               Objects.requireNonNull(mark),
               opened.getFlushIndex(),
+              log.timer(),
               e -> executor.execute(() -> faults.stop(e)));
       FlushBridge.install(opened, listener);
       PollingBridge.stopApplyPolling(log.division());
@@ -109,6 +110,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
 
   /** Called on the log's thread before it fsyncs. Prevents that unless the log is durable. */
   void beforeFsync() throws IOException {
+    log.timer().fsyncStarted();
     if (!state.fsync()) {
       FlushBridge.writeWithoutFsync(log.division().getRaftLog());
     }

@@ -3,6 +3,7 @@ package dev.stator.replication.ratis;
 import dev.stator.replication.ratis.disk.FsyncMark;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.SegmentFile;
+import dev.stator.replication.ratis.monitor.LogTimer;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.apache.ratis.server.raftlog.segmented.FlushBridge;
 final class LogDurability implements FlushBridge.Listener {
   private final HardState state;
   private final FsyncMark mark;
+  private final LogTimer timer;
   private final Consumer<IOException> stop;
 
   /** The last index that each pending truncation keeps. Ratis's task queue bounds it. */
@@ -32,7 +34,13 @@ final class LogDurability implements FlushBridge.Listener {
   /**
    * @param stop stops the replica; must not block
    */
-  LogDurability(HardState state, FsyncMark mark, long fsyncedIndex, Consumer<IOException> stop) {
+  LogDurability(
+      HardState state,
+      FsyncMark mark,
+      long fsyncedIndex,
+      LogTimer timer,
+      Consumer<IOException> stop) {
+    this.timer = timer;
     this.state = state;
     this.mark = mark;
     this.fsyncedIndex = fsyncedIndex;
@@ -54,6 +62,7 @@ final class LogDurability implements FlushBridge.Listener {
           }
         },
         /* syncMark= */ newFile); // so that the loss of a whole segment is always detected
+    timer.fsyncEnded();
   }
 
   /** The entries from {@code index} on are about to be removed, which must not look like damage. */

@@ -216,6 +216,11 @@ final class PeerCalls implements RaftServerRpc {
     return request.build();
   }
 
+  /** Sends an empty batch of heartbeats, which the peer answers without involving a group. */
+  void ping(String peerId) throws IOException {
+    var _ = sendHeartbeats(peerId, List.of(), () -> {});
+  }
+
   private BitSet sendHeartbeats(String peerId, List<Heartbeat> groups, Runnable meanwhile)
       throws IOException {
     var address = address(ByteString.copyFromUtf8(peerId));

@@ -345,6 +345,14 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         .whenCompleteAsync((moved, failed) -> replica.resume(), executor);
   }
 
+  @Override
+  public CompletableFuture<Boolean> handOver() {
+    var best = successors(peerExited).best();
+    return best != null && isFitToLead(best)
+        ? handOver(peerExited, electionTimeoutMillis)
+        : CompletableFuture.completedFuture(false);
+  }
+
   /**
    * Transfers leadership to the best of the {@link Successors}. Completes with false if this
    * replica does not lead, if the others have no majority, or if the transfer times out.
@@ -383,6 +391,10 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
 
   Successors successors(Predicate<String> gone) {
     return Successors.of(log, gone, 2 * electionTimeoutMillis);
+  }
+
+  long pendingCommitNanos() {
+    return replica.pendingCommitNanos();
   }
 
   RatisLog log() {

@@ -10,6 +10,7 @@ import dev.stator.replication.ratis.message.PeerGate;
 import dev.stator.replication.ratis.message.PendingAppend;
 import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.replication.ratis.monitor.LagTracker;
+import dev.stator.replication.ratis.monitor.LogTimer;
 import dev.stator.replication.replica.EntryLog;
 import dev.stator.replication.replica.EntryLog.Role;
 import java.io.IOException;
@@ -43,6 +44,7 @@ final class RatisLog implements EntryLog {
   private final FailoverElection failoverElection = new FailoverElection(this);
   private final FollowerNotices notices = new FollowerNotices();
   private final PeerGate peers = new PeerGate();
+  private final LogTimer timer = new LogTimer();
   private final FollowerAcks acks = new FollowerAcks();
   private final Object configurationLock = new Object();
   private final Duration electionTimeout;
@@ -113,6 +115,15 @@ final class RatisLog implements EntryLog {
 
   FollowerNotices notices() {
     return notices;
+  }
+
+  LogTimer timer() {
+    return timer;
+  }
+
+  @Override
+  public void recordCommit(long nanos) {
+    timer.committed(nanos);
   }
 
   PeerGate peers() {

@@ -25,6 +25,7 @@ import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.PeriodicTask;
+import dev.stator.runtime.observe.RaftTimings;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +42,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -81,6 +84,7 @@ public final class RatisProcess implements AutoCloseable {
   private final BackgroundLoop progress = new BackgroundLoop("raft-progress", this::checkProgress);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
   private boolean logsOutdated;
+  private volatile RaftTimings.@Nullable Listener timingListener;
   private volatile boolean drained;
   private volatile boolean closing;
 
@@ -206,6 +210,7 @@ public final class RatisProcess implements AutoCloseable {
     stateMachine(id).started();
     groups.put(groupId, group);
     watchPeers(group);
+    log.timer().listen(timingListener);
     return group;
   }
 
@@ -255,6 +260,49 @@ public final class RatisProcess implements AutoCloseable {
 
   public GroupRecovery recovery() {
     return recovery;
+  }
+
+  public RaftTimings timings() {
+    return new Timings();
+  }
+
+  private final class Timings implements RaftTimings {
+    @Override
+    public void listen(Listener listener) {
+      timingListener = listener;
+      groups.values().forEach(group -> group.log().timer().listen(listener));
+    }
+
+    @Override
+    public long pendingFsyncNanos() {
+      return longest(group -> group.log().timer().pendingFsyncNanos());
+    }
+
+    @Override
+    public long pendingCommitNanos() {
+      return longest(RatisGroup::pendingCommitNanos);
+    }
+
+    private long longest(ToLongFunction<RatisGroup<?>> nanos) {
+      return groups.values().stream().filter(RatisGroup::alive).mapToLong(nanos).max().orElse(0);
+    }
+
+    @Override
+    public List<String> peers(int limit) {
+      return new TreeMap<>(groups)
+          .values().stream()
+              .flatMap(group -> group.voterPeers().stream())
+              .map(peer -> peer.getId().toString())
+              .filter(id -> !id.equals(config.nodeId()))
+              .distinct()
+              .limit(limit)
+              .toList();
+    }
+
+    @Override
+    public void ping(String peer) throws IOException {
+      ((PeerCalls) server.getServerRpc()).ping(peer);
+    }
   }
 
   public LogUsage logUsage() {

@@ -51,4 +51,7 @@ public interface EntryLog {
   default boolean isShortOfCpu() {
     return false;
   }
+
+  /** Records how long an entry took from its append to the end of its apply. */
+  default void recordCommit(long nanos) {}
 }

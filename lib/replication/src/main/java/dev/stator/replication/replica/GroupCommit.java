@@ -497,6 +497,11 @@ final class GroupCommit<R> {
     open.forEach(batch -> batch.unknown(null));
   }
 
+  synchronized long pendingNanos() {
+    long now = nanoClock.getAsLong();
+    return inFlight.values().stream().mapToLong(batch -> now - batch.sentNanos).max().orElse(0);
+  }
+
   synchronized int queued() {
     return queue.size();
   }

@@ -108,6 +108,11 @@ public final class Replica<R> {
     return reads.read(read);
   }
 
+  /** Returns the age of the oldest entry in flight, or 0. */
+  public long pendingCommitNanos() {
+    return commit.pendingNanos();
+  }
+
   public LogPosition applied() {
     return applied;
   }
@@ -247,6 +252,7 @@ public final class Replica<R> {
     commit.pump();
     if (batch != null) {
       batch.applied.complete(true);
+      log.recordCommit(applyEndNanos - batch.appendedNanos);
       var times = new EntryTimes(batch.appendedNanos, applyStartNanos, applyEndNanos);
       reveal(batch, position, results, times);
     }

@@ -7,6 +7,7 @@ import dev.stator.replication.ratis.disk.GroupFolders;
 import dev.stator.replication.ratis.disk.LogRepair;
 import dev.stator.replication.ratis.disk.LogSurvey;
 import dev.stator.replication.ratis.disk.SegmentFile;
+import dev.stator.replication.ratis.monitor.LogTimer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class LogDurabilityTest {
       var state = folders.admit(new UUID(1, 2), List.of());
       group = state.group();
       mark = LogRepair.run(state, "n1", -1);
-      durability = new LogDurability(state, mark, -1, faults::add);
+      durability = new LogDurability(state, mark, -1, new LogTimer(), faults::add);
     }
     durability.fsynced(9, true);
   }

@@ -101,7 +101,7 @@ public final class ControlPlaneClient implements AutoCloseable {
    * @param clockOffsetMillis how far the node's clock is ahead of the median of all nodes
    * @param fencingTerm the term in the leader's fencing tokens, or 0 if it is unknown
    */
-  public record HeartbeatResult(long clockOffsetMillis, long fencingTerm) {}
+  public record HeartbeatResult(long clockOffsetMillis, long fencingTerm, boolean slow) {}
 
   /** Sends a node's report to the leader. */
   public HeartbeatResult heartbeat(NodeReport report) {
@@ -117,7 +117,8 @@ public final class ControlPlaneClient implements AutoCloseable {
               return stub.heartbeat(
                   request.setPhysicalMillis(report.physicalMillis() + elapsedMillis).build());
             });
-    return new HeartbeatResult(reply.getClockOffsetMillis(), reply.getFencingTerm());
+    return new HeartbeatResult(
+        reply.getClockOffsetMillis(), reply.getFencingTerm(), reply.getSlow());
   }
 
   /**

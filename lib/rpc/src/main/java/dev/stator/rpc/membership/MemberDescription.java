@@ -2,6 +2,7 @@ package dev.stator.rpc.membership;
 
 import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.proto.membership.MemberClock;
+import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.wire.DescribeMemberReply;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * @param members the recorded members, or else those of its start-up flags
  * @param voters the voters of its Raft configuration
  * @param inTouch whether it leads, or has recently heard from the leader
+ * @param az its availability zone, or empty
  */
 public record MemberDescription(
     String memberId,
@@ -23,15 +25,51 @@ public record MemberDescription(
     boolean leads,
     boolean inTouch,
     long appliedIndex,
-    MemberClock clock) {
+    MemberClock clock,
+    LatencyReport latency,
+    String az) {
+  /** A description without latencies or a zone. */
+  public MemberDescription(
+      String memberId,
+      String folderId,
+      String clusterId,
+      ControlPlaneMembers members,
+      List<String> voters,
+      boolean leads,
+      boolean inTouch,
+      long appliedIndex,
+      MemberClock clock) {
+    this(
+        memberId,
+        folderId,
+        clusterId,
+        members,
+        voters,
+        leads,
+        inTouch,
+        appliedIndex,
+        clock,
+        LatencyReport.NONE,
+        "");
+  }
 
   public MemberDescription {
     voters = List.copyOf(voters);
   }
 
-  public MemberDescription with(MemberClock measured) {
+  public MemberDescription with(MemberClock measured, LatencyReport latencies, String zone) {
     return new MemberDescription(
-        memberId, folderId, clusterId, members, voters, leads, inTouch, appliedIndex, measured);
+        memberId,
+        folderId,
+        clusterId,
+        members,
+        voters,
+        leads,
+        inTouch,
+        appliedIndex,
+        measured,
+        latencies,
+        zone);
   }
 
   public static MemberDescription decode(DescribeMemberReply reply) {
@@ -48,7 +86,9 @@ public record MemberDescription(
             reply.getWallMillis(),
             reply.getClockOffsetMillis(),
             reply.getHeldJumpMillis(),
-            reply.getHoldRemainingMillis()));
+            reply.getHoldRemainingMillis()),
+        LatencyReport.decode(reply.getLatency()),
+        reply.getAz());
   }
 
   public DescribeMemberReply encode() {
@@ -61,6 +101,8 @@ public record MemberDescription(
         .setLeads(leads)
         .setInTouch(inTouch)
         .setAppliedIndex(appliedIndex)
+        .setLatency(latency.encode())
+        .setAz(az)
         .setWallMillis(clock.wallMillis())
         .setClockOffsetMillis(clock.offsetMillis())
         .setHeldJumpMillis(clock.heldJumpMillis())

@@ -46,6 +46,8 @@ public record Finding(
     CONSUMERS,
     /** Storage nodes that have no capacity for more load or replicas. */
     LOAD,
+    /** Processes and links that are much slower than their peers. */
+    LATENCY,
     /** See {@link UnexpectedExceptions}. */
     EXCEPTIONS;
 

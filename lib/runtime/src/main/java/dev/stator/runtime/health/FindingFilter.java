@@ -23,6 +23,7 @@ public final class FindingFilter {
               REGIONS,
               CONSUMERS,
               LOAD,
+              LATENCY,
               EXCEPTIONS ->
               finding.message().startsWith(FindingSources.CHECK_FAILED);
         };

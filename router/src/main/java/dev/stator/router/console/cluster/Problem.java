@@ -42,7 +42,7 @@ record Problem(
 
   private static @Nullable String link(Finding.Check check) {
     return switch (check) {
-      case REACHABILITY, MEMBERS, CLOCKS, DISKS -> "#/cluster/nodes";
+      case REACHABILITY, MEMBERS, CLOCKS, DISKS, LATENCY -> "#/cluster/nodes";
       case REPLICAS -> "#/cluster/partitions?problems=1";
       case LOAD -> "#/cluster/balancer";
       case FILES,

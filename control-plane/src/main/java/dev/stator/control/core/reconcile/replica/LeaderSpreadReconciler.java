@@ -7,6 +7,7 @@ import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.settings.BalancerSettings;
 import dev.stator.model.settings.BalancerState;
 import dev.stator.proto.node.OrderResult;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Moves leadership back to the preferred leader when failures have left the nodes unbalanced. It
  * moves one partition at a time, and only after the cluster has been healthy for a while, so that a
  * flapping node is ignored. It does nothing while the balancer is active, which places leaders by
- * load.
+ * load, or while a zone is preferred.
  */
 public final class LeaderSpreadReconciler implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreadReconciler.class);
@@ -43,7 +44,9 @@ public final class LeaderSpreadReconciler implements Reconciler {
 
   @Override
   public synchronized List<Work> due(Metadata metadata) {
-    boolean balanced = BalancerState.of(metadata.image()) == BalancerState.ACTIVE;
+    boolean balanced =
+        BalancerState.of(metadata.image()) == BalancerState.ACTIVE
+            || !BalancerSettings.LEADER_ZONE.get(metadata.image()).isEmpty();
     var leaders = balanced ? null : leadersWhenHealthy(metadata.image());
     if (leaders == null) {
       healthySinceNanos = null;
@@ -107,7 +110,7 @@ public final class LeaderSpreadReconciler implements Reconciler {
           && more >= IMBALANCE_MIN
           && preferred != null
           && preferred.takesReplicas()
-          && !reports.clockUntrusted(preferred.nodeId())
+          && !reports.unfitToLead(preferred.nodeId())
           && !metadata.touchedByJob(partition.partitionId())) {
         return partition;
       }

@@ -10,8 +10,9 @@ import dev.stator.model.cluster.JobSpec;
 import java.util.Comparator;
 
 /**
- * Evens out load and leader counts by transferring leaders, which copies no data. This also
- * separates the leaders of a split's halves, which start on one node.
+ * Moves leaders to the preferred zone, and evens out load and leader counts by transferring
+ * leaders, which copies no data. This also separates the leaders of a split's halves, which start
+ * on one node.
  */
 final class LeaderRule {
   private final Round round;
@@ -23,8 +24,32 @@ final class LeaderRule {
   }
 
   void apply() {
+    round.partitions().forEach(this::moveToPreferredZone);
     balance(Dimension.LOAD, Action.Rule.LEADER_LOAD);
     balance(Dimension.LEADERS, Action.Rule.LEADER_COUNT);
+  }
+
+  /** Needs only a majority, so that it also works while another zone is down. */
+  private void moveToPreferredZone(PartitionView partition) {
+    var source = partition.leader();
+    if (source == null
+        || round.isPreferred(source)
+        || !partition.hasMajority()
+        || !round.hasSlot(JobKind.TRANSFER, source)
+        || !round.mayStart(JobKind.TRANSFER, partition)
+        || round.nowMillis() - partition.history().transferredMillis()
+            < round.settings().settleMillis()) {
+      return;
+    }
+    partition.readyReplicas().stream()
+        .filter(target -> round.isPreferred(target) && mayLead(target, source))
+        .min(Comparator.comparingDouble(target -> target.usage(Dimension.LEADERS)))
+        .ifPresent(target ->
+            round.plan(
+                new JobSpec.Transfer(partition.id(), target.id()),
+                Action.Rule.LEADER_ZONE,
+                "%s is in the preferred zone %s, and %s is not."
+                    .formatted(target.id(), round.settings().leaderZone(), source.id())));
   }
 
   private void balance(Dimension dimension, Action.Rule rule) {
@@ -80,7 +105,7 @@ final class LeaderRule {
   private boolean mayLead(NodeView target, NodeView source) {
     double diskFull = round.settings().diskFull();
     return target.isInService()
-        && !target.state().clockUntrusted()
+        && round.mayShift(source, target)
         && round.hasSlot(JobKind.TRANSFER, target)
         && !target.retryDelay().isActive(round.nowMillis())
         && (target.diskUsed() <= diskFull || source.diskUsed() > diskFull);

@@ -61,6 +61,7 @@ final class ReplicaRule {
     for (var node : leastUsedFirst) {
       var list = node.zone().equals(source.zone()) ? inZone : outside;
       if (list.size() < TARGETS_TRIED
+          && round.mayShift(source, node)
           && imbalance.isUneven(dimension, source, node)
           && targets.hasRoom(JobKind.MOVE, node, 0)
           && targets.isAvailable(JobKind.MOVE, node)) {

@@ -23,14 +23,17 @@ final class SplitGain {
   /** Smaller differences between a leader and its follower do not repay the smaller batches. */
   private static final double CPU_DIFFERENCE_MIN = 0.25;
 
+  private final Round round;
   private final MoveTargets targets;
   private final List<NodeView> nodesWithRoom;
 
   SplitGain(Round round, MoveTargets targets) {
+    this.round = round;
     this.targets = targets;
     this.nodesWithRoom =
         round.nodes().stream()
-            .filter(node -> node.isInService() && cpuHigh(node) < CPU_WITH_ROOM)
+            .filter(node ->
+                node.isInService() && cpuHigh(node) < CPU_WITH_ROOM && !node.state().unfitToLead())
             .toList();
   }
 
@@ -72,6 +75,7 @@ final class SplitGain {
     }
     double cpuMax = cpuLow(leader) - CPU_DIFFERENCE_MIN;
     return partition.replicas().stream()
-        .anyMatch(node -> node.isInService() && cpuHigh(node) <= cpuMax);
+        .anyMatch(
+            node -> node.isInService() && cpuHigh(node) <= cpuMax && round.mayShift(leader, node));
   }
 }

@@ -19,9 +19,37 @@ class PolicyBalancingTest {
   private final long seed = Seeds.get();
 
   @Test
-  void aNodeWithAnUntrustedClockReceivesNoLeaders() {
+  void leadersSpreadOverThePreferredZoneAndReturnAfterItsOutage() {
+    var simulation = Simulation.balanced(seed, 2, 60);
+    var cluster = simulation.cluster;
+    simulation.set(BalancerSettings.LEADER_ZONE, "b");
+    for (boolean up : List.of(true, false, true)) {
+      cluster.inZone("b").forEach(node -> node.up = up);
+      simulation.runUntilQuiet();
+      assertEquals(
+          up ? cluster.partitions().size() : 0, cluster.leaders("b0") + cluster.leaders("b1"));
+    }
+    assertTrue(cluster.leaders("b0") > 0 && cluster.leaders("b1") > 0);
+  }
+
+  @Test
+  void thePreferredZoneGetsNoLeadersWhileItIsSlow() {
     var simulation = idle(12);
-    simulation.cluster.nodes.get("c0").clockUntrusted = true;
+    simulation.set(BalancerSettings.LEADER_ZONE, "c");
+    simulation.cluster.node("c0").unfitToLead = true;
+    simulation.runUntilQuiet();
+    assertEquals(0, simulation.cluster.leaders("c0"));
+
+    simulation.cluster.node("c0").unfitToLead = false;
+    simulation.cluster.node("b0").up = false;
+    simulation.runUntilQuiet();
+    assertEquals(12, simulation.cluster.leaders("c0"));
+  }
+
+  @Test
+  void anUnfitNodeReceivesNoLeaders() {
+    var simulation = idle(12);
+    simulation.cluster.nodes.get("c0").unfitToLead = true;
     simulation.runUntilQuiet();
 
     assertEquals(0, simulation.cluster.leaders("c0"));

@@ -173,7 +173,7 @@ final class SimulatedCluster {
               node.cpuBusy,
               node.diskBytes,
               node.diskBytes - bytes.get(node.id),
-              node.clockUntrusted,
+              node.unfitToLead,
               node.replicasMax));
     }
     int hotPartitions = (int) partitions().stream().filter(load::isInHotRange).count();

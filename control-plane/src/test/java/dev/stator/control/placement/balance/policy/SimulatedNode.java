@@ -6,7 +6,7 @@ final class SimulatedNode {
   final String zone;
   boolean up = true;
   boolean draining;
-  boolean clockUntrusted;
+  boolean unfitToLead;
 
   /** Every move to the node fails. */
   boolean faulty;

@@ -16,6 +16,7 @@ public record Action(JobSpec job, Rule rule, String reason) {
     ZONE_SPREAD,
     SPLIT_HEAT,
     SPLIT_SIZE,
+    LEADER_ZONE,
     LEADER_LOAD,
     LEADER_COUNT,
     REPLICA_COUNT,

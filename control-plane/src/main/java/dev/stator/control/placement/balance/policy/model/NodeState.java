@@ -11,7 +11,7 @@ package dev.stator.control.placement.balance.policy.model;
  * @param cpuBusy CPU utilisation by the node's process from 0 to 1; 0 if unknown
  * @param machineCpuBusy the use of the CPU that the node could get, including other processes
  * @param diskTotalBytes size of the data disk; 0 if unknown
- * @param clockUntrusted the node would reject writes as a leader
+ * @param unfitToLead the node has an untrusted clock, or is slow
  * @param replicasMax the limit that the node reports
  */
 public record NodeState(
@@ -24,5 +24,5 @@ public record NodeState(
     double machineCpuBusy,
     long diskTotalBytes,
     long diskFreeBytes,
-    boolean clockUntrusted,
+    boolean unfitToLead,
     int replicasMax) {}

@@ -31,7 +31,8 @@ public record PolicySettings(
     long jobsMax,
     long jobsPerNode,
     long partitionWriteUnits,
-    long partitionReadUnits) {
+    long partitionReadUnits,
+    String leaderZone) {
   public static PolicySettings of(ClusterImage image) {
     return new PolicySettings(
         BalancerSettings.NODE_TIMEOUT.get(image).toMillis(),
@@ -56,6 +57,7 @@ public record PolicySettings(
         BalancerSettings.JOBS_MAX.get(image),
         BalancerSettings.JOBS_PER_NODE.get(image),
         CapacitySettings.PARTITION_WRITE_UNITS.get(image),
-        CapacitySettings.PARTITION_READ_UNITS.get(image));
+        CapacitySettings.PARTITION_READ_UNITS.get(image),
+        BalancerSettings.LEADER_ZONE.get(image));
   }
 }

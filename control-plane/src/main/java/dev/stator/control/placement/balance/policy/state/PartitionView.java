@@ -75,6 +75,10 @@ public final class PartitionView {
     return node.equals(leader);
   }
 
+  public List<NodeView> readyReplicas() {
+    return readyReplicas;
+  }
+
   /** Returns whether the partition has a leader and all of its replicas are ready. */
   public boolean isHealthy() {
     return leader != null && readyReplicas.size() == replicas.size();

@@ -81,6 +81,20 @@ public final class Round {
         .allMatch(node -> nowMillis - node.changedMillis() >= settings.settleMillis());
   }
 
+  /** Returns whether the node is in the zone that is preferred for leaders. */
+  public boolean isPreferred(NodeView node) {
+    return !settings.leaderZone().isEmpty()
+        && ("/" + node.zone()).endsWith("/" + settings.leaderZone());
+  }
+
+  /**
+   * Rebalancing gives no work to a node that is unfit to lead, and takes none out of the preferred
+   * zone.
+   */
+  public boolean mayShift(NodeView source, NodeView target) {
+    return !target.state().unfitToLead() && (isPreferred(target) || !isPreferred(source));
+  }
+
   /** Returns the number of running and planned jobs of a kind. */
   public int jobs(JobKind kind) {
     return jobsByKind.getOrDefault(kind, 0);
