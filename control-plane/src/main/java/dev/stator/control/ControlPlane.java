@@ -1,5 +1,7 @@
 package dev.stator.control;
 
+import dev.stator.rpc.relay.RelayEndpoint;
+import dev.stator.rpc.relay.RelayService;
 import dev.stator.control.cluster.membership.MemberPoller;
 import dev.stator.control.placement.history.LoadHistory;
 import dev.stator.control.service.CallerAddress;
@@ -173,6 +175,8 @@ public final class ControlPlane implements AutoCloseable {
     var exchange = new MemberCounterEndpoint(counters, CallerAddress::current, System::nanoTime);
     services.add(
         new CallTarget(_ -> true, folder::clusterId).check(CallerAddress.intercept(exchange)));
+    services.add(new RelayEndpoint(RelayService.MEMBERS, member.channels(),
+        address -> member.members().stream().anyMatch(each -> each.serviceAddress().equals(address))));
     return GrpcServer.start(
         member.config().bind(),
         folder.servicePort(),

@@ -266,6 +266,8 @@ class InternalPortsTest {
         Set.of(
             "Watch",
             "Exchange",
+            "Ping",
+            "Relay",
             "FollowTail",
             "ReadFeed",
             "InspectFeed",

@@ -62,7 +62,7 @@ record RequestPath(
    */
   static RequestPath start(
       RouterConfig config,
-      GrpcChannels channels,
+      RouterRoutes routes,
       ControlPlaneClient controlPlane,
       MapWatch map,
       UnaryOperator<String> endpoint,
@@ -72,7 +72,7 @@ record RequestPath(
     var limits = RoutingLimits.of(config.electionTimeout());
     var exchanges =
         parts.add(
-            new NodeExchanges(map::image, channels, config.inProcess(), limits, requestMemory));
+            new NodeExchanges(map::image, routes.channels(), routes.nodes(), config.inProcess(), limits, requestMemory, registry));
     var storage =
         parts.add(
             new StorageClient(
@@ -124,7 +124,7 @@ record RequestPath(
                 listener ->
                     parts.add(
                         new Subscriptions(
-                            map::image, new GrpcTailStreams(channels::to), listener, registry)),
+                            map::image, new GrpcTailStreams(routes.nodes()::to), listener, registry)),
                 config.memory().account(MemoryUse.READ_CACHE),
                 traffic,
                 System::nanoTime,

@@ -122,7 +122,8 @@ public final class Router implements AutoCloseable {
     var parts = new Closing();
     try {
       var channels = parts.add(new GrpcChannels(config.security()));
-      var controlPlane = parts.add(new ControlPlaneClient(config.controlPlane(), channels::to));
+      var routes = parts.add(new RouterRoutes(channels, az));
+      var controlPlane = parts.add(new ControlPlaneClient(config.controlPlane(), channels::to, routes.members()::to));
       var map =
           parts.add(
               controlPlane.watch(
@@ -130,13 +131,14 @@ public final class Router implements AutoCloseable {
                   new MapFile(config.data().resolve("map")),
                   image -> versionFile.raise(image.clusterVersion())));
       channels.setClusterId(() -> map.image().clusterId());
+      routes.start(map::image);
       var findings = new FindingSources();
       MapFindings.addTo(findings, map::image);
       var boundPort = new AtomicInteger(config.port());
       var path =
           RequestPath.start(
               config,
-              channels,
+              routes,
               controlPlane,
               map,
               hostHeader -> config.endpoint(boundPort.get(), hostHeader),
@@ -146,7 +148,7 @@ public final class Router implements AutoCloseable {
           parts.add(
               new RouterFeed(
                   map::image,
-                  new GrpcFeedNodes(channels::to),
+                  new GrpcFeedNodes(routes.nodes()::to),
                   config.memory().account(MemoryUse.CHANGE_FEED),
                   registry));
       var services = path.services();

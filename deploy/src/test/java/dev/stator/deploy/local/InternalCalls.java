@@ -1,5 +1,23 @@
 package dev.stator.deploy.local;
 
+import dev.stator.storage.heat.HeatService;
+import dev.stator.storage.service.NodeService;
+import dev.stator.storage.service.ReplicaRecoveryService;
+import dev.stator.router.delivery.trigger.Triggers;
+import dev.stator.proto.balancer.BalancerStatus;
+import dev.stator.router.request.validation.Members;
+import dev.stator.storage.service.FeedService;
+import dev.stator.proto.vector.VectorIndexStatus;
+import dev.stator.storage.vector.VectorService;
+import dev.stator.model.recovery.AbandonedReplicas;
+import dev.stator.model.encryption.KeyStatus;
+import dev.stator.storage.service.TailService;
+import dev.stator.router.delivery.global.exchange.GlobalTableService;
+import dev.stator.proto.upgrade.UpgradeStatus;
+import dev.stator.storage.service.NodeSurveyService;
+import io.grpc.Status;
+import dev.stator.proto.membership.MemberDigest;
+import dev.stator.router.delivery.global.link.rpc.LinkService;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
@@ -38,6 +56,8 @@ final class InternalCalls {
           HistoryService/ReadEvents HistoryService/ReadNodeSeries HistoryService/ReadTableSeries
           KeyService/KeyStatus
           LinkService/GetState
+          MemberRelayService/Ping MemberRelayService/Relay
+          NodeRelayService/Ping NodeRelayService/Relay
           MemberService/FetchState MemberService/SeesLeader
           MembershipService/DescribeMember
           MetadataBackupService/DescribeRestore MetadataBackupService/FetchMetadata

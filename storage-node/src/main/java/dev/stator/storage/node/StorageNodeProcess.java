@@ -1,5 +1,8 @@
 package dev.stator.storage.node;
 
+import dev.stator.rpc.relay.RelayEndpoint;
+import dev.stator.rpc.relay.RelayService;
+import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.RestorePoint;
@@ -145,6 +148,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
             target.check(
                 new FeedService(this::partition, config.memory().account(MemoryUse.STORAGE_CALLS))),
             target.check(new TailService(this::tails)),
+            target.check(RelayEndpoint.forNode(channels, this::map)),
             target.check(new VectorStatusEndpoint(this)),
             target.check(new NodeCounterEndpoint(() -> counters)),
             target.check(new NodeDiagnosticsEndpoint(facts())),
@@ -289,7 +293,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
             folder,
             resources,
             snapshots,
-            channels::to,
+            startRoutes()::to,
             controlPlane::reportHeat,
             controlPlane.contact());
     closing.add(node);
@@ -330,6 +334,16 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     var exchange = startCounters(identity, node);
     node.startReplicas(exchange::awaitComparison);
     return exchange;
+  }
+
+  private PeerRoutes startRoutes() {
+    var routes = closing.add(new PeerRoutes(RelayService.NODES, channels, /* probesIdleLinks= */ false));
+    routes.start(() -> {
+      var others = PeerRoutes.nodesOf(map());
+      others.remove(serviceAddress());
+      return others;
+    });
+    return routes;
   }
 
   private MemberCounterClient startCounters(NodeIdentity identity, ServingNode node)

@@ -69,10 +69,18 @@ public final class ControlPlaneClient implements AutoCloseable {
    * @param channels returns the channel to an address; the caller closes the channels
    */
   public ControlPlaneClient(List<String> addresses, Function<String, Channel> channels) {
+    this(addresses, channels, channels);
+  }
+
+  /**
+   * @param toLeader returns the channel for calls that only the leader answers, which may go
+   *     through a relay
+   */
+  public ControlPlaneClient(List<String> addresses, Function<String, Channel> channels, Function<String, Channel> toLeader) {
     this.configured = List.copyOf(addresses);
     this.addresses = configured;
     this.channels = channels;
-    this.calls = new LeaderCalls(this::addresses, channels);
+    this.calls = new LeaderCalls(this::addresses, toLeader);
   }
 
   /**

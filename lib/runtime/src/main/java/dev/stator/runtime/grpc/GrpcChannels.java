@@ -1,5 +1,7 @@
 package dev.stator.runtime.grpc;
 
+import java.util.Set;
+import java.util.stream.Stream;
 import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
@@ -10,6 +12,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.Channel;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -36,6 +41,8 @@ public final class GrpcChannels implements AutoCloseable {
   private record Key(String address, int connection) {}
 
   private final Map<Key, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final Set<ManagedChannel> tunnels = ConcurrentHashMap.newKeySet();
+  private final Map<NioSocketChannel, String> addressBySocket = new ConcurrentHashMap<>();
   private final EventLoopGroup events =
       new NioEventLoopGroup(eventLoops(), new DefaultThreadFactory("grpc-client", true));
 
@@ -105,8 +112,14 @@ public final class GrpcChannels implements AutoCloseable {
     this.clusterId = clusterId;
   }
 
+  private void removeClosed() {
+    tunnels.removeIf(ManagedChannel::isTerminated);
+    addressBySocket.keySet().removeIf(socket -> !socket.isOpen());
+  }
+
   /** After a long outage, gRPC's backoff would delay the reconnection by up to two minutes. */
   private void tryAgain() {
+    removeClosed();
     channels.values().stream()
         .filter(channel -> channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE)
         .forEach(ManagedChannel::resetConnectBackoff);
@@ -125,6 +138,35 @@ public final class GrpcChannels implements AutoCloseable {
     return closed ? channel.shutdownNow() : channel;
   }
 
+  /** Opens a channel to {@code address} over byte streams. The caller closes it. May block. */
+  public Tunnel tunnel(String address, Tunnel.Dialer dialer) {
+    var tunnel = new Tunnel(events, dialer, local ->
+        build(
+            NettyChannelBuilder.forAddress(local)
+                .overrideAuthority("stator")
+                .channelFactory(() -> guarded(new LocalChannel()), LocalAddress.class)
+                .withOption(ChannelOption.SO_KEEPALIVE, null),
+            address));
+    tunnels.add(tunnel.channel());
+    return tunnel;
+  }
+
+  /** Closes the sockets to {@code address}, so that their calls fail. The channels reconnect. */
+  public void disconnect(String address) {
+    addressBySocket.forEach((socket, target) -> {
+      // Closing the socket itself would let gRPC wait for its streams.
+      var first = socket.pipeline().firstContext();
+      if (target.equals(address) && first != null && socket.isRegistered()) {
+        first.close();
+      }
+    });
+  }
+
+  /** Whether the server at {@code address} is in this process and is called without a socket. */
+  public boolean isInProcess(String address) {
+    return inProcess != null && !security.enabled() && inProcess.serves(address);
+  }
+
   /** Whether any channel has an established connection. */
   public boolean isAnyConnected() {
     return channels.values().stream()
@@ -141,16 +183,21 @@ public final class GrpcChannels implements AutoCloseable {
     var builder =
         NettyChannelBuilder.forTarget(PeerNameResolver.TARGET)
             .nameResolverFactory(PeerNameResolver.factory(address, resolver))
-            .eventLoopGroup(events)
-            .channelFactory(() -> newSocket(stale), InetSocketAddress.class)
+            .channelFactory(() -> newSocket(address, stale), InetSocketAddress.class)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis)
             .withOption(ChannelOption.TCP_NODELAY, true)
+            .intercept(stale);
+    return build(builder, address);
+  }
+
+  private ManagedChannel build(NettyChannelBuilder builder, String address) {
+    builder.eventLoopGroup(events)
             .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
             .keepAliveTimeout(2, TimeUnit.SECONDS)
             .keepAliveWithoutCalls(true)
             .maxInboundMessageSize(GrpcServer.MESSAGE_BYTES_MAX)
             .directExecutor()
-            .intercept(stale, CallTarget.headers(address, () -> clusterId.get()))
+            .intercept(CallTarget.headers(address, () -> clusterId.get()))
             .intercept(
                 new ChannelDiagnosis(address, message -> tlsFailures.accept(address, message)));
     if (security.enabled()) {
@@ -161,12 +208,17 @@ public final class GrpcChannels implements AutoCloseable {
     return builder.build();
   }
 
-  private NioSocketChannel newSocket(StaleConnections stale) {
-    var socket = new NioSocketChannel();
+  private NioSocketChannel newSocket(String address, StaleConnections stale) {
+    var socket = guarded(new NioSocketChannel());
+    socket.pipeline().addFirst(stale.newHandler());
+    addressBySocket.put(socket, address);
+    return socket;
+  }
+
+  private <C extends Channel> C guarded(C socket) {
     if (security.enabled()) {
       socket.pipeline().addFirst(new ConnectionGuard(security.tls()));
     }
-    socket.pipeline().addFirst(stale.newHandler());
     return socket;
   }
 
@@ -175,6 +227,7 @@ public final class GrpcChannels implements AutoCloseable {
   public void close() {
     closed = true;
     channels.values().forEach(ManagedChannel::shutdownNow);
+    tunnels.forEach(ManagedChannel::shutdownNow);
     Thread.startVirtualThread(this::stopEventLoops);
   }
 
@@ -185,7 +238,7 @@ public final class GrpcChannels implements AutoCloseable {
   private void stopEventLoops() {
     long deadline = System.nanoTime() + TERMINATION_TIMEOUT.toNanos();
     try {
-      for (var channel : channels.values()) {
+      for (var channel : Stream.concat(channels.values().stream(), tunnels.stream()).toList()) {
         channel.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {

@@ -79,6 +79,10 @@ public final class InProcessTransport {
     return server;
   }
 
+  boolean serves(String address) {
+    return targets.test(address) && servers.containsKey(address);
+  }
+
   /** Returns null if the address needs TCP, also if its server has not started yet. */
   @Nullable ManagedChannelBuilder<?> channelTo(String address) {
     var server = targets.test(address) ? servers.get(address) : null;

@@ -89,6 +89,9 @@ public final class RpcRules {
         .allow("AbandonedReplicas", STORAGE_NODE);
     new Service(rules, "MemberCounterService", CONTROL_PLANE)
         .allow("ExchangeCounters", STORAGE_NODE);
+    new Service(rules, "MemberRelayService", CONTROL_PLANE)
+        .allow("Ping", ROUTER, CONTROL_PLANE)
+        .allow("Relay", ROUTER);
     new Service(rules, "CapacityService", CONTROL_PLANE).allow("ReportUsage", ROUTER);
     new Service(rules, "DaxService", CONTROL_PLANE).allow("AnnounceDaxRouter", ROUTER);
     new Service(rules, "BalancerService", CONTROL_PLANE).allow("BalancerStatus", ROUTER, ADMIN);
@@ -117,6 +120,9 @@ public final class RpcRules {
   private static void addStorageNode(Map<String, Rule> rules) {
     // Nodes recover transactions through the exchange, and `cluster verify` scans through it.
     new Service(rules, "ItemService", STORAGE_NODE).allow("Exchange", ROUTER, STORAGE_NODE, ADMIN);
+    new Service(rules, "NodeRelayService", STORAGE_NODE)
+        .allow("Ping", ROUTER, STORAGE_NODE)
+        .allow("Relay", ROUTER, STORAGE_NODE);
     new Service(rules, "VectorService", STORAGE_NODE).allow("VectorIndexStatus", CONTROL_PLANE);
     new Service(rules, "TailService", STORAGE_NODE).allow("FollowTail", ROUTER);
     new Service(rules, "NodeSurveyService", STORAGE_NODE)

@@ -470,6 +470,7 @@ final class RetryLoop {
 
   /** See {@link WriteCopies#finalOutcome}. */
   @Nullable Outcome finalOutcome(Outcome latest) {
+    copies.restoreCopiesAtRelayedNodes(client.exchanges);
     return copies.finalOutcome(latest, client.timeouts, deadlineNanos);
   }
 

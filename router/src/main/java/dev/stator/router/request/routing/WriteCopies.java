@@ -1,5 +1,6 @@
 package dev.stator.router.request.routing;
 
+import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ExchangeFailedException;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteCopies {
   private final List<Copy> unanswered = new ArrayList<>(0);
+
+  /** Copies whose node has refused a connection since, and is therefore taken to have exited. */
+  private final List<Copy> presumedLost = new ArrayList<>(0);
 
   /** A copy may be in the log. */
   private boolean outcomeUnknown;
@@ -50,11 +54,19 @@ final class WriteCopies {
     if (copy.wasNotSent()) {
       // The process that received the earlier copies has exited.
       unanswered.removeIf(Copy::wasNotSent);
-      outcomeUnknown |=
-          unanswered.removeIf(
-              earlier -> earlier.node.equals(node) && earlier.reply.isCompletedExceptionally());
+      unanswered.stream()
+          .filter(earlier -> earlier.node.equals(node) && earlier.reply.isCompletedExceptionally())
+          .forEach(presumedLost::add);
+      outcomeUnknown |= unanswered.removeAll(presumedLost);
     } else {
       unanswered.add(copy);
+    }
+  }
+
+  /** A node that answers through a relay has not exited: a firewall refused the connection. */
+  void restoreCopiesAtRelayedNodes(ItemExchanges exchanges) {
+    if (!presumedLost.isEmpty()) {
+      presumedLost.stream().filter(copy -> exchanges.isRelayed(copy.node)).forEach(unanswered::add);
     }
   }
 

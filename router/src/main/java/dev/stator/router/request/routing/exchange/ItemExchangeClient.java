@@ -1,5 +1,6 @@
 package dev.stator.router.request.routing.exchange;
 
+import io.prometheus.client.Counter;
 import dev.stator.proto.item.CallBatchCodec;
 import dev.stator.proto.item.MessageSizes;
 import dev.stator.proto.item.NodeTimes;
@@ -58,6 +59,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   private final ManagedChannel channel;
   private final RoutingLimits limits;
   private final MemoryAccount memory;
+  private final ByteCounters counters;
   private final SmallFirstQueue<Queued> queue = new SmallFirstQueue<>();
 
   /** How often the sender was called since it last found nothing to do. */
@@ -76,8 +78,11 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
   private record Queued(StorageCall call, Pending pending) {}
 
+  record ByteCounters(Counter.Child sent, Counter.Child received) {}
+
   ItemExchangeClient(
-      String address, ManagedChannel channel, RoutingLimits limits, MemoryAccount memory) {
+      String address, ManagedChannel channel, RoutingLimits limits, MemoryAccount memory, ByteCounters counters) {
+    this.counters = counters;
     this.memory = memory;
     this.bytesInFlight = new MemoryAccount(limits.bytesInFlightMax());
     this.address = address;
@@ -116,6 +121,10 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
       failQueued(new ExchangeFailedException(address, "closed"));
     }
     return pending.reply();
+  }
+
+  boolean isChannelClosed() {
+    return channel.isShutdown();
   }
 
   private @Nullable Queued dequeue() {
@@ -275,6 +284,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
     void send(CallBatch batch) {
       if (requests != null) {
+        counters.sent.inc(batch.getSerializedSize());
         requests.onNext(batch);
       }
       failPendingIfEnded();
@@ -292,6 +302,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
           answered.reply().complete(reply.reply());
         }
       }
+      counters.received.inc(batch.getSerializedSize());
     }
 
     @Override

@@ -7,4 +7,14 @@ import org.jspecify.annotations.Nullable;
 public interface ItemExchanges {
   /** The exchange with a node, or null when the cluster's map has no such node. Never blocks. */
   @Nullable ItemExchange with(String nodeId);
+
+  /** Whether the node is silent, often late, or reached through a relay. Never blocks. */
+  default boolean shouldAvoid(String nodeId) {
+    return false;
+  }
+
+  /** Whether calls reach the node through another node. */
+  default boolean isRelayed(String nodeId) {
+    return false;
+  }
 }

@@ -1,5 +1,10 @@
 package dev.stator.router.request.routing.exchange;
 
+import io.prometheus.client.CollectorRegistry;
+import io.grpc.ManagedChannel;
+import io.prometheus.client.Counter;
+import dev.stator.model.cluster.NodeRecord;
+import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.grpc.GrpcChannels;
@@ -16,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the exchange with a node: a method call if the node is in this process, and otherwise a
  * stream to its address. One thread on each side handles a stream, so a large machine opens
- * several.
+ * several. While the direct link is faulty, one stream goes through another node.
  */
 public final class NodeExchanges implements ItemExchanges, AutoCloseable {
   private static final int STREAMS_PER_NODE = Math.max(1, GrpcChannels.eventLoops() / 2);
@@ -24,16 +29,22 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
   private final MemoryAccount memory;
   private final Supplier<ClusterImage> map;
   private final GrpcChannels channels;
+  private final PeerRoutes routes;
+  private final Counter bytes;
   private final Function<String, @Nullable ItemExchange> inProcess;
   private final RoutingLimits limits;
   private final Map<String, List<ItemExchangeClient>> clients = new ConcurrentHashMap<>();
+  private final Map<String, ItemExchangeClient> relayedClients = new ConcurrentHashMap<>();
 
   public NodeExchanges(
       Supplier<ClusterImage> map,
-      GrpcChannels channels,
+      GrpcChannels channels, PeerRoutes routes,
       Function<String, @Nullable ItemExchange> inProcess,
       RoutingLimits limits,
-      MemoryAccount memory) {
+      MemoryAccount memory, CollectorRegistry registry) {
+    this.routes = routes;
+    this.bytes = Counter.build("stator_router_storage_bytes", "Bytes of calls to storage nodes and of their replies, by the node's zone")
+        .labelNames("zone", "direction").register(registry);
     this.memory = memory;
     this.map = map;
     this.channels = channels;
@@ -51,18 +62,53 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
     if (node == null) {
       return null;
     }
-    var streams = clients.computeIfAbsent(node.serviceAddress(), this::connect);
+    var relayed = routes.relayedChannel(node.serviceAddress());
+    if (relayed != null) {
+      return through(relayed, node);
+    }
+    var streams = clients.computeIfAbsent(node.serviceAddress(), _ -> connect(node));
     return streams.get(ThreadLocalRandom.current().nextInt(streams.size()));
   }
 
-  private List<ItemExchangeClient> connect(String address) {
+  /** A link has one tunnel at a time, and closes it before it opens the next. */
+  private ItemExchangeClient through(ManagedChannel tunnel, NodeRecord node) {
+    return relayedClients.compute(node.serviceAddress(), (_, known) -> {
+      if (known != null) {
+        if (!known.isChannelClosed() || tunnel.isShutdown()) {
+          return known;
+        }
+        known.close();
+      }
+      return newClient(node, tunnel);
+    });
+  }
+
+  @Override
+  public boolean shouldAvoid(String nodeId) {
+    var node = map.get().nodes().get(nodeId);
+    return node != null && routes.shouldAvoid(node.serviceAddress());
+  }
+
+  @Override
+  public boolean isRelayed(String nodeId) {
+    var node = map.get().nodes().get(nodeId);
+    return node != null && routes.relayedChannel(node.serviceAddress()) != null;
+  }
+
+  private ItemExchangeClient newClient(NodeRecord node, ManagedChannel channel) {
+    var counters = new ItemExchangeClient.ByteCounters(bytes.labels(node.az(), "sent"), bytes.labels(node.az(), "received"));
+    return new ItemExchangeClient(node.serviceAddress(), channel, limits, memory, counters);
+  }
+
+  private List<ItemExchangeClient> connect(NodeRecord node) {
     return IntStream.range(0, STREAMS_PER_NODE)
-        .mapToObj(i -> new ItemExchangeClient(address, channels.to(address, i), limits, memory))
+        .mapToObj(i -> newClient(node, channels.to(node.serviceAddress(), i)))
         .toList();
   }
 
   @Override
   public void close() {
+    relayedClients.values().forEach(ItemExchangeClient::close);
     clients.values().forEach(streams -> streams.forEach(ItemExchangeClient::close));
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.router.request.routing.exchange;
 
+import io.prometheus.client.Counter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -48,6 +49,7 @@ class ItemExchangeClientTest {
   private static final PartitionRecord CHILD =
       new PartitionRecord(8, Bytes.utf8("m"), null, 2, List.of("n1", "n2", "n3"), "n2", true);
 
+  private final ItemExchangeClient.ByteCounters counters = new ItemExchangeClient.ByteCounters(new Counter.Child(), new Counter.Child());
   private final EchoNode node = new EchoNode();
   private GrpcServer server;
   private GrpcChannels channels;
@@ -63,7 +65,7 @@ class ItemExchangeClientTest {
   private ItemExchangeClient connect(RoutingLimits limits) {
     var address = "127.0.0.1:" + server.port();
     return new ItemExchangeClient(
-        address, channels.to(address), limits, new MemoryAccount(1 << 20));
+        address, channels.to(address), limits, new MemoryAccount(1 << 20), counters);
   }
 
   @AfterEach
@@ -104,7 +106,7 @@ class ItemExchangeClientTest {
   void aRefusedConnectionIsRecognised() throws IOException {
     var address = "127.0.0.1:" + TestPorts.reserve();
     try (var refused =
-        new ItemExchangeClient(address, channels.to(address), LIMITS, new MemoryAccount(1 << 20))) {
+        new ItemExchangeClient(address, channels.to(address), LIMITS, new MemoryAccount(1 << 20), counters)) {
       assertRefused(refused.call(get(1)));
     }
   }
@@ -133,7 +135,7 @@ class ItemExchangeClientTest {
             .intercept(refuseBeforeSending)
             .build();
     try (var refused =
-        new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20))) {
+        new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20), counters)) {
       assertRefused(refused.call(get(1)));
       lateReply.complete(refused.call(get(2)));
       assertRefused(lateReply.join());
@@ -168,7 +170,7 @@ class ItemExchangeClientTest {
             .intercept(blockSender)
             .build();
     try (var blocked =
-        new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20))) {
+        new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20), counters)) {
       var replies = List.of(blocked.call(get(1)), blocked.call(get(2)), blocked.call(get(3)));
       queued.complete(true);
       for (var reply : replies) {

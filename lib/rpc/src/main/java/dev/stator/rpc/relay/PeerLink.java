@@ -1,0 +1,237 @@
+package dev.stator.rpc.relay;
+
+import org.jspecify.annotations.Nullable;
+import dev.stator.runtime.grpc.Tunnel;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.LoggerFactory;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import java.time.Duration;
+import io.grpc.Channel;
+import dev.stator.rpc.relay.RelayService.Ping;
+
+/**
+ * Probes the link to one server, and decides whether calls go through a relay. Only the link's own
+ * thread probes; the other methods are thread-safe and never block.
+ *
+ * <p>Pings have their own connection, so that they do not wait behind large calls. While they fail
+ * or are late, a second ping goes through a relay. Calls move to the relay if only that ping is
+ * answered, or if it is repeatedly faster. They return after 64 good rounds, or when the relay
+ * fails. This class repeats no call: those on the abandoned path fail, and their callers retry as
+ * after any broken connection.
+ */
+final class PeerLink {
+  static final int PROBE_CONNECTION = -1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+  private static final Duration FIRST_TIMEOUT = Duration.ofMillis(300);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofMillis(500);
+  private static final int RELAY_TIMEOUTS_MAX = 3;
+
+  /** The time between the pings of an unused link, or to a server that is down. */
+  private static final int IDLE_TICKS = 8;
+
+  /** How long calls may finish on a slow direct link after a relay has taken over. */
+  private static final int DIRECT_DRAIN_TICKS = 4;
+
+  /** How long an unneeded tunnel stays open, so that its calls can finish. */
+  private static final int TUNNEL_DRAIN_TICKS = 60;
+
+  private final PeerRoutes routes;
+  private final String address;
+  private final PingHistory history = new PingHistory();
+
+  private volatile boolean used;
+  private volatile boolean degraded;
+  private volatile @Nullable Detour active;
+  private volatile @Nullable Fault fault;
+
+  private @Nullable Detour candidate;
+  private int nextRelay = ThreadLocalRandom.current().nextInt(1 << 16);
+  private int relayTimeouts;
+  private long tick;
+  private long usedTick = -IDLE_TICKS;
+  private long comparedTick;
+  private long disconnectTick;
+
+  private record Detour(String relay, Tunnel tunnel) {}
+
+  private record Fault(LinkProblem.Kind kind, long sinceNanos) {}
+
+  PeerLink(PeerRoutes routes, String address) {
+    this.routes = routes;
+    this.address = address;
+  }
+
+  /** Returns the channel through a relay, or null if calls should go directly. */
+  @Nullable ManagedChannel relayedChannel() {
+    markUsed();
+    var detour = active;
+    return detour == null ? null : detour.tunnel.channel();
+  }
+
+  /** Whether a caller that has a choice should use another server. */
+  boolean shouldAvoid() {
+    if (degraded) {
+      markUsed(); // so that the recovery is noticed soon
+    }
+    return degraded;
+  }
+
+  boolean isDegraded() {
+    return degraded;
+  }
+
+  /** Reads first, so that request threads do not contend for the cache line. */
+  private void markUsed() {
+    if (!used) {
+      used = true;
+    }
+  }
+
+  @Nullable LinkProblem problem() {
+    var current = fault;
+    var detour = active;
+    return current == null
+        ? null
+        : new LinkProblem(
+            routes.nameOf(address), address, current.kind,
+            detour == null ? null : routes.nameOf(detour.relay),
+            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - current.sinceNanos));
+  }
+
+  /** Runs a round of pings if one is due. Blocks until they end. */
+  void tick() {
+    tick++;
+    if (used) {
+      used = false;
+      usedTick = tick;
+    }
+    if (tick == disconnectTick && active != null) {
+      routes.channels.disconnect(address);
+    }
+    if (isDue()) {
+      probe();
+    }
+    if (tick - comparedTick > TUNNEL_DRAIN_TICKS) {
+      closeTunnel();
+    }
+  }
+
+  private boolean isDue() {
+    if (active != null) {
+      return true;
+    }
+    boolean inUse = tick - usedTick < IDLE_TICKS;
+    boolean down = history.failuresInARow() > IDLE_TICKS;
+    return (!down && (tick == usedTick || (inUse && history.isSuspect())))
+        || (tick % IDLE_TICKS == 0 && (inUse || routes.probesIdleLinks));
+  }
+
+  private void probe() {
+    var channel = routes.channels.to(address, PROBE_CONNECTION);
+    if (active == null && !history.isSuspect()) {
+      history.add(ping(channel, FIRST_TIMEOUT).join(), null);
+      degraded = history.isDegraded();
+      if (history.failuresInARow() == 0) {
+        return;
+      }
+    }
+    comparedTick = tick;
+    var detour = openTunnel();
+    var direct = ping(channel, TIMEOUT);
+    var relayed = detour == null ? null : ping(detour.tunnel.channel(), TIMEOUT).join();
+    history.add(direct.join(), relayed);
+    if (Thread.currentThread().isInterrupted()) {
+      return;
+    }
+    if (detour != null && relayed != null) {
+      choosePath(detour, relayed);
+    }
+    degraded = active != null || history.isDegraded();
+    updateFault();
+  }
+
+  private CompletableFuture<Ping> ping(Channel channel, Duration timeout) {
+    return routes.service.ping(channel, CallOptions.DEFAULT, timeout.plus(history.bestRoundTrip()));
+  }
+
+  private void choosePath(Detour detour, Ping relayed) {
+    if (!relayed.answered()) {
+      if (!relayed.timedOut() || ++relayTimeouts >= RELAY_TIMEOUTS_MAX) {
+        closeTunnel();
+      }
+      return;
+    }
+    relayTimeouts = 0;
+    if (active != null) {
+      if (history.hasRecovered()) {
+        active = null;
+        LOG.info("Calls to {} use the direct link again", routes.nameOf(address));
+      }
+    } else if (history.failuresInARow() > 0 && isCut(relayed)) {
+      activate(detour);
+      routes.channels.disconnect(address);
+    } else if (history.isRelayFaster()) {
+      activate(detour);
+      disconnectTick = tick + DIRECT_DRAIN_TICKS;
+    }
+  }
+
+  /** Tries the callers' own connection, because the server may just have started or resumed. */
+  private boolean isCut(Ping relayed) {
+    var channel = routes.channels.to(address);
+    channel.resetConnectBackoff();
+    var timeout = CONFIRM_TIMEOUT.plusNanos(relayed.nanos());
+    return !routes.service.ping(channel, CallOptions.DEFAULT.withWaitForReady(), timeout).join().answered();
+  }
+
+  private void activate(Detour detour) {
+    active = detour;
+    LOG.warn(
+        "The direct link to {} at {} is {}, so calls go through {}. Check the network and firewalls between the two machines.",
+        routes.nameOf(address), address, history.failuresInARow() > 0 ? "down" : "slow", routes.nameOf(detour.relay));
+  }
+
+  private void updateFault() {
+    var before = fault;
+    long sinceNanos = before == null ? System.nanoTime() : before.sinceNanos;
+    if (history.isUnreachable()) {
+      fault = new Fault(LinkProblem.Kind.UNREACHABLE, sinceNanos);
+      if (before == null && active == null) {
+        LOG.warn("{} at {} does not answer, directly or through its peers. Run 'stator cluster status'.", routes.nameOf(address), address);
+      }
+    } else if (active != null && history.isRelayFaster()) {
+      fault = new Fault(LinkProblem.Kind.SLOW, sinceNanos);
+    } else if (before != null) {
+      fault = null;
+      LOG.info("{} at {} answers again", routes.nameOf(address), address);
+    }
+  }
+
+  /** Each new tunnel tries the next relay. Returns null if there is none, or after a close. */
+  private @Nullable Detour openTunnel() {
+    if (candidate == null && !Thread.currentThread().isInterrupted()) {
+      var relays = routes.relaysFor(address);
+      if (!relays.isEmpty()) {
+        String relay = relays.get(Math.floorMod(nextRelay++, relays.size()));
+        var carrier = routes.channels.to(relay);
+        candidate = new Detour(relay, routes.channels.tunnel(address, received -> routes.service.dial(carrier, address, received)));
+      }
+    }
+    return candidate;
+  }
+
+  void closeTunnel() {
+    if (candidate != null) {
+      active = null;
+      candidate.tunnel.close();
+      candidate = null;
+      relayTimeouts = 0;
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package dev.stator.rpc.relay;
+
+import dev.stator.runtime.lifecycle.BackgroundLoop;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import io.grpc.ManagedChannel;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Comparator;
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.HashMap;
+import java.time.Duration;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.runtime.grpc.GrpcChannels;
+/**
+ * The paths from this process to the servers of one role. Each is direct, or goes through another
+ * of these servers: see {@link PeerLink}. Thread-safe.
+ */
+public final class PeerRoutes implements AutoCloseable {
+  private static final Duration TICK = Duration.ofMillis(250);
+  private static final int REFRESH_TICKS = 4;
+
+  final RelayService service;
+  final GrpcChannels channels;
+  final boolean probesIdleLinks;
+  private final Duration tick;
+  private final Map<String, Monitored> links = new ConcurrentHashMap<>();
+  private volatile Map<String, String> namesByAddress = Map.of();
+  private @Nullable BackgroundLoop refresher;
+  private boolean closed;
+
+  private record Monitored(PeerLink link, BackgroundLoop loop) {}
+
+  /**
+   * @param probesIdleLinks whether links without calls are probed too, so that they can be reported
+   */
+  public PeerRoutes(RelayService service, GrpcChannels channels, boolean probesIdleLinks) {
+    this(service, channels, probesIdleLinks, TICK);
+  }
+
+  PeerRoutes(RelayService service, GrpcChannels channels, boolean probesIdleLinks, Duration tick) {
+    this.service = service;
+    this.channels = channels;
+    this.probesIdleLinks = probesIdleLinks;
+    this.tick = tick;
+  }
+
+  /** Returns a new map of the IDs of the current storage nodes, by service address. */
+  public static Map<String, String> nodesOf(ClusterImage image) {
+    var nodes = new HashMap<String, String>();
+    for (var node : image.nodes().values()) {
+      if (node.replacedBy() == null) {
+        nodes.put(node.serviceAddress(), node.nodeId());
+      }
+    }
+    return nodes;
+  }
+
+  /**
+   * Starts probing. Until then, every path is direct.
+   *
+   * @param servers returns the servers' names by address, without this process
+   */
+  public synchronized void start(Supplier<Map<String, String>> servers) {
+    refresher = BackgroundLoop.virtual("peer-routes", () -> {
+      refresh(servers.get());
+      return tick.multipliedBy(REFRESH_TICKS);
+    });
+    refresher.start();
+  }
+
+  private synchronized void refresh(Map<String, String> servers) {
+    if (closed) {
+      return;
+    }
+    namesByAddress = servers;
+    links.forEach((address, monitored) -> {
+      if (!servers.containsKey(address) || channels.isInProcess(address)) {
+        links.remove(address);
+        monitored.loop.close();
+      }
+    });
+    for (String address : servers.keySet()) {
+      if (!links.containsKey(address) && !channels.isInProcess(address)) {
+        links.put(address, monitor(new PeerLink(this, address)));
+      }
+    }
+  }
+
+  private Monitored monitor(PeerLink link) {
+    var loop = BackgroundLoop.virtual("link-probe", new BackgroundLoop.Task() {
+      @Override
+      public Duration run() {
+        link.tick();
+        return tick;
+      }
+
+      @Override
+      public void stopped() {
+        link.closeTunnel();
+      }
+    });
+    loop.start();
+    return new Monitored(link, loop);
+  }
+
+  /** Returns the channel for a call that starts now. Callers must not keep it. */
+  public ManagedChannel to(String address) {
+    var relayed = relayedChannel(address);
+    return relayed == null ? channels.to(address) : relayed;
+  }
+
+  /** Returns the channel through a relay, or null if calls should go directly. */
+  public @Nullable ManagedChannel relayedChannel(String address) {
+    var monitored = links.get(address);
+    return monitored == null ? null : monitored.link.relayedChannel();
+  }
+
+  /** Whether the server is silent, often late, or reached through a relay. */
+  public boolean shouldAvoid(String address) {
+    var monitored = links.get(address);
+    return monitored != null && monitored.link.shouldAvoid();
+  }
+
+  /** Returns the faulty links, sorted by peer. */
+  public List<LinkProblem> problems() {
+    return links.values().stream()
+        .flatMap(monitored -> Stream.ofNullable(monitored.link.problem()))
+        .sorted(Comparator.comparing(LinkProblem::peer))
+        .toList();
+  }
+
+  String nameOf(String address) {
+    return namesByAddress.getOrDefault(address, address);
+  }
+
+  /** Returns the other servers with a good link, or all others if there is none. */
+  List<String> relaysFor(String target) {
+    var others = new TreeMap<>(links);
+    others.remove(target);
+    if (!others.values().stream().allMatch(other -> other.link.isDegraded())) {
+      others.values().removeIf(other -> other.link.isDegraded());
+    }
+    return List.copyOf(others.keySet());
+  }
+
+  @Override
+  public synchronized void close() {
+    refresh(Map.of());
+    closed = true;
+    if (refresher != null) {
+      refresher.close();
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package dev.stator.rpc.relay;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.grpc.ServerCallHandler;
+import java.io.IOException;
+import dev.stator.proto.item.StorageCall;
+import io.grpc.stub.StreamObserver;
+import dev.stator.proto.wire.ProposeCommandRequest;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import java.nio.file.Path;
+import dev.stator.proto.wire.TunnelChunk;
+import dev.stator.testing.Await;
+import dev.stator.runtime.security.Security;
+import java.util.Objects;
+import dev.stator.rpc.node.ItemClient;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import dev.stator.proto.wire.CallBatch;
+import org.junit.jupiter.api.Test;
+import dev.stator.proto.wire.ReplyBatch;
+import io.grpc.ServerCall;
+import io.grpc.ServerInterceptor;
+import io.grpc.Channel;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.grpc.Metadata;
+import dev.stator.runtime.lifecycle.Closing;
+import io.grpc.ServerInterceptors;
+import org.junit.jupiter.api.AfterEach;
+import dev.stator.testing.Slow;
+import dev.stator.runtime.pki.SecurityDirectory;
+import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.wire.ItemServiceGrpc;
+import dev.stator.runtime.security.ProcessRole;
+import java.util.Set;
+import io.grpc.Status;
+import java.time.Duration;
+import dev.stator.runtime.grpc.GrpcChannels;
+import java.util.concurrent.ConcurrentHashMap;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.grpc.StatusRuntimeException;
+import dev.stator.model.Bytes;
+import dev.stator.runtime.grpc.GrpcServer;
+import dev.stator.proto.wire.NodeServiceGrpc;
+import java.util.Map;
+import dev.stator.proto.wire.StorageCallMessage;
+import dev.stator.proto.wire.StorageReplyMessage;
+import dev.stator.runtime.grpc.RpcCaller;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+
+/** A router reaches n1 over a faulty link. n2 can relay, and n3 is of an earlier release. */
+@Slow
+class PeerRoutesTest {
+  @TempDir Path temp;
+
+  private final Closing closing = new Closing();
+  private final Set<String> callerRoles = ConcurrentHashMap.newKeySet();
+  private GrpcServer target;
+  private GrpcServer relay;
+  private FaultyLink link;
+  private GrpcChannels channels;
+  private PeerRoutes routes;
+
+  private void start(Security router, Security node) throws IOException {
+    // The target needs no relay service either.
+    target = closing.add(GrpcServer.start("127.0.0.1", 0, node, new Echo(), new NodeServiceGrpc.NodeServiceImplBase() {}));
+    link = closing.add(new FaultyLink(target.port()));
+    var endpoint = new RelayEndpoint(RelayService.NODES, closing.add(new GrpcChannels(node)), addressOf(target)::equals);
+    relay = closing.add(GrpcServer.start("127.0.0.1", 0, node, () -> ServerInterceptors.intercept(endpoint, new AroundFaultyLink())));
+    var old = closing.add(GrpcServer.start("127.0.0.1", 0, node, new Echo()));
+    channels = closing.add(new GrpcChannels(router));
+    routes = closing.add(new PeerRoutes(RelayService.NODES, channels, true, Duration.ofMillis(5)));
+    var servers = Map.of(link.address(), "n1", addressOf(relay), "n2", addressOf(old), "n3");
+    routes.start(() -> servers);
+  }
+
+  private static String addressOf(GrpcServer server) {
+    return "127.0.0.1:" + server.port();
+  }
+
+  @AfterEach
+  void stop() {
+    closing.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aOneWayCutEndsWaitingCallsAndIsBypassedUntilItIsRepaired(boolean requests) throws Exception {
+    start(Security.NONE, Security.NONE);
+    awaitEcho(10);
+    link.dropsRequests = requests;
+    link.dropsReplies = !requests;
+    assertInstanceOf(StorageReply.Unavailable.class, call(channels.to(link.address()), "lost"));
+    awaitEcho(5 << 20);
+    assertTrue(routes.shouldAvoid(link.address()));
+
+    link.repair();
+    Await.until("the direct link is used", () -> routes.relayedChannel(link.address()) == null && routes.problems().isEmpty());
+    awaitEcho(10);
+  }
+
+  @Test
+  void aSlowLinkIsBypassedAndReported() throws Exception {
+    start(Security.NONE, Security.NONE);
+    awaitEcho(10);
+    link.replyDelay = Duration.ofMillis(650);
+    awaitProblem(LinkProblem.Kind.SLOW, "n2");
+    awaitEcho(10);
+  }
+
+  @Test
+  void aRelayedCallerKeepsItsOwnRole() throws Exception {
+    var directory = SecurityDirectory.create(temp.resolve("security"));
+    start(directory.open(ProcessRole.ROUTER), directory.open(ProcessRole.STORAGE_NODE));
+    link.close();
+    awaitProblem(LinkProblem.Kind.UNREACHABLE, "n2");
+    awaitEcho(1 << 20);
+    assertEquals(Set.of("ROUTER"), callerRoles);
+    Await.until("an RPC of storage nodes is denied", () -> {
+      var stub = NodeServiceGrpc.newBlockingStub(routes.to(link.address()));
+      var failure = assertThrows(StatusRuntimeException.class, () -> stub.shipIndexRows(ProposeCommandRequest.getDefaultInstance()));
+      return failure.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
+    });
+
+    relay.close();
+    awaitProblem(LinkProblem.Kind.UNREACHABLE, null);
+  }
+
+  @Test
+  void aRelayConnectsOnlyToItsPeers() throws Exception {
+    start(Security.NONE, Security.NONE);
+    String stranger = addressOf(closing.add(GrpcServer.start("127.0.0.1", 0, new Echo())));
+    var carrier = channels.to(addressOf(relay));
+    try (var tunnel = channels.tunnel(stranger, received -> RelayService.NODES.dial(carrier, stranger, received))) {
+      assertInstanceOf(StorageReply.Unavailable.class, call(tunnel.channel(), "text"));
+    }
+    assertEquals(Set.of(), callerRoles);
+  }
+
+  private void awaitProblem(LinkProblem.Kind kind, String through) {
+    Await.until(kind + " through " + through, () -> routes.problems().stream()
+        .anyMatch(each -> each.peer().equals("n1") && each.kind() == kind && Objects.equals(each.relay(), through)));
+  }
+
+  private void awaitEcho(int length) {
+    String text = "0123456789".repeat(length / 10);
+    Await.until("n1 answers", () -> call(routes.to(link.address()), text).equals(new StorageReply.NotLeader(text)));
+  }
+
+  private static StorageReply call(Channel channel, String text) {
+    return assertDoesNotThrow(() -> new ItemClient(channel, Duration.ofHours(1)).call(new StorageCall.Write(1, Bytes.utf8(text))));
+  }
+
+  /** Returns a write's bytes as the leader's name. */
+  private final class Echo extends ItemServiceGrpc.ItemServiceImplBase {
+    @Override
+    public StreamObserver<CallBatch> exchange(StreamObserver<ReplyBatch> replies) {
+      callerRoles.add(RpcCaller.role() == null ? "none" : RpcCaller.role().name());
+      return new StreamObserver<>() {
+        @Override
+        public void onNext(CallBatch batch) {
+          var reply = StorageReplyMessage.newBuilder().setCall(1).setNotLeaderBytes(batch.getCalls(0).getWrite());
+          replies.onNext(ReplyBatch.newBuilder().addReplies(reply).build());
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {
+          replies.onCompleted();
+        }
+      };
+    }
+  }
+
+  /** Gives the relay a working link to n1. */
+  private final class AroundFaultyLink implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+        @Override
+        @SuppressWarnings("unchecked")
+        public void onMessage(Q message) {
+          super.onMessage(message instanceof TunnelChunk chunk && chunk.getTarget().equals(link.address())
+              ? (Q) chunk.toBuilder().setTarget(addressOf(target)).build() : message);
+        }
+      };
+    }
+  }
+}
