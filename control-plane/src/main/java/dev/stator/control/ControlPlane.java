@@ -1,7 +1,5 @@
 package dev.stator.control;
 
-import dev.stator.rpc.relay.RelayEndpoint;
-import dev.stator.rpc.relay.RelayService;
 import dev.stator.control.cluster.membership.MemberPoller;
 import dev.stator.control.placement.history.LoadHistory;
 import dev.stator.control.service.CallerAddress;
@@ -18,6 +16,8 @@ import dev.stator.rpc.directory.MemberCounterEndpoint;
 import dev.stator.rpc.health.HealthMetrics;
 import dev.stator.rpc.health.HealthMonitor;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.rpc.relay.RelayEndpoint;
+import dev.stator.rpc.relay.RelayService;
 import dev.stator.runtime.grpc.CallTarget;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.health.Finding;
@@ -175,8 +175,12 @@ public final class ControlPlane implements AutoCloseable {
     var exchange = new MemberCounterEndpoint(counters, CallerAddress::current, System::nanoTime);
     services.add(
         new CallTarget(_ -> true, folder::clusterId).check(CallerAddress.intercept(exchange)));
-    services.add(new RelayEndpoint(RelayService.MEMBERS, member.channels(),
-        address -> member.members().stream().anyMatch(each -> each.serviceAddress().equals(address))));
+    services.add(
+        new RelayEndpoint(
+            RelayService.MEMBERS,
+            member.channels(),
+            address ->
+                member.members().stream().anyMatch(each -> each.serviceAddress().equals(address))));
     return GrpcServer.start(
         member.config().bind(),
         folder.servicePort(),

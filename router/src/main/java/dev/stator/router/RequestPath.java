@@ -34,7 +34,6 @@ import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.rpc.tail.GrpcTailStreams;
-import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -72,7 +71,15 @@ record RequestPath(
     var limits = RoutingLimits.of(config.electionTimeout());
     var exchanges =
         parts.add(
-            new NodeExchanges(map::image, routes.channels(), routes.nodes(), config.inProcess(), limits, requestMemory, registry));
+            new NodeExchanges(
+                map::image,
+                routes.channels(),
+                routes.nodes(),
+                routes.zone(),
+                config.inProcess(),
+                limits,
+                requestMemory,
+                registry));
     var storage =
         parts.add(
             new StorageClient(
@@ -124,7 +131,10 @@ record RequestPath(
                 listener ->
                     parts.add(
                         new Subscriptions(
-                            map::image, new GrpcTailStreams(routes.nodes()::to), listener, registry)),
+                            map::image,
+                            new GrpcTailStreams(routes.nodes()::to),
+                            listener,
+                            registry)),
                 config.memory().account(MemoryUse.READ_CACHE),
                 traffic,
                 System::nanoTime,

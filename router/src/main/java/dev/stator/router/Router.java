@@ -123,7 +123,9 @@ public final class Router implements AutoCloseable {
     try {
       var channels = parts.add(new GrpcChannels(config.security()));
       var routes = parts.add(new RouterRoutes(channels, az));
-      var controlPlane = parts.add(new ControlPlaneClient(config.controlPlane(), channels::to, routes.members()::to));
+      var controlPlane =
+          parts.add(
+              new ControlPlaneClient(config.controlPlane(), channels::to, routes.members()::to));
       var map =
           parts.add(
               controlPlane.watch(

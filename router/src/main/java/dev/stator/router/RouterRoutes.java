@@ -1,33 +1,40 @@
 package dev.stator.router;
 
-import java.util.List;
-import dev.stator.model.membership.ControlPlaneMembers;
-import java.util.stream.Collectors;
-import dev.stator.rpc.relay.LinkProblem;
-import org.jspecify.annotations.Nullable;
 import dev.stator.model.cluster.ClusterImage;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
+import dev.stator.model.membership.ControlPlaneMembers;
+import dev.stator.rpc.relay.LinkProblem;
+import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.rpc.relay.RelayService;
 import dev.stator.runtime.grpc.GrpcChannels;
-import dev.stator.rpc.relay.PeerRoutes;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A router's paths to the storage nodes and to the control plane's members.
  *
  * @param zone the router's zone, or null if it has none
  */
-record RouterRoutes(GrpcChannels channels, PeerRoutes nodes, PeerRoutes members, @Nullable String zone) implements AutoCloseable {
+record RouterRoutes(
+    GrpcChannels channels, PeerRoutes nodes, PeerRoutes members, @Nullable String zone)
+    implements AutoCloseable {
   RouterRoutes(GrpcChannels channels, @Nullable String zone) {
-    this(channels,
+    this(
+        channels,
         new PeerRoutes(RelayService.NODES, channels, /* probesIdleLinks= */ true),
-        new PeerRoutes(RelayService.MEMBERS, channels, /* probesIdleLinks= */ true), zone);
+        new PeerRoutes(RelayService.MEMBERS, channels, /* probesIdleLinks= */ true),
+        zone);
   }
 
   /** Probes the servers in the map. A configured address may be an alias, or out of date. */
   void start(Supplier<ClusterImage> map) {
     nodes.start(() -> PeerRoutes.nodesOf(map.get()));
-    members.start(() -> ControlPlaneMembers.of(map.get()).addresses(List.of()).stream().distinct()
-        .collect(Collectors.toMap(address -> address, address -> address)));
+    members.start(() ->
+        ControlPlaneMembers.of(map.get()).addresses(List.of()).stream()
+            .distinct()
+            .collect(Collectors.toMap(address -> address, address -> address)));
   }
 
   /** Returns the faulty links. Never blocks. */

@@ -1,23 +1,5 @@
 package dev.stator.deploy.local;
 
-import dev.stator.storage.heat.HeatService;
-import dev.stator.storage.service.NodeService;
-import dev.stator.storage.service.ReplicaRecoveryService;
-import dev.stator.router.delivery.trigger.Triggers;
-import dev.stator.proto.balancer.BalancerStatus;
-import dev.stator.router.request.validation.Members;
-import dev.stator.storage.service.FeedService;
-import dev.stator.proto.vector.VectorIndexStatus;
-import dev.stator.storage.vector.VectorService;
-import dev.stator.model.recovery.AbandonedReplicas;
-import dev.stator.model.encryption.KeyStatus;
-import dev.stator.storage.service.TailService;
-import dev.stator.router.delivery.global.exchange.GlobalTableService;
-import dev.stator.proto.upgrade.UpgradeStatus;
-import dev.stator.storage.service.NodeSurveyService;
-import io.grpc.Status;
-import dev.stator.proto.membership.MemberDigest;
-import dev.stator.router.delivery.global.link.rpc.LinkService;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;

@@ -26,6 +26,7 @@ import dev.stator.proto.wire.ReportUsageRequest;
 import dev.stator.proto.wire.SummarizeRangeRequest;
 import dev.stator.proto.wire.SurveyNodeReply;
 import dev.stator.proto.wire.TailProbeMessage;
+import dev.stator.proto.wire.TunnelChunk;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.GoldenBytes;
 import java.io.IOException;
@@ -67,6 +68,7 @@ class ProtobufSchemaGoldenTest {
     add(CompareMembersRequest.getDescriptor().getFile());
     add(PlanRecoveryRequest.getDescriptor().getFile());
     add(DataTaskRequest.getDescriptor().getFile());
+    add(TunnelChunk.getDescriptor().getFile());
     add(ReadCounterRequest.getDescriptor().getFile());
     assertEquals(List.of(), difference(sourceFiles(), addedFiles), "Add these files above");
     var file = GoldenBytes.path("protobuf-schema");

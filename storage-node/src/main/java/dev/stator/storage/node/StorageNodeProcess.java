@@ -1,8 +1,5 @@
 package dev.stator.storage.node;
 
-import dev.stator.rpc.relay.RelayEndpoint;
-import dev.stator.rpc.relay.RelayService;
-import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.RestorePoint;
@@ -24,6 +21,9 @@ import dev.stator.rpc.keys.NodeKeys;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapFindings;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.rpc.relay.PeerRoutes;
+import dev.stator.rpc.relay.RelayEndpoint;
+import dev.stator.rpc.relay.RelayService;
 import dev.stator.rpc.vector.VectorStatusEndpoint;
 import dev.stator.runtime.diagnostics.DiskProbe;
 import dev.stator.runtime.grpc.CallTarget;
@@ -337,7 +337,8 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   }
 
   private PeerRoutes startRoutes() {
-    var routes = closing.add(new PeerRoutes(RelayService.NODES, channels, /* probesIdleLinks= */ false));
+    var routes =
+        closing.add(new PeerRoutes(RelayService.NODES, channels, /* probesIdleLinks= */ false));
     routes.start(() -> {
       var others = PeerRoutes.nodesOf(map());
       others.remove(serviceAddress());

@@ -76,7 +76,10 @@ public final class ControlPlaneClient implements AutoCloseable {
    * @param toLeader returns the channel for calls that only the leader answers, which may go
    *     through a relay
    */
-  public ControlPlaneClient(List<String> addresses, Function<String, Channel> channels, Function<String, Channel> toLeader) {
+  public ControlPlaneClient(
+      List<String> addresses,
+      Function<String, Channel> channels,
+      Function<String, Channel> toLeader) {
     this.configured = List.copyOf(addresses);
     this.addresses = configured;
     this.channels = channels;

@@ -1,17 +1,17 @@
 package dev.stator.rpc.relay;
 
-import org.jspecify.annotations.Nullable;
+import dev.stator.rpc.relay.RelayService.Ping;
 import dev.stator.runtime.grpc.Tunnel;
 import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ThreadLocalRandom;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import java.time.Duration;
 import io.grpc.Channel;
-import dev.stator.rpc.relay.RelayService.Ping;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Probes the link to one server, and decides whether calls go through a relay. Only the link's own
@@ -99,7 +99,9 @@ final class PeerLink {
     return current == null
         ? null
         : new LinkProblem(
-            routes.nameOf(address), address, current.kind,
+            routes.nameOf(address),
+            address,
+            current.kind,
             detour == null ? null : routes.nameOf(detour.relay),
             TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - current.sinceNanos));
   }
@@ -187,14 +189,21 @@ final class PeerLink {
     var channel = routes.channels.to(address);
     channel.resetConnectBackoff();
     var timeout = CONFIRM_TIMEOUT.plusNanos(relayed.nanos());
-    return !routes.service.ping(channel, CallOptions.DEFAULT.withWaitForReady(), timeout).join().answered();
+    return !routes
+        .service
+        .ping(channel, CallOptions.DEFAULT.withWaitForReady(), timeout)
+        .join()
+        .answered();
   }
 
   private void activate(Detour detour) {
     active = detour;
     LOG.warn(
         "The direct link to {} at {} is {}, so calls go through {}. Check the network and firewalls between the two machines.",
-        routes.nameOf(address), address, history.failuresInARow() > 0 ? "down" : "slow", routes.nameOf(detour.relay));
+        routes.nameOf(address),
+        address,
+        history.failuresInARow() > 0 ? "down" : "slow",
+        routes.nameOf(detour.relay));
   }
 
   private void updateFault() {
@@ -203,7 +212,10 @@ final class PeerLink {
     if (history.isUnreachable()) {
       fault = new Fault(LinkProblem.Kind.UNREACHABLE, sinceNanos);
       if (before == null && active == null) {
-        LOG.warn("{} at {} does not answer, directly or through its peers. Run 'stator cluster status'.", routes.nameOf(address), address);
+        LOG.warn(
+            "{} at {} does not answer, directly or through its peers. Run 'stator cluster status'.",
+            routes.nameOf(address),
+            address);
       }
     } else if (active != null && history.isRelayFaster()) {
       fault = new Fault(LinkProblem.Kind.SLOW, sinceNanos);
@@ -220,7 +232,11 @@ final class PeerLink {
       if (!relays.isEmpty()) {
         String relay = relays.get(Math.floorMod(nextRelay++, relays.size()));
         var carrier = routes.channels.to(relay);
-        candidate = new Detour(relay, routes.channels.tunnel(address, received -> routes.service.dial(carrier, address, received)));
+        candidate =
+            new Detour(
+                relay,
+                routes.channels.tunnel(
+                    address, received -> routes.service.dial(carrier, address, received)));
       }
     }
     return candidate;

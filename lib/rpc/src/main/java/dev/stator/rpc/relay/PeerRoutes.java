@@ -1,19 +1,20 @@
 package dev.stator.rpc.relay;
 
-import dev.stator.runtime.lifecycle.BackgroundLoop;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import io.grpc.ManagedChannel;
-import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Comparator;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.HashMap;
-import java.time.Duration;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.runtime.grpc.GrpcChannels;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The paths from this process to the servers of one role. Each is direct, or goes through another
  * of these servers: see {@link PeerLink}. Thread-safe.
@@ -64,10 +65,13 @@ public final class PeerRoutes implements AutoCloseable {
    * @param servers returns the servers' names by address, without this process
    */
   public synchronized void start(Supplier<Map<String, String>> servers) {
-    refresher = BackgroundLoop.virtual("peer-routes", () -> {
-      refresh(servers.get());
-      return tick.multipliedBy(REFRESH_TICKS);
-    });
+    refresher =
+        BackgroundLoop.virtual(
+            "peer-routes",
+            () -> {
+              refresh(servers.get());
+              return tick.multipliedBy(REFRESH_TICKS);
+            });
     refresher.start();
   }
 
@@ -90,18 +94,21 @@ public final class PeerRoutes implements AutoCloseable {
   }
 
   private Monitored monitor(PeerLink link) {
-    var loop = BackgroundLoop.virtual("link-probe", new BackgroundLoop.Task() {
-      @Override
-      public Duration run() {
-        link.tick();
-        return tick;
-      }
+    var loop =
+        BackgroundLoop.virtual(
+            "link-probe",
+            new BackgroundLoop.Task() {
+              @Override
+              public Duration run() {
+                link.tick();
+                return tick;
+              }
 
-      @Override
-      public void stopped() {
-        link.closeTunnel();
-      }
-    });
+              @Override
+              public void stopped() {
+                link.closeTunnel();
+              }
+            });
     loop.start();
     return new Monitored(link, loop);
   }

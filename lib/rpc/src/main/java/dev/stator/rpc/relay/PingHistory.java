@@ -1,8 +1,8 @@
 package dev.stator.rpc.relay;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
 import dev.stator.rpc.relay.RelayService.Ping;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last 64 rounds of pings on one link, with one bit for each. Not thread-safe.

@@ -1,28 +1,29 @@
 package dev.stator.rpc.relay;
 
-import dev.stator.proto.wire.PingMessage;
 import com.google.protobuf.ByteString;
-import java.util.Objects;
-import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import io.grpc.CallOptions;
-import io.grpc.stub.StreamObserver;
-import io.grpc.Status;
-import io.grpc.BindableService;
-import io.grpc.Context;
-import java.util.function.Predicate;
-import java.util.concurrent.Semaphore;
-import io.grpc.stub.ServerCalls;
-import io.grpc.stub.ServerCallStreamObserver;
-import java.net.Socket;
-import dev.stator.proto.wire.TunnelChunk;
-import java.time.Duration;
-import io.grpc.ServerServiceDefinition;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.proto.wire.PingMessage;
+import dev.stator.proto.wire.TunnelChunk;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.net.HostResolver;
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Answers pings, and copies bytes between a caller and the service port of one of this server's
@@ -52,16 +53,22 @@ public final class RelayEndpoint implements BindableService {
   }
 
   public static RelayEndpoint forNode(GrpcChannels channels, Supplier<ClusterImage> map) {
-    return new RelayEndpoint(RelayService.NODES, channels, address -> PeerRoutes.nodesOf(map.get()).containsKey(address));
+    return new RelayEndpoint(
+        RelayService.NODES,
+        channels,
+        address -> PeerRoutes.nodesOf(map.get()).containsKey(address));
   }
 
   @Override
   public ServerServiceDefinition bindService() {
-    return ServerServiceDefinition.builder(Objects.requireNonNull(service.pingMethod().getServiceName()))
-        .addMethod(service.pingMethod(), ServerCalls.asyncUnaryCall((_, reply) -> {
-          reply.onNext(PingMessage.getDefaultInstance());
-          reply.onCompleted();
-        }))
+    return ServerServiceDefinition.builder(
+            Objects.requireNonNull(service.pingMethod().getServiceName()))
+        .addMethod(
+            service.pingMethod(),
+            ServerCalls.asyncUnaryCall((_, reply) -> {
+              reply.onNext(PingMessage.getDefaultInstance());
+              reply.onCompleted();
+            }))
         .addMethod(service.relayMethod(), ServerCalls.asyncBidiStreamingCall(this::relay))
         .build();
   }
@@ -111,7 +118,11 @@ public final class RelayEndpoint implements BindableService {
         return Status.PERMISSION_DENIED.withDescription("the target is not a peer of this server");
       }
       // A node can register any address, and an old address can now belong to another program.
-      if (!service.ping(channels.to(target, PeerLink.PROBE_CONNECTION), CallOptions.DEFAULT, CONNECT_TIMEOUT).join().answered()) {
+      if (!service
+          .ping(
+              channels.to(target, PeerLink.PROBE_CONNECTION), CallOptions.DEFAULT, CONNECT_TIMEOUT)
+          .join()
+          .answered()) {
         return Status.UNAVAILABLE.withDescription("the target does not answer");
       }
       try {
@@ -120,24 +131,37 @@ public final class RelayEndpoint implements BindableService {
       } catch (IOException e) {
         return Status.UNAVAILABLE.withDescription(e.getMessage());
       }
-      return tunnels.tryAcquire() ? Status.OK : Status.RESOURCE_EXHAUSTED.withDescription("this server relays too many connections");
+      return tunnels.tryAcquire()
+          ? Status.OK
+          : Status.RESOURCE_EXHAUSTED.withDescription("this server relays too many connections");
     }
 
     private void copyToCaller() {
+      try {
+        copyUntilClosed();
+        caller.onCompleted();
+      } catch (RejectedExecutionException e) {
+        // The server has shut down.
+      } finally {
+        tunnels.release();
+      }
+    }
+
+    private void copyUntilClosed() {
       try (socket) {
         var in = socket.getInputStream();
         var buffer = new byte[CHUNK_BYTES];
-        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-          caller.onNext(TunnelChunk.newBuilder().setData(ByteString.copyFrom(buffer, 0, count)).build());
+        for (int count = in.read(buffer);
+            count >= 0 && !call.isCancelled();
+            count = in.read(buffer)) {
+          caller.onNext(
+              TunnelChunk.newBuilder().setData(ByteString.copyFrom(buffer, 0, count)).build());
           while (!caller.isReady() && !call.isCancelled()) {
             LockSupport.parkNanos(READY_POLL_NANOS);
           }
         }
-        caller.onCompleted();
       } catch (IOException e) {
-        caller.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).asException());
-      } finally {
-        tunnels.release();
+        // The caller sees a closed connection.
       }
     }
 

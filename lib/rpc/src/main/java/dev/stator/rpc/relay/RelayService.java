@@ -1,20 +1,20 @@
 package dev.stator.rpc.relay;
 
-import dev.stator.proto.wire.PingMessage;
-import dev.stator.proto.wire.NodeRelayServiceGrpc;
-import io.grpc.Metadata;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.stator.proto.wire.MemberRelayServiceGrpc;
+import dev.stator.proto.wire.NodeRelayServiceGrpc;
+import dev.stator.proto.wire.PingMessage;
+import dev.stator.proto.wire.TunnelChunk;
+import dev.stator.runtime.grpc.Tunnel;
 import io.grpc.CallOptions;
-import io.grpc.stub.StreamObserver;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.util.concurrent.CompletableFuture;
-import dev.stator.proto.wire.TunnelChunk;
+import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import io.grpc.ClientCall;
-import io.grpc.Channel;
-import dev.stator.runtime.grpc.Tunnel;
-import com.google.protobuf.UnsafeByteOperations;
+import java.util.concurrent.CompletableFuture;
 
 /** The relay RPCs of one role, and their client. Each role has its own access rules. */
 public enum RelayService {
@@ -34,11 +34,15 @@ public enum RelayService {
   }
 
   MethodDescriptor<PingMessage, PingMessage> pingMethod() {
-    return this == NODES ? NodeRelayServiceGrpc.getPingMethod() : MemberRelayServiceGrpc.getPingMethod();
+    return this == NODES
+        ? NodeRelayServiceGrpc.getPingMethod()
+        : MemberRelayServiceGrpc.getPingMethod();
   }
 
   MethodDescriptor<TunnelChunk, TunnelChunk> relayMethod() {
-    return this == NODES ? NodeRelayServiceGrpc.getRelayMethod() : MemberRelayServiceGrpc.getRelayMethod();
+    return this == NODES
+        ? NodeRelayServiceGrpc.getRelayMethod()
+        : MemberRelayServiceGrpc.getRelayMethod();
   }
 
   /** The result always completes normally, at the latest after the timeout. */
@@ -82,10 +86,12 @@ public enum RelayService {
     return new ChunkSender(call);
   }
 
-  private record ChunkSender(ClientCall<TunnelChunk, TunnelChunk> call) implements StreamObserver<byte[]> {
+  private record ChunkSender(ClientCall<TunnelChunk, TunnelChunk> call)
+      implements StreamObserver<byte[]> {
     @Override
     public void onNext(byte[] bytes) {
-      call.sendMessage(TunnelChunk.newBuilder().setData(UnsafeByteOperations.unsafeWrap(bytes)).build());
+      call.sendMessage(
+          TunnelChunk.newBuilder().setData(UnsafeByteOperations.unsafeWrap(bytes)).build());
     }
 
     @Override

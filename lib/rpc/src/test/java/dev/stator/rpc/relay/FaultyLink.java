@@ -1,20 +1,22 @@
 package dev.stator.rpc.relay;
 
-import java.time.Duration;
 import dev.stator.testing.TestPorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.io.IOException;
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import java.net.Socket;
+
 /** A TCP proxy on loopback that can drop or delay bytes. When closed, it refuses connections. */
 final class FaultyLink implements AutoCloseable {
   volatile boolean dropsRequests;
   volatile boolean dropsReplies;
   volatile Duration replyDelay = Duration.ZERO;
 
-  private final ServerSocket listener = new ServerSocket(TestPorts.reserve(), 50, InetAddress.ofLiteral("127.0.0.1"));
+  private final ServerSocket listener =
+      new ServerSocket(TestPorts.reserve(), 50, InetAddress.ofLiteral("127.0.0.1"));
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
   FaultyLink(int targetPort) throws IOException {
@@ -40,7 +42,8 @@ final class FaultyLink implements AutoCloseable {
   }
 
   private void copy(Socket from, Socket to, boolean replies) {
-    try (from; to) {
+    try (from;
+        to) {
       to.setTcpNoDelay(true);
       var buffer = new byte[16 << 10];
       int count;

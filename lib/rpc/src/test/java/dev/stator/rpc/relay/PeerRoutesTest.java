@@ -1,53 +1,53 @@
 package dev.stator.rpc.relay;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.grpc.ServerCallHandler;
-import java.io.IOException;
-import dev.stator.proto.item.StorageCall;
-import io.grpc.stub.StreamObserver;
-import dev.stator.proto.wire.ProposeCommandRequest;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import java.nio.file.Path;
-import dev.stator.proto.wire.TunnelChunk;
-import dev.stator.testing.Await;
-import dev.stator.runtime.security.Security;
-import java.util.Objects;
-import dev.stator.rpc.node.ItemClient;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import dev.stator.proto.wire.CallBatch;
-import org.junit.jupiter.api.Test;
-import dev.stator.proto.wire.ReplyBatch;
-import io.grpc.ServerCall;
-import io.grpc.ServerInterceptor;
-import io.grpc.Channel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import io.grpc.Metadata;
-import dev.stator.runtime.lifecycle.Closing;
-import io.grpc.ServerInterceptors;
-import org.junit.jupiter.api.AfterEach;
-import dev.stator.testing.Slow;
-import dev.stator.runtime.pki.SecurityDirectory;
-import dev.stator.proto.item.StorageReply;
-import dev.stator.proto.wire.ItemServiceGrpc;
-import dev.stator.runtime.security.ProcessRole;
-import java.util.Set;
-import io.grpc.Status;
-import java.time.Duration;
-import dev.stator.runtime.grpc.GrpcChannels;
-import java.util.concurrent.ConcurrentHashMap;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.grpc.StatusRuntimeException;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.stator.model.Bytes;
-import dev.stator.runtime.grpc.GrpcServer;
+import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.wire.CallBatch;
+import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.NodeServiceGrpc;
-import java.util.Map;
-import dev.stator.proto.wire.StorageCallMessage;
+import dev.stator.proto.wire.ProposeCommandRequest;
+import dev.stator.proto.wire.ReplyBatch;
 import dev.stator.proto.wire.StorageReplyMessage;
+import dev.stator.proto.wire.TunnelChunk;
+import dev.stator.rpc.node.ItemClient;
+import dev.stator.runtime.grpc.GrpcChannels;
+import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.grpc.RpcCaller;
+import dev.stator.runtime.lifecycle.Closing;
+import dev.stator.runtime.pki.SecurityDirectory;
+import dev.stator.runtime.security.ProcessRole;
+import dev.stator.runtime.security.Security;
+import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
+import io.grpc.Channel;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A router reaches n1 over a faulty link. n2 can relay, and n3 is of an earlier release. */
 @Slow
@@ -64,10 +64,21 @@ class PeerRoutesTest {
 
   private void start(Security router, Security node) throws IOException {
     // The target needs no relay service either.
-    target = closing.add(GrpcServer.start("127.0.0.1", 0, node, new Echo(), new NodeServiceGrpc.NodeServiceImplBase() {}));
+    target =
+        closing.add(
+            GrpcServer.start(
+                "127.0.0.1", 0, node, new Echo(), new NodeServiceGrpc.NodeServiceImplBase() {}));
     link = closing.add(new FaultyLink(target.port()));
-    var endpoint = new RelayEndpoint(RelayService.NODES, closing.add(new GrpcChannels(node)), addressOf(target)::equals);
-    relay = closing.add(GrpcServer.start("127.0.0.1", 0, node, () -> ServerInterceptors.intercept(endpoint, new AroundFaultyLink())));
+    var endpoint =
+        new RelayEndpoint(
+            RelayService.NODES, closing.add(new GrpcChannels(node)), addressOf(target)::equals);
+    relay =
+        closing.add(
+            GrpcServer.start(
+                "127.0.0.1",
+                0,
+                node,
+                () -> ServerInterceptors.intercept(endpoint, new AroundFaultyLink())));
     var old = closing.add(GrpcServer.start("127.0.0.1", 0, node, new Echo()));
     channels = closing.add(new GrpcChannels(router));
     routes = closing.add(new PeerRoutes(RelayService.NODES, channels, true, Duration.ofMillis(5)));
@@ -96,7 +107,9 @@ class PeerRoutesTest {
     assertTrue(routes.shouldAvoid(link.address()));
 
     link.repair();
-    Await.until("the direct link is used", () -> routes.relayedChannel(link.address()) == null && routes.problems().isEmpty());
+    Await.until(
+        "the direct link is used",
+        () -> routes.relayedChannel(link.address()) == null && routes.problems().isEmpty());
     awaitEcho(10);
   }
 
@@ -117,11 +130,16 @@ class PeerRoutesTest {
     awaitProblem(LinkProblem.Kind.UNREACHABLE, "n2");
     awaitEcho(1 << 20);
     assertEquals(Set.of("ROUTER"), callerRoles);
-    Await.until("an RPC of storage nodes is denied", () -> {
-      var stub = NodeServiceGrpc.newBlockingStub(routes.to(link.address()));
-      var failure = assertThrows(StatusRuntimeException.class, () -> stub.shipIndexRows(ProposeCommandRequest.getDefaultInstance()));
-      return failure.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
-    });
+    Await.until(
+        "an RPC of storage nodes is denied",
+        () -> {
+          var stub = NodeServiceGrpc.newBlockingStub(routes.to(link.address()));
+          var failure =
+              assertThrows(
+                  StatusRuntimeException.class,
+                  () -> stub.shipIndexRows(ProposeCommandRequest.getDefaultInstance()));
+          return failure.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
+        });
 
     relay.close();
     awaitProblem(LinkProblem.Kind.UNREACHABLE, null);
@@ -132,24 +150,36 @@ class PeerRoutesTest {
     start(Security.NONE, Security.NONE);
     String stranger = addressOf(closing.add(GrpcServer.start("127.0.0.1", 0, new Echo())));
     var carrier = channels.to(addressOf(relay));
-    try (var tunnel = channels.tunnel(stranger, received -> RelayService.NODES.dial(carrier, stranger, received))) {
+    try (var tunnel =
+        channels.tunnel(
+            stranger, received -> RelayService.NODES.dial(carrier, stranger, received))) {
       assertInstanceOf(StorageReply.Unavailable.class, call(tunnel.channel(), "text"));
     }
     assertEquals(Set.of(), callerRoles);
   }
 
   private void awaitProblem(LinkProblem.Kind kind, String through) {
-    Await.until(kind + " through " + through, () -> routes.problems().stream()
-        .anyMatch(each -> each.peer().equals("n1") && each.kind() == kind && Objects.equals(each.relay(), through)));
+    Await.until(
+        kind + " through " + through,
+        () ->
+            routes.problems().stream()
+                .anyMatch(each ->
+                    each.peer().equals("n1")
+                        && each.kind() == kind
+                        && Objects.equals(each.relay(), through)));
   }
 
   private void awaitEcho(int length) {
     String text = "0123456789".repeat(length / 10);
-    Await.until("n1 answers", () -> call(routes.to(link.address()), text).equals(new StorageReply.NotLeader(text)));
+    Await.until(
+        "n1 answers",
+        () -> call(routes.to(link.address()), text).equals(new StorageReply.NotLeader(text)));
   }
 
   private static StorageReply call(Channel channel, String text) {
-    return assertDoesNotThrow(() -> new ItemClient(channel, Duration.ofHours(1)).call(new StorageCall.Write(1, Bytes.utf8(text))));
+    return assertDoesNotThrow(() ->
+        new ItemClient(channel, Duration.ofHours(1))
+            .call(new StorageCall.Write(1, Bytes.utf8(text))));
   }
 
   /** Returns a write's bytes as the leader's name. */
@@ -160,7 +190,10 @@ class PeerRoutesTest {
       return new StreamObserver<>() {
         @Override
         public void onNext(CallBatch batch) {
-          var reply = StorageReplyMessage.newBuilder().setCall(1).setNotLeaderBytes(batch.getCalls(0).getWrite());
+          var reply =
+              StorageReplyMessage.newBuilder()
+                  .setCall(1)
+                  .setNotLeaderBytes(batch.getCalls(0).getWrite());
           replies.onNext(ReplyBatch.newBuilder().addReplies(reply).build());
         }
 
@@ -178,13 +211,16 @@ class PeerRoutesTest {
   /** Gives the relay a working link to n1. */
   private final class AroundFaultyLink implements ServerInterceptor {
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
         @Override
         @SuppressWarnings("unchecked")
         public void onMessage(Q message) {
-          super.onMessage(message instanceof TunnelChunk chunk && chunk.getTarget().equals(link.address())
-              ? (Q) chunk.toBuilder().setTarget(addressOf(target)).build() : message);
+          super.onMessage(
+              message instanceof TunnelChunk chunk && chunk.getTarget().equals(link.address())
+                  ? (Q) chunk.toBuilder().setTarget(addressOf(target)).build()
+                  : message);
         }
       };
     }

@@ -1,10 +1,11 @@
 package dev.stator.rpc.relay;
 
-import io.grpc.Status;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
+
 import dev.stator.rpc.relay.RelayService.Ping;
+import io.grpc.Status;
+import org.junit.jupiter.api.Test;
 
 class PingHistoryTest {
   private static final Ping FAST = new Ping(Status.Code.OK, 1_000_000);

@@ -1,7 +1,5 @@
 package dev.stator.runtime.grpc;
 
-import java.util.Set;
-import java.util.stream.Stream;
 import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
@@ -10,9 +8,9 @@ import dev.stator.runtime.security.connection.ThrottledWarning;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.Channel;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -21,10 +19,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -140,13 +140,17 @@ public final class GrpcChannels implements AutoCloseable {
 
   /** Opens a channel to {@code address} over byte streams. The caller closes it. May block. */
   public Tunnel tunnel(String address, Tunnel.Dialer dialer) {
-    var tunnel = new Tunnel(events, dialer, local ->
-        build(
-            NettyChannelBuilder.forAddress(local)
-                .overrideAuthority("stator")
-                .channelFactory(() -> guarded(new LocalChannel()), LocalAddress.class)
-                .withOption(ChannelOption.SO_KEEPALIVE, null),
-            address));
+    var tunnel =
+        new Tunnel(
+            events,
+            dialer,
+            local ->
+                build(
+                    NettyChannelBuilder.forAddress(local)
+                        .overrideAuthority("stator")
+                        .channelFactory(() -> guarded(new LocalChannel()), LocalAddress.class)
+                        .withOption(ChannelOption.SO_KEEPALIVE, null),
+                    address));
     tunnels.add(tunnel.channel());
     return tunnel;
   }
@@ -191,15 +195,15 @@ public final class GrpcChannels implements AutoCloseable {
   }
 
   private ManagedChannel build(NettyChannelBuilder builder, String address) {
-    builder.eventLoopGroup(events)
-            .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTimeout(2, TimeUnit.SECONDS)
-            .keepAliveWithoutCalls(true)
-            .maxInboundMessageSize(GrpcServer.MESSAGE_BYTES_MAX)
-            .directExecutor()
-            .intercept(CallTarget.headers(address, () -> clusterId.get()))
-            .intercept(
-                new ChannelDiagnosis(address, message -> tlsFailures.accept(address, message)));
+    builder
+        .eventLoopGroup(events)
+        .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(2, TimeUnit.SECONDS)
+        .keepAliveWithoutCalls(true)
+        .maxInboundMessageSize(GrpcServer.MESSAGE_BYTES_MAX)
+        .directExecutor()
+        .intercept(CallTarget.headers(address, () -> clusterId.get()))
+        .intercept(new ChannelDiagnosis(address, message -> tlsFailures.accept(address, message)));
     if (security.enabled()) {
       GrpcTls.configure(builder, security.tls());
     } else {

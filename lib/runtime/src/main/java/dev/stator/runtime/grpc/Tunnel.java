@@ -1,21 +1,21 @@
 package dev.stator.runtime.grpc;
 
-import java.util.UUID;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
-import io.netty.buffer.Unpooled;
-import java.util.function.Function;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
+import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * A channel whose connections run over byte streams instead of sockets. TLS is end to end, so the
@@ -42,7 +42,9 @@ public final class Tunnel implements AutoCloseable {
                 new ChannelInitializer<LocalChannel>() {
                   @Override
                   protected void initChannel(LocalChannel connection) {
-                    connection.pipeline().addLast(new Sender(dialer.dial(new Receiver(connection))));
+                    connection
+                        .pipeline()
+                        .addLast(new Sender(dialer.dial(new Receiver(connection))));
                   }
                 })
             .bind(address)

@@ -13,7 +13,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Calls to partition leaders that run concurrently. Belongs to the request's thread.
+ * Calls to partitions that run concurrently. Belongs to the request's thread.
  *
  * <p>The first attempts need no threads: the request's thread sends them all and waits once. Only
  * calls that must be retried, or that are slow, get a thread each.

@@ -10,6 +10,8 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.router.request.routing.replica.ReplicaRead;
+import dev.stator.router.request.routing.replica.ReplicaSelector;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.timing.Attempt;
 import dev.stator.router.support.timing.RequestTimeline;
@@ -17,7 +19,6 @@ import dev.stator.rpc.node.ItemExchange;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -58,7 +59,13 @@ final class RetryLoop {
   /** The attempt that {@link #start} sent, until {@link #run} takes it over. */
   private @Nullable Started started;
 
-  private record Started(long partitionId, String node, CompletableFuture<StorageReply> reply) {}
+  /** Chooses the replicas; null if the call goes to the leader. */
+  private @Nullable ReplicaRead anyReplica;
+
+  private int busyReplicas;
+
+  private record Started(
+      PartitionRecord partition, String node, CompletableFuture<StorageReply> reply) {}
 
   /** For a call on one row, with the default deadline. */
   RetryLoop(StorageClient client, Bytes rowKey, boolean write, RequestMemory memory) {
@@ -95,8 +102,13 @@ final class RetryLoop {
     this.backoff = new RetryBackoff(client.limits, deadlineNanos);
   }
 
+  /** Lets the selector choose the replicas, whatever {@link #run} is told. Call it first. */
+  void useAnyReplica(ReplicaSelector selector) {
+    anyReplica = new ReplicaRead(selector);
+  }
+
   /**
-   * Sends the first attempt to the leader without waiting. {@link #run} continues from it.
+   * Sends the first attempt without waiting. {@link #run} continues from it.
    *
    * @return completes when the attempt ends, or at once if none could be sent
    */
@@ -105,13 +117,13 @@ final class RetryLoop {
     if (partition == null) {
       return CompletableFuture.completedFuture(null);
     }
-    var node = client.leaders.of(partition);
+    var node = first(partition);
     var exchange = client.exchanges.with(node);
     if (exchange == null) {
       return CompletableFuture.completedFuture(null);
     }
     var reply = send(exchange, node, call.apply(partition.partitionId()));
-    started = new Started(partition.partitionId(), node, reply);
+    started = new Started(partition, node, reply);
     return reply;
   }
 
@@ -135,6 +147,10 @@ final class RetryLoop {
    * @throws RequestException if the deadline passes or the partition is overloaded
    */
   StorageReply run(LongFunction<StorageCall> call, boolean leader) {
+    // Each replica counts capacity separately, so reads within a limit go to one of them.
+    if (!leader && capacityErrors == null) {
+      useAnyReplica(client.itemReplicas);
+    }
     try {
       return retry(call, leader);
     } finally {
@@ -150,9 +166,9 @@ final class RetryLoop {
     long askedPartition = -1;
     if (started != null) {
       node = started.node;
-      askedPartition = started.partitionId;
+      askedPartition = started.partition.partitionId();
       if (isAnswered()) {
-        client.leaders.learn(askedPartition, node);
+        answered(started.partition, node, leader);
         return started.reply.resultNow();
       }
     }
@@ -166,13 +182,11 @@ final class RetryLoop {
       if (node == null || partition.partitionId() != askedPartition) {
         askedPartition = partition.partitionId();
         resetForPartition();
-        node = first(partition, leader);
+        node = first(partition);
       }
       var reply = ask(partition, node, call.apply(askedPartition));
       if (reply != null && isAnswer(reply)) {
-        if (leader) {
-          client.leaders.learn(askedPartition, node);
-        }
+        answered(partition, node, leader);
         return reply;
       }
       var late = lateAnswer();
@@ -197,12 +211,16 @@ final class RetryLoop {
     backoff.reset();
   }
 
-  private String first(PartitionRecord partition, boolean leader) {
-    var replicas = partition.replicas();
-    // Each replica counts capacity separately, so reads within a limit go to one of them.
-    return leader || capacityErrors != null || replicas.isEmpty()
-        ? client.leaders.of(partition)
-        : replicas.get(ThreadLocalRandom.current().nextInt(replicas.size()));
+  private String first(PartitionRecord partition) {
+    return anyReplica == null ? client.leaders.of(partition) : anyReplica.first(partition);
+  }
+
+  private void answered(PartitionRecord partition, String node, boolean leader) {
+    if (anyReplica != null) {
+      anyReplica.finish(partition);
+    } else if (leader) {
+      client.leaders.learn(partition.partitionId(), node);
+    }
   }
 
   static boolean isAnswer(StorageReply reply) {
@@ -222,6 +240,10 @@ final class RetryLoop {
    * Handles a rejection, pauses after a full round of replicas, and returns the next node to try.
    */
   private String next(PartitionRecord partition, String asked, @Nullable StorageReply rejection) {
+    if (anyReplica != null && isBusy(rejection) && ++busyReplicas < partition.replicas().size()) {
+      lastOverload = OverloadCause.NODE_BUSY;
+      return anyReplica.next(partition, asked, overdue::isSilent);
+    }
     String named = recordRejection(rejection, asked);
     if (isElsewhere(partition)) {
       return asked;
@@ -245,15 +267,29 @@ final class RetryLoop {
       return asked;
     }
     namedItself = false;
-    String next =
-        named == null || named.isEmpty() || overdue.isSilent(named)
-            ? other(partition, asked)
-            : named;
-    client.leaders.doubt(partition, asked, next);
+    String next = choose(partition, asked, named);
     if (++failedSincePause >= partition.replicas().size()) {
       pause(electing);
     }
     return next;
+  }
+
+  private static boolean isBusy(@Nullable StorageReply rejection) {
+    return rejection instanceof StorageReply.Overloaded(var reason, var cause)
+        && reason.isEmpty()
+        && cause == OverloadCause.NODE_BUSY;
+  }
+
+  private String choose(PartitionRecord partition, String asked, @Nullable String named) {
+    String hint = named == null || named.isEmpty() || overdue.isSilent(named) ? null : named;
+    if (anyReplica == null) {
+      String next = hint == null ? other(partition, asked) : hint;
+      client.leaders.doubt(partition, asked, next);
+      return next;
+    }
+    overdue.resetIfAllSilent(partition.replicas());
+    String next = anyReplica.next(partition, asked, overdue::isSilent);
+    return hint == null || partition.replicas().contains(hint) ? next : hint;
   }
 
   /** Records a rejection, and returns the node that it suggests, if any. */
@@ -357,6 +393,9 @@ final class RetryLoop {
     var attempt =
         new SentAttempt(call.partitionId(), node, lastAttempt, replies, exchange.isInProcess());
     lastAttempt = attempt;
+    if (anyReplica != null) {
+      return anyReplica.send(node, exchange, call, attempt).handle(attempt);
+    }
     return exchange
         .call(capacityErrors == null ? call : new StorageCall.Limited(call), attempt)
         .handle(attempt);
@@ -381,8 +420,8 @@ final class RetryLoop {
   }
 
   /**
-   * Keeps waiting for a slow replica until another one answers, the leader changes or the key
-   * moves.
+   * Keeps waiting for a slow replica until another one answers, another one should be asked, or the
+   * key moves.
    */
   private @Nullable StorageReply await(
       PartitionRecord partition, String node, CompletableFuture<StorageReply> reply) {
@@ -392,7 +431,9 @@ final class RetryLoop {
     var done = new CountDownLatch(1);
     reply.whenComplete((_, _) -> done.countDown());
     while (lateAnswer() == null
-        && client.leaders.of(partition).equals(node)
+        && (anyReplica == null
+            ? client.leaders.of(partition).equals(node)
+            : !anyReplica.tryHedge(partition, node))
         && !isElsewhere(partition)) {
       if (System.nanoTime() >= until) {
         overdue.markSilent(node);

@@ -49,9 +49,12 @@ public final class ScatterRead {
         var group = pending.remove();
         var start = group.getFirst().start();
         groups.add(group);
-        calls.start(
-            new RetryLoop(client, image -> image.partitionOf(start), false, deadlineNanos, memory),
-            partitionId -> reader.call(partitionId, group, count));
+        var loop =
+            new RetryLoop(client, image -> image.partitionOf(start), false, deadlineNanos, memory);
+        if (!client.readsFromLeaders()) {
+          loop.useAnyReplica(client.searchReplicas);
+        }
+        calls.start(loop, partitionId -> reader.call(partitionId, group, count));
       }
       var replies = new StorageReply[count];
       calls.await((position, reply) -> replies[position] = reply.get());

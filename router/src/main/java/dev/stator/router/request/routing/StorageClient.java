@@ -17,6 +17,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.router.request.routing.replica.ReplicaSelector;
 import dev.stator.router.request.table.TableStats;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.rpc.map.PartitionLocationCache;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * leader, no such partition, unavailable) redirects it to the suggested or the next replica. So
  * does a lost connection, at once, and silence, after slightly more than an election timeout. The
  * request cycles through the replicas with growing pauses until one answers or the deadline passes.
- * A late answer from an earlier replica still counts.
+ * A late answer from an earlier replica still counts. A faulty link to a running leader is bypassed
+ * below this class, by {@link dev.stator.rpc.relay.PeerRoutes}.
  *
  * <p><b>Splits are invisible.</b> A partition that no longer holds a key names the new one ({@link
  * PartitionLocationCache}) as soon as that can answer, and the request goes there at once. If the
@@ -68,10 +70,8 @@ public final class StorageClient implements AutoCloseable {
   final ItemExchanges exchanges;
   final RoutingLimits limits;
   final LeaderCache leaders;
-
-  /** The replica of each partition that last answered a scatter read. */
-  private final LeaderCache scatterReplicas;
-
+  final ReplicaSelector itemReplicas;
+  final ReplicaSelector searchReplicas;
   private final PartitionClocks clocks;
   final RequestTimeouts timeouts;
   final RoutingMetrics metrics;
@@ -99,7 +99,8 @@ public final class StorageClient implements AutoCloseable {
     this.eventualReadsFromLeader = eventualReadsFromLeader;
     this.readsFromLeaders = eventualReadsFromLeader;
     this.leaders = new LeaderCache();
-    this.scatterReplicas = new LeaderCache();
+    this.itemReplicas = ReplicaSelector.forItems(map, exchanges);
+    this.searchReplicas = ReplicaSelector.forSearches(map, exchanges);
     this.clocks = new PartitionClocks(System::currentTimeMillis, System::nanoTime);
     this.timeouts = new RequestTimeouts(FIRST_WAIT_MILLIS);
     this.pendingGsiWrites = new PendingGsiWrites();
@@ -108,7 +109,6 @@ public final class StorageClient implements AutoCloseable {
 
   private StorageClient(
       StorageClient shared,
-      LeaderCache leaders,
       boolean readsFromLeaders,
       @Nullable Function<StorageReply.Throttled, RequestException> capacityErrors) {
     this.map = shared.map;
@@ -118,8 +118,9 @@ public final class StorageClient implements AutoCloseable {
     this.limits = shared.limits;
     this.eventualReadsFromLeader = shared.eventualReadsFromLeader;
     this.readsFromLeaders = readsFromLeaders;
-    this.leaders = leaders;
-    this.scatterReplicas = shared.scatterReplicas;
+    this.leaders = shared.leaders;
+    this.itemReplicas = shared.itemReplicas;
+    this.searchReplicas = shared.searchReplicas;
     this.clocks = shared.clocks;
     this.timeouts = shared.timeouts;
     this.pendingGsiWrites = shared.pendingGsiWrites;
@@ -133,14 +134,14 @@ public final class StorageClient implements AutoCloseable {
    * @param capacityErrors creates the error for a call that had no effect because of a limit
    */
   public StorageClient limited(Function<StorageReply.Throttled, RequestException> capacityErrors) {
-    return new StorageClient(this, leaders, readsFromLeaders, capacityErrors);
+    return new StorageClient(this, readsFromLeaders, capacityErrors);
   }
 
   /**
    * Returns a view of this client that sends every read as strongly consistent. Do not close it.
    */
   public StorageClient readingFromLeaders() {
-    return new StorageClient(this, leaders, true, capacityErrors);
+    return new StorageClient(this, true, capacityErrors);
   }
 
   /** Whether every read is sent as strongly consistent, as it is in local mode. */
@@ -271,11 +272,10 @@ public final class StorageClient implements AutoCloseable {
   }
 
   /**
-   * Reads key ranges from their partitions in parallel. Each call goes first to the replica that
-   * last answered one, whose cache is warm.
+   * Reads key ranges from their partitions in parallel. Each call goes to the least busy replica.
    */
   public void scatter(List<KeyRange> ranges, RequestMemory memory, ScatterRead.Reader reader) {
-    var client = readsFromLeaders ? this : new StorageClient(this, scatterReplicas, false, null);
+    var client = readsFromLeaders ? this : new StorageClient(this, false, null);
     ScatterRead.run(client, ranges, memory, reader);
   }
 

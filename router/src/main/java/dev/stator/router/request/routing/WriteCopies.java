@@ -1,9 +1,9 @@
 package dev.stator.router.request.routing;
 
-import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ExchangeFailedException;
+import dev.stator.router.request.routing.exchange.ItemExchanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

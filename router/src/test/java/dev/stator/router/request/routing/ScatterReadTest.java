@@ -1,6 +1,7 @@
 package dev.stator.router.request.routing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.stator.model.Bytes;
@@ -9,16 +10,21 @@ import dev.stator.model.error.RequestException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.vector.VectorMatches;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.testing.Await;
 import io.prometheus.client.CollectorRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The choice of replicas. SearchVectorsTest covers splits and merges. */
 class ScatterReadTest implements ScatterRead.Reader {
+  private static final StorageReply MATCHED =
+      new StorageReply.Matched(new VectorMatches(List.of(), 0, KeyRange.ALL));
+
   private final ScriptedNodes nodes = new ScriptedNodes();
 
   @Override
@@ -28,7 +34,7 @@ class ScatterReadTest implements ScatterRead.Reader {
 
   @Override
   public KeyRange accept(StorageReply reply) {
-    return ((StorageReply.Counted) reply).range();
+    return assertInstanceOf(StorageReply.Matched.class, reply).found().range();
   }
 
   private StorageClient client(long deadlineMillis) {
@@ -39,15 +45,25 @@ class ScatterReadTest implements ScatterRead.Reader {
   }
 
   @Test
-  void theReplicaThatAnsweredIsAskedFirstAndIsNotTakenForTheLeader() {
+  void everyReplicaIsUsed() {
+    var replicas = List.of("n1", "n2", "n3");
+    replicas.forEach(node -> nodes.answers(node, MATCHED));
+    try (var client = client(Await.TIMEOUT.toMillis())) {
+      for (int i = 0; i < 200; i++) {
+        client.scatter(List.of(KeyRange.ALL), RequestMemory.unlimited(), this);
+      }
+      assertEquals(Set.copyOf(replicas), Set.copyOf(nodes.asked));
+    }
+  }
+
+  @Test
+  void theReplicaThatAnsweredIsNotTakenForTheLeader() {
     nodes.answers("n1", new StorageReply.IndexIncomplete());
     nodes.isDown("n2");
-    nodes.answers("n3", new StorageReply.Counted(0, 0, KeyRange.ALL));
+    nodes.answers("n3", MATCHED);
     try (var client = client(Await.TIMEOUT.toMillis())) {
       client.scatter(List.of(KeyRange.ALL), RequestMemory.unlimited(), this);
-      client.scatter(List.of(KeyRange.ALL), RequestMemory.unlimited(), this);
 
-      assertEquals(List.of("n1", "n2", "n3", "n3"), List.copyOf(nodes.asked));
       assertEquals(Map.of(), client.knownLeaders());
     }
   }

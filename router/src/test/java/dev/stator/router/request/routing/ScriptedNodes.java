@@ -10,6 +10,7 @@ import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.rpc.node.ItemExchange;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Nodes with scripted replies, which record the calls that they receive. */
 final class ScriptedNodes implements ItemExchanges {
   final List<String> asked = new CopyOnWriteArrayList<>();
+  final Set<String> relayed = ConcurrentHashMap.newKeySet();
   final List<StorageCall> calls = new CopyOnWriteArrayList<>();
   private final Map<String, Function<StorageCall, CompletableFuture<StorageReply>>> behaviour =
       new ConcurrentHashMap<>();
@@ -47,6 +49,16 @@ final class ScriptedNodes implements ItemExchanges {
 
   void isSilent(String node) {
     when(node, call -> new CompletableFuture<>());
+  }
+
+  @Override
+  public boolean isRelayed(String nodeId) {
+    return relayed.contains(nodeId);
+  }
+
+  @Override
+  public boolean shouldAvoid(String nodeId) {
+    return isRelayed(nodeId);
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.testing.Await;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -290,6 +291,34 @@ class StorageClientTest extends StorageClientFixture {
                     ? new StorageReply.NotLeader("n1")
                     : new StorageReply.Written(FAILED)));
     assertEquals(FAILED, write());
+  }
+
+  @Test
+  void aRefusedConnectionDoesNotSettleACopyIfTheLeaderAnswersThroughARelay() {
+    var calls = new AtomicInteger();
+    nodes.relayed.add("n1");
+    nodes.when(
+        "n1",
+        _ ->
+            calls.incrementAndGet() > 2
+                ? CompletableFuture.completedFuture(new StorageReply.Written(FAILED))
+                : CompletableFuture.failedFuture(
+                    new ExchangeFailedException("n1", "down", calls.get() == 2)));
+    nodes.answers("n2", new StorageReply.NotLeader("n1"));
+    assertEquals(
+        ErrorCode.INTERNAL_SERVER_ERROR, assertThrows(RequestException.class, this::write).code());
+  }
+
+  @Test
+  void anEventuallyConsistentReadLeavesASilentLeaderAndAnOverloadedFollowerWithoutAPause() {
+    client = client(limits(NEVER, NEVER, NEVER));
+    var found = new StorageReply.Found(null, 0, 0);
+    nodes.isSilent("n1");
+    nodes.answers("n2", new StorageReply.Overloaded());
+    nodes.answers("n3", found);
+    nodes.relayed.add("n3");
+    assertEquals(found, client.read(1, KEY, false, RequestMemory.unlimited()));
+    assertEquals(Map.of(), client.knownLeaders());
   }
 
   @Test

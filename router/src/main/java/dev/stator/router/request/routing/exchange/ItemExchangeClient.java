@@ -1,6 +1,5 @@
 package dev.stator.router.request.routing.exchange;
 
-import io.prometheus.client.Counter;
 import dev.stator.proto.item.CallBatchCodec;
 import dev.stator.proto.item.MessageSizes;
 import dev.stator.proto.item.NodeTimes;
@@ -19,6 +18,7 @@ import dev.stator.runtime.memory.SmallFirstQueue;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.prometheus.client.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,11 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   record ByteCounters(Counter.Child sent, Counter.Child received) {}
 
   ItemExchangeClient(
-      String address, ManagedChannel channel, RoutingLimits limits, MemoryAccount memory, ByteCounters counters) {
+      String address,
+      ManagedChannel channel,
+      RoutingLimits limits,
+      MemoryAccount memory,
+      ByteCounters counters) {
     this.counters = counters;
     this.memory = memory;
     this.bytesInFlight = new MemoryAccount(limits.bytesInFlightMax());

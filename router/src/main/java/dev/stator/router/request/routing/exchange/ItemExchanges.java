@@ -13,6 +13,11 @@ public interface ItemExchanges {
     return false;
   }
 
+  /** Returns the zone from which calls are sent, or null if it is unknown. */
+  default @Nullable String ownZone() {
+    return null;
+  }
+
   /** Whether calls reach the node through another node. */
   default boolean isRelayed(String nodeId) {
     return false;

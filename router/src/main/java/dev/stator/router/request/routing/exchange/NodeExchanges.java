@@ -1,14 +1,14 @@
 package dev.stator.router.request.routing.exchange;
 
-import io.prometheus.client.CollectorRegistry;
-import io.grpc.ManagedChannel;
-import io.prometheus.client.Counter;
-import dev.stator.model.cluster.NodeRecord;
-import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.NodeRecord;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.memory.MemoryAccount;
+import io.grpc.ManagedChannel;
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Counter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +30,7 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
   private final Supplier<ClusterImage> map;
   private final GrpcChannels channels;
   private final PeerRoutes routes;
+  private final @Nullable String ownZone;
   private final Counter bytes;
   private final Function<String, @Nullable ItemExchange> inProcess;
   private final RoutingLimits limits;
@@ -38,13 +39,21 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
 
   public NodeExchanges(
       Supplier<ClusterImage> map,
-      GrpcChannels channels, PeerRoutes routes,
+      GrpcChannels channels,
+      PeerRoutes routes,
+      @Nullable String ownZone,
       Function<String, @Nullable ItemExchange> inProcess,
       RoutingLimits limits,
-      MemoryAccount memory, CollectorRegistry registry) {
+      MemoryAccount memory,
+      CollectorRegistry registry) {
+    this.ownZone = ownZone;
     this.routes = routes;
-    this.bytes = Counter.build("stator_router_storage_bytes", "Bytes of calls to storage nodes and of their replies, by the node's zone")
-        .labelNames("zone", "direction").register(registry);
+    this.bytes =
+        Counter.build(
+                "stator_router_storage_bytes",
+                "Bytes of calls to storage nodes and of their replies, by the node's zone")
+            .labelNames("zone", "direction")
+            .register(registry);
     this.memory = memory;
     this.map = map;
     this.channels = channels;
@@ -72,15 +81,17 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
 
   /** A link has one tunnel at a time, and closes it before it opens the next. */
   private ItemExchangeClient through(ManagedChannel tunnel, NodeRecord node) {
-    return relayedClients.compute(node.serviceAddress(), (_, known) -> {
-      if (known != null) {
-        if (!known.isChannelClosed() || tunnel.isShutdown()) {
-          return known;
-        }
-        known.close();
-      }
-      return newClient(node, tunnel);
-    });
+    return relayedClients.compute(
+        node.serviceAddress(),
+        (_, known) -> {
+          if (known != null) {
+            if (!known.isChannelClosed() || tunnel.isShutdown()) {
+              return known;
+            }
+            known.close();
+          }
+          return newClient(node, tunnel);
+        });
   }
 
   @Override
@@ -90,13 +101,20 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
   }
 
   @Override
+  public @Nullable String ownZone() {
+    return ownZone;
+  }
+
+  @Override
   public boolean isRelayed(String nodeId) {
     var node = map.get().nodes().get(nodeId);
     return node != null && routes.relayedChannel(node.serviceAddress()) != null;
   }
 
   private ItemExchangeClient newClient(NodeRecord node, ManagedChannel channel) {
-    var counters = new ItemExchangeClient.ByteCounters(bytes.labels(node.az(), "sent"), bytes.labels(node.az(), "received"));
+    var counters =
+        new ItemExchangeClient.ByteCounters(
+            bytes.labels(node.az(), "sent"), bytes.labels(node.az(), "received"));
     return new ItemExchangeClient(node.serviceAddress(), channel, limits, memory, counters);
   }
 

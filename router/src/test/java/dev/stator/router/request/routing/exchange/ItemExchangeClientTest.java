@@ -1,6 +1,5 @@
 package dev.stator.router.request.routing.exchange;
 
-import io.prometheus.client.Counter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,6 +28,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
+import io.prometheus.client.Counter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +49,8 @@ class ItemExchangeClientTest {
   private static final PartitionRecord CHILD =
       new PartitionRecord(8, Bytes.utf8("m"), null, 2, List.of("n1", "n2", "n3"), "n2", true);
 
-  private final ItemExchangeClient.ByteCounters counters = new ItemExchangeClient.ByteCounters(new Counter.Child(), new Counter.Child());
+  private final ItemExchangeClient.ByteCounters counters =
+      new ItemExchangeClient.ByteCounters(new Counter.Child(), new Counter.Child());
   private final EchoNode node = new EchoNode();
   private GrpcServer server;
   private GrpcChannels channels;
@@ -106,7 +107,8 @@ class ItemExchangeClientTest {
   void aRefusedConnectionIsRecognised() throws IOException {
     var address = "127.0.0.1:" + TestPorts.reserve();
     try (var refused =
-        new ItemExchangeClient(address, channels.to(address), LIMITS, new MemoryAccount(1 << 20), counters)) {
+        new ItemExchangeClient(
+            address, channels.to(address), LIMITS, new MemoryAccount(1 << 20), counters)) {
       assertRefused(refused.call(get(1)));
     }
   }
