@@ -21,6 +21,7 @@ import dev.stator.control.data.datajob.MapChanges;
 import dev.stator.control.data.datajob.ObjectStoreProbe;
 import dev.stator.control.placement.balance.Balancer;
 import dev.stator.control.placement.balance.ClusterHealthMetrics;
+import dev.stator.control.placement.balance.LeaderZoneFindings;
 import dev.stator.control.placement.balance.LoadFindings;
 import dev.stator.control.placement.balance.SlownessFindings;
 import dev.stator.control.placement.events.LogEventRecorder;
@@ -366,6 +367,7 @@ final class LeaderServices {
   }
 
   private void addMapFindings() {
+    addLeaderFindings(Finding.Check.ZONES, LeaderZoneFindings::of);
     addLeaderFindings(Finding.Check.QUOTAS, MapFindings::ofQuotas);
     addLeaderFindings(Finding.Check.QUOTAS, MetadataLimits::findings);
     member

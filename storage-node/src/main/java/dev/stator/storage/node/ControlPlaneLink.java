@@ -113,9 +113,9 @@ final class ControlPlaneLink implements AutoCloseable {
    * Starts sending a report twice a second. {@code clockOffset} receives the offset in each reply.
    */
   synchronized void startHeartbeats(Supplier<NodeReport> report, LongConsumer clockOffset) {
+    // A stalled disk can block all carriers of virtual threads.
     heartbeats =
-        BackgroundLoop.virtual("heartbeat", () -> sendHeartbeat(report, clockOffset))
-            .withoutRetries();
+        new BackgroundLoop("heartbeat", () -> sendHeartbeat(report, clockOffset)).withoutRetries();
     heartbeats.start();
   }
 

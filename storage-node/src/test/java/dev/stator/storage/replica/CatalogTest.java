@@ -15,12 +15,14 @@ import dev.stator.proto.node.PeerAddress;
 import dev.stator.runtime.security.Security;
 import dev.stator.storage.node.DataFolder;
 import dev.stator.storage.node.StorageNodeConfig;
+import dev.stator.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +47,18 @@ class CatalogTest {
       catalog.put(entry);
     }
     assertEquals(entries, List.copyOf(Catalog.open(root.resolve("catalog")).entries()));
+  }
+
+  /** A write holds the monitor while it waits for the disk. */
+  @Test
+  void readsDoNotWaitForAWrite() throws Exception {
+    var catalog = Catalog.open(root.resolve("catalog"));
+    var entry = new CatalogEntry(3, 3, 6, null, List.of(), false);
+    catalog.put(entry);
+    synchronized (catalog) {
+      var read = CompletableFuture.supplyAsync(() -> catalog.entries().contains(catalog.get(3)));
+      Await.until("the read", () -> read.getNow(false));
+    }
   }
 
   private static PartitionRecord partition(long id, String start, long epoch) {

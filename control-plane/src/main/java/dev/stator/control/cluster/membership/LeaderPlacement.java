@@ -75,14 +75,14 @@ public final class LeaderPlacement {
     if (target == null) {
       return INTERVAL;
     }
+    fitSinceNanos.clear();
+    transfer.accept(target); // before logging, which may need the slow disk
     if (slowness.isSlow(memberId)) {
       LOG.warn(
           "Transferring the control plane's leadership to {}, because this member is slow", target);
     } else {
       LOG.info("Transferring the control plane's leadership to {} in the preferred zone", target);
     }
-    fitSinceNanos.clear();
-    transfer.accept(target);
     return RETRY_DELAY;
   }
 

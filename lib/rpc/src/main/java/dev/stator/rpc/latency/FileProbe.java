@@ -30,6 +30,7 @@ final class FileProbe implements BackgroundLoop.Task {
   private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
   private @Nullable FileChannel file;
   private boolean direct = true;
+  private boolean directWorks;
   private long runs;
 
   /** Times the operations of one thread. Any thread may read it. */
@@ -78,10 +79,11 @@ final class FileProbe implements BackgroundLoop.Task {
       }
       reads.start();
       open.read(block.clear(), 0);
+      directWorks |= direct;
     } catch (IOException | UnsupportedOperationException | ClassNotFoundException e) {
       // Other checks report a full or failing disk. Some file systems only reject direct I/O.
       LOG.debug("The disk probe failed", e);
-      direct = !direct;
+      direct = directWorks || !direct;
       stopped();
     } finally {
       writes.stop();
