@@ -345,13 +345,13 @@ public final class RatisProcess implements AutoCloseable {
 
   /** Has its own thread, because {@link #check} can wait for a group's monitor. */
   private Duration checkProgress() {
-    var tick = StallTimer.tickInterval(config.electionTimeout());
+
     for (var each : stateMachines.values()) {
       if (each.runs()) {
-        each.stallFailover().tick(null, false);
+        each.stallFailover().tick();
       }
     }
-    return tick;
+    return StallTimer.tickInterval(config.electionTimeout());
   }
 
   /** Fsyncs the logs' marks on one background thread, and tries to end vote restrictions. */

@@ -52,7 +52,6 @@ final class StallFailover {
   private final AtomicBoolean answering = new AtomicBoolean();
   private final Set<RaftPeerId> asked = ConcurrentHashMap.newKeySet();
   private volatile @Nullable StallTimer timer;
-  private volatile boolean readsAreSlow;
 
   /**
    * @param executor must not limit its threads, nor use virtual ones, whose carriers a disk can
@@ -74,18 +73,12 @@ final class StallFailover {
     return current != null && current.isStalled();
   }
 
-  /**
-   * Call from one thread, once every {@link StallTimer#tickInterval}. Does not block.
-   *
-   * @param diskRead the process's read that has not returned, if any
-   * @param readsAreSlow whether that read or the one before it took longer than a tick
-   */
-  void tick(@Nullable Stall diskRead, boolean readsAreSlow) {
-    this.readsAreSlow = readsAreSlow;
+  /** Call from one thread, once every {@link StallTimer#tickInterval}. Does not block. */
+  void tick() {
     try {
       var division = log.division();
       long term = division.getInfo().getCurrentTerm();
-      var current = advanceTimer(waitingWork(division), diskRead);
+      var current = advanceTimer(waitingWork(division));
       if (current != null
           && current.isComparisonDue()
           && log.leads()
@@ -103,13 +96,12 @@ final class StallFailover {
     }
   }
 
-  private @Nullable StallTimer advanceTimer(@Nullable Stall work, @Nullable Stall diskRead) {
+  private @Nullable StallTimer advanceTimer(@Nullable Stall work) {
     var current = timer;
-    if (current != null && (current.stall().equals(work) || current.stall().equals(diskRead))) {
+    if (current != null && current.stall().equals(work)) {
       current.tick();
     } else {
-      var stall = diskRead == null ? work : diskRead;
-      timer = stall == null ? null : new StallTimer(stall);
+      timer = work == null ? null : new StallTimer(work);
     }
     return timer;
   }
@@ -231,8 +223,7 @@ final class StallFailover {
     synchronized (division) {
       if (division.getInfo().getCurrentTerm() != request.term()
           || log.notices().isStopping()
-          || isStalled(division)
-          || readsAreSlow) {
+          || isStalled(division)) {
         throw new IOException(division.getMemberId() + " cannot replace this leader");
       }
       if (request.takeOver() && electable) {

@@ -147,7 +147,7 @@ class StalledReplicaTest {
     assertNotEquals(stalled, cluster.awaitServing());
     assertInstanceOf(Reading.NotLeader.class, Futures.get(log.read(() -> 1)));
     assertInstanceOf(Proposal.NotLeader.class, Futures.get(log.propose(new byte[4])));
-    assertFalse(isCurrent(stalled));
+    Await.until("the former leader is not current", () -> !isCurrent(stalled));
 
     recovered.complete(null);
     awaitEverywhere("during");

@@ -15,17 +15,11 @@ public record Stall(Stage stage, long position) {
     /** The leader has fsynced an entry that its followers lack. */
     REPLICATION,
     /** A committed entry is not applied. The position is the applied index. */
-    APPLY,
-    /** A read of the disk has not returned. */
-    DISK_READ
+    APPLY
   }
 
   /** Whether a follower that has answered promptly is free of this stall. */
   public boolean isAbsentOn(ProgressReport follower) {
-    return switch (stage) {
-      case LOG, REPLICATION -> follower.fsynced();
-      case APPLY -> follower.fsynced() && follower.appliedIndex() > position;
-      case DISK_READ -> true;
-    };
+    return follower.fsynced() && (stage != Stage.APPLY || follower.appliedIndex() > position);
   }
 }
