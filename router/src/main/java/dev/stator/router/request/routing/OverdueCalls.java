@@ -50,6 +50,18 @@ final class OverdueCalls {
     }
   }
 
+  /** Runs the action, on any thread, when one of the current calls gets a matching reply. */
+  void onReply(Predicate<StorageReply> matches, Runnable action) {
+    for (var call : byNode.values()) {
+      var _ =
+          call.thenAccept(reply -> {
+            if (matches.test(reply)) {
+              action.run();
+            }
+          });
+    }
+  }
+
   /** Returns a reply that has arrived and matches, or null. */
   @Nullable StorageReply findReply(Predicate<StorageReply> matches) {
     for (var call : byNode.values()) {

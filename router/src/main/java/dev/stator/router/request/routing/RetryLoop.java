@@ -251,7 +251,7 @@ final class RetryLoop {
     if (rejection instanceof StorageReply.Moved || rejection instanceof StorageReply.Written) {
       // The key's new partition is not known yet. The leader will know it first.
       pause(true);
-      return client.leaders.of(partition);
+      return anyReplica == null ? client.leaders.of(partition) : choose(partition, asked, null);
     }
     boolean electing = client.leaders.isNew(partition);
     if (electing && isFirstCandidate(partition, asked, rejection) && backoff.inFastRetryPeriod()) {
@@ -430,6 +430,7 @@ final class RetryLoop {
     // A timed get() would build a stack trace for every poll, when the router is already busy.
     var done = new CountDownLatch(1);
     reply.whenComplete((_, _) -> done.countDown());
+    overdue.onReply(RetryLoop::isAnswer, done::countDown);
     while (lateAnswer() == null
         && (anyReplica == null
             ? client.leaders.of(partition).equals(node)
@@ -440,7 +441,7 @@ final class RetryLoop {
         break;
       }
       try {
-        if (done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (done.await(POLL_MILLIS, TimeUnit.MILLISECONDS) && reply.isDone()) {
           return reply.isCompletedExceptionally() ? null : reply.join();
         }
       } catch (InterruptedException e) {

@@ -115,6 +115,16 @@ class StorageClientSplitTest extends StorageClientFixture {
   }
 
   @Test
+  void aPreferredReplicaThatLagsBehindAJoinIsPassedOverWhileTheKnownLeaderIsDown() {
+    var found = new StorageReply.Found(null, 0, 0);
+    nodes.isDown("n1");
+    nodes.answers("n2", new StorageReply.Moved(List.of()));
+    nodes.answers("n3", found);
+    nodes.relayed.add("n3");
+    assertEquals(found, client.read(1, KEY, false, RequestMemory.unlimited()));
+  }
+
+  @Test
   void aReplicaThatLagsBehindAJoinIsPassedOver() {
     var found = new StorageReply.Found(null, 0, 0);
     nodes.answers("n1", found);
