@@ -216,6 +216,7 @@ public final class ControlPlane implements AutoCloseable {
 
   private FactsCollector facts() {
     var config = member.config();
+    member.findings().add(Finding.Check.MEMBERS, log::findings);
     return FactsCollector.forMember(
         config.data(),
         config.durable(),

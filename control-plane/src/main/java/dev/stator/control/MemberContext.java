@@ -24,6 +24,7 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /** The parts of a control plane member that its other parts share. */
 record MemberContext(
@@ -141,10 +142,15 @@ record MemberContext(
   /** Asks every process of the cluster, as {@code stator cluster status} does. */
   HealthReport surveyHealth() throws InterruptedException {
     var addresses = members().stream().map(Peer::serviceAddress).toList();
-    var report = MemberReport.collect(new MemberProbe(channels::to, SURVEY_TIMEOUT), addresses);
+    var probe = new MemberProbe(channels::to, SURVEY_TIMEOUT);
     return HealthReport.of(
         new ClusterSurveyor(channels::to, /* quick= */ true)
-            .survey(image(), report == null ? new MemberReport(null, List.of()) : report));
+            .survey(
+                image(),
+                () ->
+                    Objects.requireNonNullElse(
+                        MemberReport.collect(probe, addresses),
+                        new MemberReport(null, List.of()))));
   }
 
   MemberProbe probe() {

@@ -1,7 +1,9 @@
 package dev.stator.control;
 
 import dev.stator.proto.node.LatencyReport;
+import dev.stator.proto.node.ReplicaProgress;
 import dev.stator.replication.Faults;
+import dev.stator.replication.LagLimits;
 import dev.stator.replication.LogLimits;
 import dev.stator.replication.Peer;
 import dev.stator.replication.RatisReplication;
@@ -11,8 +13,10 @@ import dev.stator.replication.ReplicationConfig;
 import dev.stator.replication.ratis.disk.LogMarker;
 import dev.stator.rpc.directory.DirectoryCounters;
 import dev.stator.rpc.directory.NodeCounterClient;
+import dev.stator.rpc.health.MemberRules;
 import dev.stator.rpc.latency.LatencyMonitor;
 import dev.stator.runtime.file.DamagedFileException;
+import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import java.io.IOException;
@@ -234,6 +238,21 @@ final class MemberLog {
   LatencyReport latency() {
     var monitor = latency;
     return monitor == null ? LatencyReport.NONE : monitor.report();
+  }
+
+  List<Finding> findings() {
+    var log = opened;
+    if (log == null) {
+      return List.of();
+    }
+    var lag = log.lag();
+    return MemberRules.ofOwnProgress(
+        member.config().memberId(),
+        member.leadership().inTouch(),
+        new ReplicaProgress(
+            lag == null ? -1 : lag.toMillis(), log.isVoteRestricted(), log.awaitedVoters()),
+        LagLimits.of(member.config().electionTimeout()).toStayReady(),
+        latency());
   }
 
   boolean seesLeader(UUID groupId, String leader) {

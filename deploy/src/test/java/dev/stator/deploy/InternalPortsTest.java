@@ -293,6 +293,7 @@ class InternalPortsTest {
             "ReadSlowRequests",
             "ReadHealth",
             "AttachRouter",
+            "RouterHeartbeat",
             "ReportUsage",
             "AnnounceDaxRouter",
             "ReportTraffic",

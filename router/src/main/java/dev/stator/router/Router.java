@@ -20,8 +20,11 @@ import dev.stator.router.support.tracing.TraceConfig;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.diagnostics.FactsCollector;
 import dev.stator.rpc.diagnostics.RouterAttachment;
+import dev.stator.rpc.diagnostics.RouterHeartbeats;
 import dev.stator.rpc.feed.GrpcFeedNodes;
+import dev.stator.rpc.health.RouterRules;
 import dev.stator.rpc.keys.KeyReporter;
+import dev.stator.rpc.latency.PauseMonitor;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapFindings;
 import dev.stator.rpc.map.MapWatch;
@@ -238,6 +241,11 @@ public final class Router implements AutoCloseable {
       findings.add(Finding.Check.CONSUMERS, triggers::findings);
       findings.add(Finding.Check.REGIONS, services.regions().transport()::findings);
       findings.add(Finding.Check.REGIONS, links::findings);
+      var pauses = parts.add(new PauseMonitor(System::nanoTime));
+      pauses.start();
+      findings.add(Finding.Check.LATENCY, pauses::findings);
+      findings.add(
+          Finding.Check.REACHABILITY, () -> RouterRules.ofOwnLinks(routes.problems(), map.image()));
       parts.add(
           RouterAttachment.start(
               config.host() + ":" + config.port(),
@@ -247,6 +255,14 @@ public final class Router implements AutoCloseable {
               FactsCollector.forRouter(
                   config.data(), config.security(), controlPlane::addresses, map::image, findings),
               slowRequests::read));
+      parts
+          .add(
+              new RouterHeartbeats(
+                  config.apiAddress(http.port()),
+                  controlPlane::addresses,
+                  channels::to,
+                  map::image))
+          .start();
       var rejected = map.rejected();
       if (config.security().enabled()) {
         var keys =

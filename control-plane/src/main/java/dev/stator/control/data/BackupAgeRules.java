@@ -4,6 +4,8 @@ import static dev.stator.runtime.health.Finding.Check.BACKUPS;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.TableDescriptor;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.datajob.ObjectStoreProperty;
 import dev.stator.model.pitr.PitrArchive;
 import dev.stator.model.tablebackup.BackupArn;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /** Reports data that no recent backup protects. The rules read only the cluster map. */
 public final class BackupAgeRules {
@@ -57,8 +60,8 @@ public final class BackupAgeRules {
     archives.forEach(archive -> pitr(archive, watermarkMillis, nowMillis).ifPresent(findings::add));
     var schedules = BackupSchedules.all(image);
     schedules.forEach(schedule -> findings.addAll(schedule(image, schedule, nowMillis)));
-    if (archives.isEmpty() && schedules.isEmpty()) {
-      unprotected(image, nowMillis).ifPresent(findings::add);
+    if (schedules.isEmpty()) {
+      unprotected(image, archives, nowMillis).ifPresent(findings::add);
     }
     return findings;
   }
@@ -115,8 +118,30 @@ public final class BackupAgeRules {
     return findings;
   }
 
+  private static Optional<Finding> withoutPitr(ClusterImage image, List<PitrArchive> archives) {
+    var archived =
+        archives.stream().map(each -> each.table().tableUuid()).collect(Collectors.toSet());
+    var tables =
+        image.tables().values().stream()
+            .filter(table -> table.status() == TableRecord.Status.ACTIVE)
+            .map(TableDescriptor::of)
+            .filter(table -> !archived.contains(table.tableUuid()))
+            .map(table -> "table " + table.name())
+            .sorted()
+            .toList();
+    return tables.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            BACKUPS.warning(
+                tables,
+                "There is no backup schedule, no point-in-time recovery, and no backup from the last %d days."
+                    .formatted(MANUAL_BACKUP_AGE_MAX.toDays()),
+                "Enable point-in-time recovery, or add a schedule with 'stator backup schedule add NAME --cluster'."));
+  }
+
   /** A cluster whose nodes are all on loopback is taken to be for development. */
-  private static Optional<Finding> unprotected(ClusterImage image, long nowMillis) {
+  private static Optional<Finding> unprotected(
+      ClusterImage image, List<PitrArchive> archives, long nowMillis) {
     if (image.tables().isEmpty()
         || image.nodes().values().stream()
             .allMatch(node -> Hosts.isLocalOnly(Hosts.hostOf(node.serviceAddress())))) {
@@ -135,6 +160,9 @@ public final class BackupAgeRules {
             each.status() == BackupRecord.Status.AVAILABLE
                 && each.clusterId().equals(image.clusterId()))) {
       return Optional.empty();
+    }
+    if (!archives.isEmpty()) {
+      return withoutPitr(image, archives);
     }
     return Optional.of(
         BACKUPS.warning(

@@ -8,8 +8,12 @@ import dev.stator.proto.wire.ProcessFactsMessage;
 import dev.stator.proto.wire.ReadHealthReply;
 import dev.stator.proto.wire.ReadHealthRequest;
 import dev.stator.proto.wire.RouterFactsMessage;
+import dev.stator.proto.wire.RouterHeartbeatReply;
+import dev.stator.proto.wire.RouterHeartbeatRequest;
 import dev.stator.rpc.diagnostics.FactsCollector;
 import dev.stator.rpc.diagnostics.FindingCodec;
+import dev.stator.rpc.diagnostics.KnownRouter;
+import dev.stator.rpc.diagnostics.KnownRouters;
 import dev.stator.rpc.health.HealthMonitor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -20,6 +24,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /**
  * Serves a member's facts and health report, and forwards requests to the routers that are attached
@@ -28,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
   private static final int ROUTERS_MAX = 10_000;
   private static final int NAME_CHARS_MAX = 300;
+  private static final Pattern HOST_AND_PORT = Pattern.compile(".+:\\d{1,5}");
 
   /** Includes requests whose caller has given up, so a paused router's stream stays bounded. */
   private static final int UNANSWERED_MAX = 64;
@@ -36,6 +42,7 @@ public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.Diagnostic
 
   private final FactsCollector facts;
   private final HealthMonitor health;
+  private final KnownRouters known = new KnownRouters(System::nanoTime);
   private final AtomicLong ids = new AtomicLong();
   private final Map<Long, RouterStream> routers = new ConcurrentHashMap<>();
 
@@ -56,9 +63,29 @@ public final class DiagnosticsEndpoint extends DiagnosticsServiceGrpc.Diagnostic
   }
 
   @Override
+  public void routerHeartbeat(
+      RouterHeartbeatRequest request, StreamObserver<RouterHeartbeatReply> reply) {
+    String address = request.getApiAddress();
+    if (address.length() > NAME_CHARS_MAX || !HOST_AND_PORT.matcher(address).matches()) {
+      reply.onError(
+          Status.INVALID_ARGUMENT
+              .withDescription("the API address must be host:port")
+              .asRuntimeException());
+      return;
+    }
+    known.record(
+        KnownRouter.uniqueAddress(address, CallerAddress.current()),
+        request.getInstance(),
+        request.getStopping());
+    reply.onNext(RouterHeartbeatReply.getDefaultInstance());
+    reply.onCompleted();
+  }
+
+  @Override
   public void listRouters(ListRoutersRequest request, StreamObserver<ListRoutersReply> reply) {
     var list = ListRoutersReply.newBuilder();
     routers.values().forEach(router -> list.addRouters(router.description));
+    known.list().forEach(router -> list.addKnown(router.encode()));
     reply.onNext(list.build());
     reply.onCompleted();
   }

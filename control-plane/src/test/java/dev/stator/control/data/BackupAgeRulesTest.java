@@ -92,6 +92,17 @@ class BackupAgeRulesTest {
   }
 
   @Test
+  void pitrOfOneTableDoesNotHideAnother() {
+    var other =
+        new TableDescriptor(
+            "Other", "a", "r", "other", 0, new KeyAttribute("k", KeyType.S), null, "");
+    var archive = PitrArchive.started(new PitrSettings("id", 1), "c", other);
+    apply(PitrProperties.put(image, archive.with(List.of(new Window(0, HOUR)), true)));
+    apply(PropertyChange.put(PitrProperties.WATERMARK, Long.toString(HOUR)));
+    assertFinding(HOUR, "WARNING table Orders: There is no backup schedule");
+  }
+
+  @Test
   void anOverdueScheduleFails() {
     apply(BackupSchedules.add(new BackupSchedule("hourly", List.of(), HOUR, HOUR, 1, 0)));
     assertFinding(2 * HOUR, "");

@@ -30,6 +30,7 @@ final class InternalCalls {
           DiagnosticsService/DiagnoseRouter DiagnosticsService/ListRouters
           DiagnosticsService/ReadHealth DiagnosticsService/ReadSlowRequests
           DiagnosticsService/ReadMemberFile DiagnosticsService/ReadRouterFile
+          DiagnosticsService/RouterHeartbeat
           FeedService/InspectFeed FeedService/ReadFeed
           GlobalTableService/InspectTable
           HeatService/HotKeys HeatService/Overview

@@ -257,6 +257,17 @@ public final class AdminClient implements AutoCloseable {
     return report;
   }
 
+  /**
+   * Starts later calls at the member that answers first, so that a hung one does not delay them.
+   */
+  public void preferRespondingMember() throws InterruptedException {
+    var known = controlPlane.addresses();
+    String first = known.size() > 1 ? memberProbe().firstResponding(known) : null;
+    if (first != null) {
+      controlPlane.prefer(first);
+    }
+  }
+
   /** Returns a client that queries individual control plane members. */
   public MemberProbe memberProbe() {
     return new MemberProbe(this::channel, MEMBER_TIMEOUT);

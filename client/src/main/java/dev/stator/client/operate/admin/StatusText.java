@@ -8,6 +8,7 @@ import dev.stator.rpc.health.HealthReport;
 import dev.stator.rpc.health.ReplicaCondition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Formats a status report as tables. */
 final class StatusText {
@@ -28,7 +29,7 @@ final class StatusText {
           List.of(
               Long.toString(partition.id()),
               partition.range(),
-              leader == null ? "NONE" : leader,
+              leader != null ? leader : partition.leaderUnknown() ? "UNKNOWN" : "NONE",
               Long.toString(partition.term()),
               String.join("   ", partition.replicas().stream().map(StatusText::replica).toList())));
     }
@@ -96,8 +97,9 @@ final class StatusText {
     if (replica.stopped()) {
       return name + "STOPPED";
     }
-    if (replica.condition() == ReplicaCondition.ISOLATED) {
-      return name + "ISOLATED";
+    if (Set.of(ReplicaCondition.ISOLATED, ReplicaCondition.STUCK, ReplicaCondition.WAITING)
+        .contains(replica.condition())) {
+      return name + replica.condition();
     }
     return replica.reachable()
         ? name + replica.appliedIndex() + " lag " + replica.lag()

@@ -47,7 +47,8 @@ final class DiskRules {
                 DISKS.warning(
                     List.of(server.name()),
                     "Cannot write to %s: %s.".formatted(disk.path(), disk.error()),
-                    "Make it writable. Without a cached map, the router cannot restart while the control plane is down."));
+                    (disk.stalled() ? "Check the disk." : "Make it writable.")
+                        + " Without a cached map, the router cannot restart while the control plane is down."));
           }
         });
     return disks.isEmpty() ? findings : DISKS.orOk(findings, summary(disks));

@@ -10,6 +10,7 @@ import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.health.ClusterSurveyor;
 import dev.stator.rpc.health.HealthReport;
+import dev.stator.rpc.health.ReachabilityRules;
 import dev.stator.rpc.health.Server;
 import dev.stator.rpc.health.Survey;
 import dev.stator.rpc.membership.MemberReport;
@@ -48,6 +49,7 @@ public final class Doctor {
    */
   public static HealthReport examine(AdminClient admin, List<String> apiNames)
       throws InterruptedException {
+    admin.preferRespondingMember();
     var members = admin.memberReport();
     return examine(admin, members, imageOrEmpty(admin), apiNames);
   }
@@ -70,7 +72,7 @@ public final class Doctor {
     var servers = new ArrayList<>(survey.servers());
     servers.addAll(olderRouters(admin, members));
     return report(
-        new Survey(survey.now(), survey.snapshot(), members, servers),
+        new Survey(survey.now(), survey.snapshot(), members, servers, survey.routers()),
         routerPorts,
         admin.security().enabled() ? TlsFacts.of(admin.security()) : null,
         apiNames);
@@ -84,6 +86,7 @@ public final class Doctor {
       Survey survey, PortFacts routerPorts, @Nullable TlsFacts commandTls, List<String> apiNames) {
     var findings = new ArrayList<>(HealthReport.of(survey).findings());
     findings.addAll(CommandRules.check(survey, routerPorts));
+    findings.addAll(ReachabilityRules.unknownAddresses(survey));
     findings.addAll(DiskRules.check(survey));
     findings.addAll(OpenFileRules.check(survey));
     findings.addAll(CertificateRules.check(survey, commandTls, apiNames));

@@ -56,7 +56,7 @@ public record PartitionOverview(
       return List.of();
     }
     var problems = new ArrayList<String>();
-    if (status.leader() == null) {
+    if (status.leader() == null && !status.leaderUnknown()) {
       problems.add(unavailable() ? "No majority" : "No leader");
     }
     for (var replica : status.replicas()) {
@@ -65,6 +65,9 @@ public record PartitionOverview(
         case OFFLINE, OPENING -> problems.add("Offline on " + replica.nodeId());
         case ISOLATED -> problems.add("Isolated on " + replica.nodeId());
         case LAGGING -> problems.add("Lagging on " + replica.nodeId());
+        case STUCK -> problems.add("Stuck on " + replica.nodeId());
+        case WAITING -> problems.add("Awaiting log repair on " + replica.nodeId());
+        case UNKNOWN -> problems.add("Unknown state of the leader " + replica.nodeId());
         case CURRENT -> {}
       }
     }

@@ -10,6 +10,9 @@ import dev.stator.model.recovery.Refill;
 import dev.stator.proto.recovery.CopyBack;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.RecoveryClient;
+import dev.stator.rpc.health.ReplicaRules;
+import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.FindingLimits;
 import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +43,20 @@ public final class RecoveryAdmin {
         .filter(plan -> !partitionIds.isEmpty() || plan.verdict() != Verdict.HAS_MAJORITY)
         .map(plan -> RecoveryReport.of(plan, image, jobs, options))
         .toList();
+  }
+
+  /**
+   * Returns the replicas that run, but cannot elect a leader until another node answers.
+   *
+   * @param partitionIds empty for all partitions
+   */
+  public List<Finding> waitingReplicas(List<Long> partitionIds) {
+    var snapshot = admin.snapshot();
+    return FindingLimits.apply(
+        snapshot.image().partitions().values().stream()
+            .filter(each -> partitionIds.isEmpty() || partitionIds.contains(each.partitionId()))
+            .flatMap(each -> ReplicaRules.waiting(snapshot, each).stream())
+            .toList());
   }
 
   private List<RecoveryPlan> plans(List<Long> partitionIds) {

@@ -84,9 +84,15 @@ public record StatusReport(
       List<Replica> replicas,
       int replicasMissing) {
 
+    /** Whether its replicas follow a leader that did not answer. */
+    public boolean leaderUnknown() {
+      return replicas.stream().anyMatch(each -> each.condition() == ReplicaCondition.UNKNOWN);
+    }
+
     /** Whether it has no leader and too few running replicas to elect one. */
     public boolean lostMajority() {
       return active
+          && !leaderUnknown()
           && leader == null
           && ReplicaCondition.lackMajority(replicas.stream().map(Replica::condition).toList());
     }
@@ -141,6 +147,7 @@ public record StatusReport(
 
   private static Survey survey(AdminClient admin) throws InterruptedException {
     var surveyor = new ClusterSurveyor(admin::channel, /* quick= */ true);
+    admin.preferRespondingMember();
     ClusterImage image;
     try {
       image = admin.image();
@@ -153,7 +160,7 @@ public record StatusReport(
       }
       return surveyor.survey(ClusterImage.EMPTY, members);
     }
-    return surveyor.survey(image, admin.memberReport());
+    return surveyor.survey(image, admin::memberReport);
   }
 
   private static List<TableEncryption> encryption(ClusterImage image) {
@@ -179,7 +186,7 @@ public record StatusReport(
 
   private static String controlPlane(MemberReport report) {
     if (report.leader() == null) {
-      return "without a leader";
+      return report.leaderUnknown() ? "with an unknown leader" : "without a leader";
     }
     var names = new ArrayList<String>();
     for (var member : report.members()) {

@@ -10,10 +10,14 @@ import dev.stator.model.membership.ControlPlaneMember;
 import dev.stator.model.version.VersionRange;
 import dev.stator.proto.membership.MemberClock;
 import dev.stator.proto.node.ClockReport;
+import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.node.NodeReport;
+import dev.stator.proto.node.ReplicaProgress;
 import dev.stator.proto.node.ReplicaReport;
+import dev.stator.proto.node.SnapshotProgress;
 import dev.stator.rpc.diagnostics.ClockReading;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
+import dev.stator.rpc.diagnostics.KnownRouter;
 import dev.stator.rpc.diagnostics.ProcessFacts;
 import dev.stator.rpc.health.ClusterSnapshot;
 import dev.stator.rpc.health.HealthReport;
@@ -50,6 +54,7 @@ final class SurveyFixture {
   ClusterProperties properties = ClusterProperties.EMPTY;
   Map<String, MemberClock> memberClocks = Map.of();
   boolean hasLeader = true;
+  List<KnownRouter> knownRouters = List.of();
   boolean secure = true;
 
   /** One server. Its addresses are NAME:1 for the service and NAME:2 for Raft. */
@@ -84,8 +89,13 @@ final class SurveyFixture {
     long leaderContactMillis;
     long appliedIndex = 50_000;
     String fault = "";
+    ReplicaProgress progress = ReplicaProgress.UNKNOWN;
+    long diskStallMicros;
 
-    ReplicaReport replica(long id, List<String> voters) {
+    /** The entries that it applies between two reports. */
+    long appliedLater;
+
+    ReplicaReport replica(long id, List<String> voters, boolean later) {
       return new ReplicaReport(
           id,
           serves ? "LEADER" : "FOLLOWER",
@@ -93,7 +103,7 @@ final class SurveyFixture {
           serves,
           1,
           appliedIndex,
-          appliedIndex,
+          appliedIndex + (later ? appliedLater : 0),
           voters,
           leaderContactMillis,
           fault.isEmpty(),
@@ -103,7 +113,11 @@ final class SurveyFixture {
           0,
           0,
           0,
-          fault);
+          fault,
+          SnapshotProgress.NONE,
+          1,
+          false,
+          progress);
     }
 
     TlsFacts tls() {
@@ -200,19 +214,22 @@ final class SurveyFixture {
                 null,
                 drained.contains(name)));
         if (running) {
-          reports.put(name, report(name, draft));
+          reports.put(name, report(name, draft, false));
         }
       }
     });
-    var snapshot = new ClusterSnapshot(image(nodes), reports);
-    return new Survey(NOW, snapshot, new MemberReport(hasLeader ? "c1" : null, members), all);
+    var later = new HashMap<>(reports);
+    later.replaceAll((name, _) -> report(name, servers.get(name), true));
+    var snapshot = new ClusterSnapshot(image(nodes), reports).withLaterReports(later);
+    return new Survey(
+        NOW, snapshot, new MemberReport(hasLeader ? "c1" : null, members), all, knownRouters);
   }
 
-  private NodeReport report(String name, Draft node) {
+  private NodeReport report(String name, Draft node, boolean later) {
     var own =
         replicas.entrySet().stream()
             .filter(each -> each.getValue().contains(name))
-            .map(each -> node.replica(each.getKey(), each.getValue()))
+            .map(each -> node.replica(each.getKey(), each.getValue(), later))
             .toList();
     return new NodeReport(
         name,
@@ -221,7 +238,8 @@ final class SurveyFixture {
         new VersionRange(1, 2),
         List.of(),
         nodeClocks.getOrDefault(name, ClockReport.NORMAL),
-        ReplicasPerNode.DEFAULT);
+        ReplicasPerNode.DEFAULT,
+        new LatencyReport(0, 0, node.diskStallMicros, 0, 0, 0, Map.of(), true));
   }
 
   private ClusterImage image(Map<String, NodeRecord> nodes) {

@@ -44,6 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -299,6 +300,12 @@ public final class ControlPlaneClient implements AutoCloseable {
             });
     watches.add(watch);
     return watch;
+  }
+
+  /** Makes the next call, and a watch that starts now, try this member first. */
+  public void prefer(String address) {
+    addresses = Stream.concat(Stream.of(address), addresses.stream()).distinct().toList();
+    calls.prefer(address);
   }
 
   /** Ends all watches. */

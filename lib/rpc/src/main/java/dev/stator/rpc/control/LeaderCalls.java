@@ -52,6 +52,10 @@ final class LeaderCalls {
     this.generation = generation;
   }
 
+  void prefer(String address) {
+    target = address;
+  }
+
   private Channel channel(String address) {
     var channel = ClusterHeader.attach(channels.apply(address), clusterId);
     return generation == 0 ? channel : GenerationHeader.attach(channel, generation);

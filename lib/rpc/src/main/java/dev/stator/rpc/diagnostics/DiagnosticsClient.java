@@ -32,7 +32,9 @@ public final class DiagnosticsClient {
   /** The process runs, but its release does not report facts. */
   public record Unsupported() implements Answer {}
 
-  public record Unreachable(String error) implements Answer {}
+  public record Unreachable(String error) implements Answer {
+    public static final Unreachable TIMED_OUT = new Unreachable("no reply in time");
+  }
 
   /**
    * A router that is attached to a member.
@@ -43,12 +45,15 @@ public final class DiagnosticsClient {
   public record AttachedRouter(
       String member, long id, String name, String apiAddress, String sourceIp) {}
 
+  /** The routers that one member lists. */
+  public record RouterList(List<AttachedRouter> attached, List<KnownRouter> known) {}
+
   public DiagnosticsClient(Function<String, Channel> channels) {
     this(channels, /* quick= */ false);
   }
 
   /**
-   * @param quick whether processes skip the fsync and port probes
+   * @param quick whether processes skip the fsync probe, and test only a sample of the ports
    */
   public DiagnosticsClient(Function<String, Channel> channels, boolean quick) {
     this.channels = channels;
@@ -88,13 +93,23 @@ public final class DiagnosticsClient {
 
   /** Returns nothing if the member does not respond in time, or runs an older release. */
   public Optional<List<AttachedRouter>> routersOf(String member, Duration timeout) {
+    return listRouters(member, timeout).map(RouterList::attached);
+  }
+
+  /** Also returns the routers that have sent heartbeats. Empty if the member does not respond. */
+  public RouterList listRouters(String member) {
+    return listRouters(member, Duration.ofSeconds(QUICK_CALL_SECONDS))
+        .orElse(new RouterList(List.of(), List.of()));
+  }
+
+  private Optional<RouterList> listRouters(String member, Duration timeout) {
     try {
-      return Optional.of(
+      var reply =
           DiagnosticsServiceGrpc.newBlockingStub(channels.apply(member))
               .withDeadlineAfter(timeout)
-              .listRouters(ListRoutersRequest.getDefaultInstance())
-              .getRoutersList()
-              .stream()
+              .listRouters(ListRoutersRequest.getDefaultInstance());
+      var attached =
+          reply.getRoutersList().stream()
               .map(each ->
                   new AttachedRouter(
                       member,
@@ -102,7 +117,10 @@ public final class DiagnosticsClient {
                       each.getName(),
                       each.getApiAddress(),
                       each.getSourceIp()))
-              .toList());
+              .toList();
+      return Optional.of(
+          new RouterList(
+              attached, reply.getKnownList().stream().map(KnownRouter::decode).toList()));
     } catch (StatusRuntimeException e) {
       return Optional.empty();
     }
@@ -135,7 +153,7 @@ public final class DiagnosticsClient {
         case UNIMPLEMENTED -> new Unsupported();
         // Older releases do not answer a control plane member.
         case PERMISSION_DENIED -> quick ? new Unsupported() : new Unreachable(explain(e));
-        case DEADLINE_EXCEEDED -> new Unreachable("no reply in time");
+        case DEADLINE_EXCEEDED -> Unreachable.TIMED_OUT;
         default -> new Unreachable(explain(e));
       };
     }

@@ -8,6 +8,7 @@ import dev.stator.runtime.diagnostics.DiskFacts;
 import dev.stator.runtime.diagnostics.DiskProbe;
 import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.diagnostics.PortFacts;
+import dev.stator.runtime.diagnostics.PortSampler;
 import dev.stator.runtime.diagnostics.TlsFacts;
 import dev.stator.runtime.health.FindingSources;
 import dev.stator.runtime.security.Security;
@@ -29,6 +30,7 @@ public final class FactsCollector {
 
   private final DiskProbe disk;
   private final DiskProbe quickDisk;
+  private final PortSampler quickPorts;
   private final Security security;
   private final Supplier<List<String>> peers;
   private final FindingSources findings;
@@ -45,6 +47,7 @@ public final class FactsCollector {
     this.findings = findings;
     this.disk = disk;
     this.quickDisk = disk.withoutFsync();
+    this.quickPorts = new PortSampler(peers);
     this.security = security;
     this.peers = peers;
   }
@@ -118,7 +121,9 @@ public final class FactsCollector {
   /** Blocks for at most about four seconds. */
   public ProcessFactsMessage answer(DiagnoseRequest request) {
     if (request.getQuick()) {
-      return facts(MachineFacts.measure(), quickDisk.measure(), PortFacts.NONE);
+      var machine = MachineFacts.measure();
+      var ports = quickPorts.start();
+      return facts(machine, quickDisk.measure(), ports.join());
     }
     if (request.getClockOnly()) {
       return ProcessFactsMessage.newBuilder().setWallMillis(System.currentTimeMillis()).build();

@@ -10,11 +10,14 @@ import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Channel;
 import io.grpc.Context;
+import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -28,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class RouterAttachment implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouterAttachment.class);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
 
   private final RouterFactsMessage greeting;
   private final Supplier<List<String>> members;
@@ -78,7 +82,7 @@ public final class RouterAttachment implements AutoCloseable {
       var stub = DiagnosticsServiceGrpc.newStub(channels.apply(address));
       context.run(() -> requests.replies.complete(stub.attachRouter(requests)));
       requests.send(greeting);
-      requests.ended.get();
+      requests.awaitEnd();
     } catch (ExecutionException | RuntimeException e) {
       UnexpectedExceptions.check("diagnostics", e);
       LOG.debug("The diagnostics stream to {} ended: {}", address, e.toString());
@@ -100,6 +104,20 @@ public final class RouterAttachment implements AutoCloseable {
   private final class Requests implements StreamObserver<DiagnoseRequest> {
     final CompletableFuture<StreamObserver<RouterFactsMessage>> replies = new CompletableFuture<>();
     final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean asked;
+
+    /**
+     * Also returns if the member hangs after accepting the connection, which no keepalive detects.
+     */
+    void awaitEnd() throws InterruptedException, ExecutionException {
+      try {
+        ended.get(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        if (asked || ((ClientCallStreamObserver<RouterFactsMessage>) replies.join()).isReady()) {
+          ended.get();
+        }
+      }
+    }
 
     synchronized void send(RouterFactsMessage message) {
       if (!ended.isDone()) {
@@ -109,6 +127,7 @@ public final class RouterAttachment implements AutoCloseable {
 
     @Override
     public void onNext(DiagnoseRequest request) {
+      asked = true;
       Thread.startVirtualThread(() ->
           send(
               RouterFactsMessage.newBuilder()

@@ -12,12 +12,19 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSnapshot {
   private final ClusterImage image;
   private final Map<String, NodeReport> reports;
+  private final @Nullable ClusterSnapshot later;
   private final Map<String, Map<Long, ReplicaReport>> replicasByNode = new HashMap<>();
 
   /**
    * @param reports by node ID; a node that did not respond is absent
    */
   public ClusterSnapshot(ClusterImage image, Map<String, NodeReport> reports) {
+    this(image, reports, null);
+  }
+
+  private ClusterSnapshot(
+      ClusterImage image, Map<String, NodeReport> reports, @Nullable ClusterSnapshot later) {
+    this.later = later;
     this.image = image;
     this.reports = Map.copyOf(reports);
     this.reports.forEach((nodeId, report) -> {
@@ -25,6 +32,16 @@ public final class ClusterSnapshot {
       report.replicas().forEach(replica -> replicas.putIfAbsent(replica.partitionId(), replica));
       replicasByNode.put(nodeId, replicas);
     });
+  }
+
+  /** Adds a second report of some nodes, which shows whether their replicas make progress. */
+  public ClusterSnapshot withLaterReports(Map<String, NodeReport> laterReports) {
+    return new ClusterSnapshot(image, reports, new ClusterSnapshot(image, laterReports));
+  }
+
+  /** Returns the second report of a replica, or null if there is none. */
+  @Nullable ReplicaReport laterReplica(String nodeId, long partitionId) {
+    return later == null ? null : later.replica(nodeId, partitionId);
   }
 
   public ClusterImage image() {

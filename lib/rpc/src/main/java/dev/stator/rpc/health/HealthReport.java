@@ -38,6 +38,7 @@ public record HealthReport(List<Finding> findings) {
     return new HealthReport(
         Stream.of(
                 ReachabilityRules.check(survey),
+                RouterRules.check(survey),
                 MemberRules.check(survey.members()),
                 ReplicaRules.check(survey),
                 CopyBackRules.check(survey.snapshot().image()),

@@ -3,14 +3,51 @@ package dev.stator.rpc.health;
 import static dev.stator.runtime.health.Finding.Check.MEMBERS;
 
 import dev.stator.model.membership.ControlPlaneMember;
+import dev.stator.proto.node.LatencyReport;
+import dev.stator.proto.node.ReplicaProgress;
 import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.health.Finding;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Checks that every running control plane member votes and follows the leader. */
-final class MemberRules {
+public final class MemberRules {
   private MemberRules() {}
+
+  /**
+   * Returns what a member reports about its own replica and disk.
+   *
+   * @param inTouch whether it leads, or hears from a leader
+   */
+  public static List<Finding> ofOwnProgress(
+      String memberId,
+      boolean inTouch,
+      ReplicaProgress progress,
+      Duration lagMax,
+      LatencyReport latency) {
+    var subject = List.of(memberId);
+    var findings = new ArrayList<Finding>();
+    if (ResourceRules.isStalled(latency)) {
+      findings.add(ResourceRules.stalledDisk(memberId));
+    }
+    if (inTouch && progress.lagMillis() > lagMax.toMillis()) {
+      findings.add(
+          MEMBERS.warning(
+              subject,
+              "The member is over %d seconds behind the leader.".formatted(lagMax.toSeconds()),
+              "Wait before you restart another member. If this lasts, check its disk and log."));
+    }
+    if (!inTouch && progress.voteRestricted() && !progress.awaitedVoters().isEmpty()) {
+      findings.add(
+          MEMBERS.failure(
+              subject,
+              "The member waits for %s: its log is torn, damaged or outdated, so its vote is restricted."
+                  .formatted(String.join(" and ", progress.awaitedVoters())),
+              "Start or reconnect the awaited members. If their data is lost for good, read docs/operate/recovery/damage.md."));
+    }
+    return findings;
+  }
 
   /** {@link ReachabilityRules} reports a missing leader and members that do not respond. */
   static List<Finding> check(MemberReport report) {

@@ -2,20 +2,22 @@ package dev.stator.rpc.health;
 
 import static dev.stator.runtime.health.Finding.Check.REACHABILITY;
 
+import dev.stator.model.membership.ControlPlaneMember;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
 import dev.stator.rpc.diagnostics.ProcessFacts;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.FindingLimits;
 import dev.stator.runtime.security.ProcessRole;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Checks that the caller reaches every process, and that the processes reach each other. */
-final class ReachabilityRules {
+public final class ReachabilityRules {
   private ReachabilityRules() {}
 
   static List<Finding> check(Survey survey) {
@@ -23,11 +25,15 @@ final class ReachabilityRules {
     var ports = survey.facts().values().stream().map(ProcessFacts::ports).toList();
     var reached =
         ports.stream().flatMap(each -> each.reachable().stream()).collect(Collectors.toSet());
-    var labels = new HashMap<String, String>();
+    var labels = labels(survey);
     var down = new HashSet<String>();
+    // A joining member opens its Raft port only once it is admitted.
+    survey.members().members().stream()
+        .filter(member ->
+            member.recorded().state() != ControlPlaneMember.State.VOTER
+                && !reached.contains(member.recorded().raftAddress()))
+        .forEach(member -> down.add(member.recorded().raftAddress()));
     for (var server : survey.servers()) {
-      labels.put(server.address(), "the service port of " + server.name());
-      labels.put(server.raftAddress(), "the Raft port of " + server.name());
       if (server.answer() instanceof DiagnosticsClient.Unreachable(String error)) {
         boolean listens = reached.contains(server.address());
         findings.add(unreachable(survey, server, error, listens));
@@ -36,15 +42,18 @@ final class ReachabilityRules {
         }
       }
     }
+    var links = new ArrayList<Finding>();
     survey
         .facts()
         .forEach((server, facts) ->
             new TreeMap<>(facts.ports().unreachable())
                 .forEach((address, error) -> {
-                  if (!down.contains(address)) {
-                    findings.add(blocked(server, address, labels.get(address), error));
+                  String label = labels.get(address);
+                  if (label != null && !down.contains(address)) {
+                    links.add(blocked(server, address, label, error));
                   }
                 }));
+    findings.addAll(FindingLimits.apply(links));
     return REACHABILITY.orOk(
         findings,
         "All %s processes respond, and made %s connections to service and Raft ports."
@@ -53,9 +62,44 @@ final class ReachabilityRules {
                 ports.stream().mapToInt(each -> each.reachable().size()).sum()));
   }
 
+  private static Map<String, String> labels(Survey survey) {
+    var labels = new HashMap<String, String>();
+    for (var server : survey.servers()) {
+      labels.put(server.address(), "the service port of " + server.name());
+      labels.put(server.raftAddress(), "the Raft port of " + server.name());
+    }
+    return labels;
+  }
+
+  /** Returns the failed connections to addresses that belong to no process. */
+  public static List<Finding> unknownAddresses(Survey survey) {
+    var known = labels(survey).keySet();
+    var findings = new ArrayList<Finding>();
+    survey
+        .facts()
+        .forEach((server, facts) -> {
+          var failed = new TreeMap<>(facts.ports().unreachable());
+          failed.keySet().removeAll(known);
+          failed.forEach((address, error) ->
+              findings.add(
+                  REACHABILITY.warning(
+                      List.of(server.name()),
+                      "Cannot connect to %s (%s), which is not the recorded address of any process."
+                          .formatted(address, error),
+                      "Correct --control-plane if it names that address.")));
+        });
+    return findings;
+  }
+
   private static List<Finding> controlPlane(Survey survey) {
     var findings = new ArrayList<Finding>();
-    if (!survey.hasLeader()) {
+    if (survey.members().leaderUnknown()) {
+      findings.add(
+          REACHABILITY.failure(
+              List.of(),
+              "Whether the control plane has a leader is unknown: none answered this check, but a member still hears from one.",
+              "Check again. If this lasts, check the members that do not respond."));
+    } else if (!survey.hasLeader()) {
       findings.add(
           REACHABILITY.failure(
               List.of(),
@@ -100,17 +144,10 @@ final class ReachabilityRules {
             subject, message, "Start the process, or check its log and its machine.");
   }
 
-  private static Finding blocked(
-      Server from, String address, @Nullable String label, String error) {
-    return label == null
-        ? REACHABILITY.warning(
-            List.of(from.name()),
-            "Cannot connect to %s (%s), which is not the recorded address of any process."
-                .formatted(address, error),
-            "Correct --control-plane if it names that address.")
-        : REACHABILITY.failure(
-            List.of(from.name()),
-            "Cannot connect to %s at %s (%s).".formatted(label, address, error),
-            "Open the port in the firewall or network policy, and check the DNS name and that process's --host and --bind.");
+  private static Finding blocked(Server from, String address, String label, String error) {
+    return REACHABILITY.failure(
+        List.of(from.name()),
+        "Cannot connect to %s at %s (%s).".formatted(label, address, error),
+        "Check the network between the two, the firewall or network policy, the DNS name, and that process's --host and --bind.");
   }
 }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that every partition has a leader, and that all its replicas follow it. */
-final class ReplicaRules {
+public final class ReplicaRules {
   private ReplicaRules() {}
 
   static List<Finding> check(Survey survey) {
@@ -38,14 +38,33 @@ final class ReplicaRules {
               "Start the nodes that --initial-nodes and --initial-zones ask for; by default three, each with another --az."));
     }
     var findings = new ArrayList<Finding>();
-    partitions.forEach(partition -> findings.addAll(partition(snapshot, partition)));
+    partitions.forEach(partition -> findings.addAll(partition(survey, partition)));
     return REPLICAS.orOk(
         FindingLimits.apply(findings),
         "Every partition has a leader, and all replicas follow it (%s)."
             .formatted(Figures.count(partitions.size(), "partition")));
   }
 
-  private static List<Finding> partition(ClusterSnapshot snapshot, PartitionRecord partition) {
+  /** Returns the replicas that keep a partition from electing a leader until other nodes answer. */
+  public static List<Finding> waiting(ClusterSnapshot snapshot, PartitionRecord partition) {
+    long id = partition.partitionId();
+    String leader = snapshot.servingLeader(id);
+    return partition.replicas().stream()
+        .filter(
+            nodeId -> ReplicaCondition.of(snapshot, id, nodeId, leader) == ReplicaCondition.WAITING)
+        .flatMap(nodeId ->
+            replica(
+                List.of("partition " + id),
+                nodeId,
+                ReplicaCondition.WAITING,
+                snapshot.replica(nodeId, id),
+                false)
+                .stream())
+        .toList();
+  }
+
+  private static List<Finding> partition(Survey survey, PartitionRecord partition) {
+    var snapshot = survey.snapshot();
     long id = partition.partitionId();
     var subject = List.of("partition " + id);
     String leader = snapshot.servingLeader(id);
@@ -57,10 +76,11 @@ final class ReplicaRules {
       replica(subject, nodeId, condition, snapshot.replica(nodeId, id), leader != null)
           .ifPresent(findings::add);
     }
-    if (leader == null) {
+    if (leader == null
+        && !conditions.contains(ReplicaCondition.UNKNOWN)
+        && !conditions.contains(ReplicaCondition.WAITING)) {
       // First, so that the limit on the number of findings keeps it.
-      findings.addFirst(
-          leaderless(subject, partition.active() && ReplicaCondition.lackMajority(conditions)));
+      findings.addFirst(leaderless(survey, partition, conditions));
     }
     if (PartitionRecovery.isRefilling(snapshot.image().propertySet(), id)) {
       findings.add(
@@ -78,8 +98,18 @@ final class ReplicaRules {
     return findings;
   }
 
-  private static Finding leaderless(List<String> subject, boolean lacksMajority) {
-    return lacksMajority
+  private static Finding leaderless(
+      Survey survey, PartitionRecord partition, List<ReplicaCondition> conditions) {
+    var subject = List.of("partition " + partition.partitionId());
+    if (conditions.stream().allMatch(ReplicaCondition.OFFLINE::equals)
+        && survey.servers().stream()
+            .anyMatch(node -> node.timedOut() && partition.replicas().contains(node.name()))) {
+      return REPLICAS.failure(
+          subject,
+          "Whether it serves is unknown: none of its nodes answered in time.",
+          "Check those nodes, and the network between them and this machine.");
+    }
+    return partition.active() && ReplicaCondition.lackMajority(conditions)
         ? REPLICAS.failure(
             subject,
             "Too few replicas run to elect a leader, so requests fail.",
@@ -100,6 +130,27 @@ final class ReplicaRules {
     return Optional.ofNullable(
         switch (condition) {
           case CURRENT, OFFLINE -> null; // ReachabilityRules reports the node.
+          case UNKNOWN ->
+              REPLICAS.warning(
+                  subject,
+                  "Whether its leader %s serves is unknown: that node did not answer this check, but a follower still hears from it."
+                      .formatted(nodeId),
+                  "Check again. If this lasts, check that node's load and its service port.");
+          case STUCK ->
+              REPLICAS.failure(
+                  subject,
+                  replica
+                      + " is stuck: it is over 10 seconds behind its leader, and applies nothing.",
+                  "Check that node's disk and log, and restart it if the disk works. Do not restart another node until then.");
+          case WAITING ->
+              REPLICAS.failure(
+                  subject,
+                  "%s waits for %s: its log is torn, damaged or outdated, so its vote is restricted. There is no leader, and requests fail."
+                      .formatted(
+                          replica,
+                          String.join(
+                              " and ", Objects.requireNonNull(report).progress().awaitedVoters())),
+                  "Start or reconnect the awaited nodes, which loses nothing. If their data is lost for good, read docs/operate/recovery/damage.md.");
           case OPENING ->
               REPLICAS.warning(
                   subject,

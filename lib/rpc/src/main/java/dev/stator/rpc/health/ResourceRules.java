@@ -3,6 +3,8 @@ package dev.stator.rpc.health;
 import static dev.stator.runtime.health.Finding.Check.CERTIFICATES;
 import static dev.stator.runtime.health.Finding.Check.DISKS;
 
+import dev.stator.proto.node.LatencyReport;
+import dev.stator.proto.node.NodeReport;
 import dev.stator.runtime.diagnostics.DiskFacts;
 import dev.stator.runtime.diagnostics.TlsFacts;
 import dev.stator.runtime.health.Finding;
@@ -13,7 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks what runs out while a process runs: disk space and the validity of certificates. */
+/** Checks the disks of running processes, and the validity of their certificates. */
 public final class ResourceRules {
   /** The balancer moves no replicas to a fuller disk. */
   private static final int USED_PERCENT_WARNING = 85;
@@ -21,6 +23,9 @@ public final class ResourceRules {
   // The same periods as in the alert rules.
   private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
   private static final Duration EXPIRY_FAILURE = Duration.ofDays(2);
+
+  /** Longer than any pause of a disk that is only busy. */
+  private static final long STALL_MICROS = 10_000_000;
 
   private ResourceRules() {}
 
@@ -43,19 +48,39 @@ public final class ResourceRules {
             findings.addAll(certificates(server.name(), tls, survey.now()));
           }
         });
+    survey.snapshot().reports().values().stream()
+        .filter(node -> isStalled(node.latency()))
+        .map(NodeReport::nodeId)
+        .sorted()
+        .forEach(id -> findings.add(stalledDisk(id)));
     return findings;
+  }
+
+  static boolean isStalled(LatencyReport latency) {
+    return latency.diskStallMicros() >= STALL_MICROS;
+  }
+
+  static Finding stalledDisk(String name) {
+    return DISKS.failure(
+        List.of(name),
+        "The disk has stalled: a read, write or fsync has not finished for several seconds.",
+        "Check the volume and the kernel log of that machine. If the disk does not recover, stop the process and replace the disk.");
   }
 
   /** Returns the problems of a data directory. */
   public static List<Finding> disk(String name, DiskFacts disk, long freeBytesMin) {
     var subject = List.of(name);
     var findings = new ArrayList<Finding>();
-    if (!disk.error().isEmpty()) {
+    if (disk.stalled()) {
+      findings.add(stalledDisk(name));
+    } else if (!disk.error().isEmpty()) {
       findings.add(
           DISKS.failure(
               subject,
               "Cannot write to %s: %s.".formatted(disk.path(), disk.error()),
-              "Give the directory to the user that runs Stator, and check the mount and the disk."));
+              disk.error().startsWith("permission denied")
+                  ? "Give the directory to the user that runs Stator."
+                  : "Check the path, the mount and the disk."));
     }
     String message =
         "Only %s of %s are free"

@@ -2,6 +2,7 @@ package dev.stator.rpc.health;
 
 import dev.stator.rpc.diagnostics.ClockReading;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
+import dev.stator.rpc.diagnostics.KnownRouter;
 import dev.stator.rpc.diagnostics.ProcessFacts;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.net.Hosts;
@@ -32,15 +33,17 @@ public record Server(
       String sourceIp,
       DiagnosticsClient.Answer answer,
       @Nullable ClockReading clock) {
-    String address =
-        Hosts.isWildcard(Hosts.hostOf(apiAddress))
-            ? Hosts.authority(sourceIp, Hosts.portOf(apiAddress))
-            : apiAddress;
+    String address = KnownRouter.address(apiAddress, sourceIp);
     return new Server(ProcessRole.ROUTER, "router " + address, "", address, "", answer, clock);
   }
 
   public @Nullable ProcessFacts facts() {
     return answer instanceof DiagnosticsClient.Reported reported ? reported.facts() : null;
+  }
+
+  /** Whether the process may be running although it did not answer. */
+  boolean timedOut() {
+    return answer.equals(DiagnosticsClient.Unreachable.TIMED_OUT);
   }
 
   /** Returns what the features of the process report. */

@@ -2,6 +2,7 @@ package dev.stator.rpc.health;
 
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
+import dev.stator.rpc.diagnostics.KnownRouter;
 import dev.stator.rpc.diagnostics.ProcessFacts;
 import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.security.ProcessRole;
@@ -19,9 +20,14 @@ import java.util.stream.Collectors;
  *
  * @param now the caller's clock
  * @param snapshot has an empty map if no member sent one
+ * @param routers what each member knows from heartbeats, so a router can occur several times
  */
 public record Survey(
-    Instant now, ClusterSnapshot snapshot, MemberReport members, List<Server> servers) {
+    Instant now,
+    ClusterSnapshot snapshot,
+    MemberReport members,
+    List<Server> servers,
+    List<KnownRouter> routers) {
   /** Returns 0 if there is no cluster map. */
   public int clusterVersion() {
     return snapshot.image().version() == 0 ? 0 : snapshot.image().clusterVersion();

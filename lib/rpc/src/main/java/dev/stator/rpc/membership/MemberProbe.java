@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -120,6 +121,24 @@ public final class MemberProbe {
     for (String address : addresses) {
       calls.add(() -> Optional.ofNullable(describe(address)).filter(accepted).orElseThrow());
     }
+    return firstResult(calls);
+  }
+
+  /** Asks all addresses in parallel. Returns the first that responds, or null. */
+  public @Nullable String firstResponding(Collection<String> addresses)
+      throws InterruptedException {
+    var calls = new ArrayList<Callable<String>>();
+    for (String address : addresses) {
+      calls.add(() ->
+          Optional.ofNullable(describe(address))
+              .filter(each -> !each.members().all().isEmpty())
+              .map(_ -> address)
+              .orElseThrow());
+    }
+    return firstResult(calls);
+  }
+
+  private static <T> @Nullable T firstResult(List<Callable<T>> calls) throws InterruptedException {
     try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
       return calls.isEmpty() ? null : executor.invokeAny(calls);
     } catch (ExecutionException noneAccepted) {

@@ -59,6 +59,13 @@ public record MemberReport(@Nullable String leader, List<Member> members) {
     return new MemberReport(newest.leads() ? newest.memberId() : null, members);
   }
 
+  /** Whether no leader answered, although a member still hears from one. */
+  public boolean leaderUnknown() {
+    return leader == null
+        && members.stream().anyMatch(Member::inTouch)
+        && !members.stream().allMatch(Member::running);
+  }
+
   /** Whether there is a leader, and every member votes and follows it. */
   public boolean healthy() {
     return leader != null

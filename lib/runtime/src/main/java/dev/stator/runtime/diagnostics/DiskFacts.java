@@ -19,4 +19,12 @@ public record DiskFacts(
     boolean durable,
     Duration fsyncMedian,
     Duration fsyncMax,
-    String error) {}
+    String error) {
+  /** The start of the error of a test write that has not finished. Earlier releases send it too. */
+  static final String TIMED_OUT = "the test write took over ";
+
+  /** Whether the test write neither finished nor failed. */
+  public boolean stalled() {
+    return error.startsWith(TIMED_OUT);
+  }
+}

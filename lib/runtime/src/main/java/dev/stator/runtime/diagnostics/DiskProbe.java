@@ -52,7 +52,7 @@ public final class DiskProbe {
 
   /** Blocks for at most four seconds. */
   public DiskFacts measure() {
-    var timedOut = unmeasured("the test write took over " + TIMEOUT.toSeconds() + " seconds");
+    var timedOut = unmeasured(DiskFacts.TIMED_OUT + TIMEOUT.toSeconds() + " seconds");
     return start()
         .copy()
         .completeOnTimeout(timedOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

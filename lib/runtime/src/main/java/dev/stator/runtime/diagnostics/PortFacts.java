@@ -27,13 +27,18 @@ public record PortFacts(List<String> reachable, Map<String, String> unreachable)
   public static final PortFacts NONE = new PortFacts(List.of(), Map.of());
 
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
-  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-  private static final int CONNECTIONS_MAX = 64;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+  static final int CONNECTIONS_MAX = 64;
 
   /**
    * Connects to each host:port and disconnects without sending. Blocks for at most four seconds.
    */
   public static PortFacts measure(Collection<String> addresses) throws InterruptedException {
+    return measure(addresses, CONNECT_TIMEOUT, TIMEOUT);
+  }
+
+  static PortFacts measure(Collection<String> addresses, Duration connectTimeout, Duration timeout)
+      throws InterruptedException {
     var errors = new ConcurrentHashMap<String, String>();
     var slots = new Semaphore(CONNECTIONS_MAX);
     var tasks = new ArrayList<Callable<Boolean>>();
@@ -41,7 +46,7 @@ public record PortFacts(List<String> reachable, Map<String, String> unreachable)
       tasks.add(() -> {
         slots.acquire();
         try {
-          connect(address, errors);
+          connect(address, connectTimeout, errors);
           return true;
         } finally {
           slots.release();
@@ -51,7 +56,7 @@ public record PortFacts(List<String> reachable, Map<String, String> unreachable)
     // Not closed, because that would wait for DNS lookups, which cannot be interrupted.
     var executor = Executors.newVirtualThreadPerTaskExecutor();
     try {
-      executor.invokeAll(tasks, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      executor.invokeAll(tasks, timeout.toMillis(), TimeUnit.MILLISECONDS);
     } finally {
       executor.shutdownNow();
     }
@@ -66,7 +71,7 @@ public record PortFacts(List<String> reachable, Map<String, String> unreachable)
   }
 
   /** Records an empty error for success. */
-  private static void connect(String address, Map<String, String> errors) {
+  private static void connect(String address, Duration timeout, Map<String, String> errors) {
     errors.put(address, "the name does not resolve");
     var target = new InetSocketAddress(Hosts.hostOf(address), Hosts.portOf(address));
     if (target.isUnresolved()) {
@@ -74,7 +79,7 @@ public record PortFacts(List<String> reachable, Map<String, String> unreachable)
     }
     errors.remove(address);
     try (var socket = new Socket()) {
-      socket.connect(target, CONNECT_TIMEOUT_MILLIS);
+      socket.connect(target, (int) timeout.toMillis());
       errors.put(address, "");
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted()) {

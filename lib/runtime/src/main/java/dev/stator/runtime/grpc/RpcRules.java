@@ -77,6 +77,7 @@ public final class RpcRules {
     new Service(rules, "DiagnosticsService", CONTROL_PLANE)
         .allow("DiagnoseMember", CONTROL_PLANE, ADMIN)
         .allow("AttachRouter", ROUTER)
+        .allow("RouterHeartbeat", ROUTER)
         .allow("ListRouters", CONTROL_PLANE, ROUTER, ADMIN)
         .allow("DiagnoseRouter", CONTROL_PLANE, ADMIN)
         .allow("ReadSlowRequests", ROUTER, ADMIN)

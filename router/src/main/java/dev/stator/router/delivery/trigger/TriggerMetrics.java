@@ -7,6 +7,8 @@ import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.GaugeMetricFamily;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +23,9 @@ final class TriggerMetrics {
   private final Counter givenUp;
   private final Counter trims;
   private final Map<TriggerRecord, TriggerProgressTracker> running = new ConcurrentHashMap<>();
+
+  /** By trigger ID: when records were last discarded or trimmed. */
+  private final Map<Long, Long> lossNanos = new ConcurrentHashMap<>();
 
   TriggerMetrics(CollectorRegistry registry) {
     batches = counter("stator_trigger_batches", "Batches delivered").register(registry);
@@ -71,11 +76,15 @@ final class TriggerMetrics {
 
   void gaveUp(TriggerRecord trigger, Reason why, int count) {
     givenUp.labels(trigger.name(), trigger.spec().table(), why.label()).inc(count);
+    if (count > 0) {
+      lossNanos.put(trigger.triggerId(), System.nanoTime());
+    }
   }
 
   /** Records that changes were trimmed before delivery. Their number is unknown. */
   void trimmed(TriggerRecord trigger) {
     of(trims, trigger).inc();
+    lossNanos.put(trigger.triggerId(), System.nanoTime());
   }
 
   private static Counter.Child of(Counter counter, TriggerRecord trigger) {
@@ -99,6 +108,7 @@ final class TriggerMetrics {
     if (running.keySet().stream().anyMatch(other -> other.triggerId() == trigger.triggerId())) {
       return;
     }
+    lossNanos.remove(trigger.triggerId());
     for (var counter : List.of(batches, failures, changes, filtered, trims)) {
       counter.remove(trigger.name(), trigger.spec().table());
     }
@@ -110,10 +120,16 @@ final class TriggerMetrics {
   /** Returns the problems of the running triggers. */
   List<Finding> findings() {
     long nowMillis = System.currentTimeMillis();
-    return running.entrySet().stream()
-        .flatMap(each ->
-            TriggerFindings.of(each.getKey().name(), each.getValue().health(), nowMillis).stream())
-        .toList();
+    var findings = new ArrayList<Finding>();
+    running.forEach((trigger, tracker) -> {
+      findings.addAll(TriggerFindings.of(trigger.name(), tracker.health(), nowMillis));
+      Long nanos = lossNanos.get(trigger.triggerId());
+      if (nanos != null) {
+        findings.addAll(
+            TriggerFindings.ofLoss(trigger.name(), Duration.ofNanos(System.nanoTime() - nanos)));
+      }
+    });
+    return findings;
   }
 
   /** Collects the lag of this router's triggers on each scrape. */

@@ -30,6 +30,7 @@ final class Rig implements AutoCloseable {
           Duration.ofMillis(100));
 
   final CollectorRegistry registry = new CollectorRegistry();
+  final TriggerMetrics metrics = new TriggerMetrics(registry);
   final TriggerProgressTracker tracker;
 
   /** How often deliveries in progress have checked whether they may continue. */
@@ -96,7 +97,7 @@ final class Rig implements AutoCloseable {
                     letters == null ? null : new DeadLetters(letters),
                     lease,
                     tracker,
-                    new TriggerMetrics(registry),
+                    metrics,
                     options.memory.newShare(),
                     options.pace),
                 () -> {})

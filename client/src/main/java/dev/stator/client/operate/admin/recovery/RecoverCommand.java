@@ -153,10 +153,9 @@ public final class RecoverCommand implements Callable<Integer> {
       List<Long> recovered)
       throws InterruptedException {
     if (reports.isEmpty()) {
-      say("Every partition has a majority. There is nothing to recover.");
-      awaitCopyBacks(recoveries);
-      return 0;
+      return finishWithoutPlans(recoveries);
     }
+    sayWaitingReplicas(recoveries);
     reports.forEach(report -> say(RecoveryText.plan(report)));
     var plans = reports.stream().filter(RecoveryReport::starts).map(RecoveryReport::plan).toList();
     var awaited =
@@ -192,6 +191,24 @@ public final class RecoverCommand implements Callable<Integer> {
           refused + " of the partitions could not be recovered.", "See the reasons above.");
     }
     return 0;
+  }
+
+  private int finishWithoutPlans(RecoveryAdmin recoveries) throws InterruptedException {
+    if (sayWaitingReplicas(recoveries)) {
+      throw new CommandFailure(
+          "These partitions do not serve, but are not recovered while a majority of their replicas runs.",
+          "Nothing was changed.");
+    }
+    say("Every partition has a majority. There is nothing to recover.");
+    awaitCopyBacks(recoveries);
+    return 0;
+  }
+
+  /** Returns whether there are any. */
+  private boolean sayWaitingReplicas(RecoveryAdmin recoveries) {
+    var waiting = recoveries.waitingReplicas(partitionIds);
+    waiting.forEach(finding -> say(finding.text() + "\n" + finding.advice()));
+    return !waiting.isEmpty();
   }
 
   private void awaitCopyBacks(RecoveryAdmin recoveries) throws InterruptedException {

@@ -18,7 +18,22 @@ public final class TriggerFindings {
   /** The same as in the alert rules. It exceeds the longest batch window. */
   private static final Duration LAG_MAX = Duration.ofMinutes(10);
 
+  /** The same as for the changes that a Kinesis destination has lost. */
+  private static final Duration LOSS_AGE_MAX = Duration.ofMinutes(15);
+
   private TriggerFindings() {}
+
+  /** Reports recent records that were never delivered. Such a trigger need not lag. */
+  public static List<Finding> ofLoss(String name, Duration sinceLastLoss) {
+    return sinceLastLoss.compareTo(LOSS_AGE_MAX) > 0
+        ? List.of()
+        : List.of(
+            CONSUMERS.failure(
+                List.of("trigger " + name),
+                "Records were discarded without delivery in the last %d minutes."
+                    .formatted(LOSS_AGE_MAX.toMinutes()),
+                "Run 'stator trigger list' for their number and the error. Repair the destination, and process the dead letters if the trigger keeps any."));
+  }
 
   /** The error is left out, because it can quote a URL or the destination's reply. */
   public static List<Finding> of(String name, TriggerHealth health, long nowMillis) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.stator.model.stream.ShardId;
 import dev.stator.model.trigger.TriggerHealth;
 import dev.stator.runtime.health.Finding;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,14 @@ class TriggerFindingsTest {
             NOW - errorAgeSeconds * 1_000,
             "");
     return TriggerFindings.of("t1", health, NOW).stream().map(Finding::level).toList();
+  }
+
+  @Test
+  void discardedRecordsFailForFifteenMinutes() {
+    assertEquals(
+        Finding.Level.FAILURE,
+        TriggerFindings.ofLoss("t1", Duration.ofMinutes(15)).getFirst().level());
+    assertEquals(List.of(), TriggerFindings.ofLoss("t1", Duration.ofMinutes(16)));
   }
 
   @Test

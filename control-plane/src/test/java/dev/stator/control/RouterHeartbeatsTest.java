@@ -1,0 +1,56 @@
+package dev.stator.control;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.replication.Peer;
+import dev.stator.rpc.diagnostics.DiagnosticsClient;
+import dev.stator.rpc.diagnostics.KnownRouter;
+import dev.stator.rpc.diagnostics.RouterHeartbeats;
+import dev.stator.rpc.health.ClusterSurveyor;
+import dev.stator.rpc.membership.MemberProbe;
+import dev.stator.rpc.membership.MemberReport;
+import dev.stator.runtime.grpc.GrpcChannels;
+import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A router's heartbeats to members in this process, and the survey that reads them. */
+@Slow
+class RouterHeartbeatsTest {
+  @Test
+  void aRouterAndItsShutdownStayKnownWithoutTheLeader(@TempDir Path folder) throws Exception {
+    try (var control = new TestControlPlane(folder, 3);
+        var channels = new GrpcChannels()) {
+      for (var member : control.members) {
+        control.start(member.id());
+      }
+      var addresses = control.members.stream().map(Peer::serviceAddress).toList();
+      var diagnostics = new DiagnosticsClient(channels::to);
+      var image = ClusterImage.EMPTY.withClusterVersion(4);
+      try (var heartbeats =
+          new RouterHeartbeats("0.0.0.0:8000", () -> addresses, channels::to, () -> image)) {
+        heartbeats.start();
+        Await.until(
+            "every member knows the router",
+            () ->
+                addresses.stream()
+                    .allMatch(each ->
+                        diagnostics.listRouters(each).known().stream()
+                            .anyMatch(router -> !router.stopped())));
+        control.stop(control.awaitLeader());
+      }
+
+      var probe = new MemberProbe(channels::to, Await.TIMEOUT);
+      var survey =
+          new ClusterSurveyor(channels::to, /* quick= */ true)
+              .survey(image, () -> MemberReport.collect(probe, addresses));
+      var router = survey.routers().stream().reduce(KnownRouter::merge).orElseThrow();
+      assertEquals("127.0.0.1:8000", router.address());
+      assertTrue(router.stopped());
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.stator.rpc.latency;
+
+import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Reports repeated pauses of a router, which has no {@link LatencyMonitor}. Thread-safe. */
+public final class PauseMonitor implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+  private static final Duration WINDOW = Duration.ofSeconds(20);
+  private static final int PAUSES_MIN = 3;
+
+  private record Pause(long endNanos, long nanos) {}
+
+  private final LongSupplier nanoTime;
+  private final ArrayDeque<Pause> pauses = new ArrayDeque<>();
+  private final BackgroundLoop loop = new BackgroundLoop("pause-monitor", this::sample);
+  private long dueNanos;
+
+  public PauseMonitor(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.dueNanos = nanoTime.getAsLong();
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  /** Takes its own lateness as a pause. Returns the delay until the next sample. */
+  synchronized Duration sample() {
+    long now = nanoTime.getAsLong();
+    if (now - dueNanos >= INTERVAL.toNanos()) {
+      pauses.add(new Pause(now, now - dueNanos));
+    }
+    pauses.removeIf(pause -> now - pause.endNanos() > WINDOW.toNanos());
+    dueNanos = now + INTERVAL.toNanos();
+    return INTERVAL;
+  }
+
+  public synchronized List<Finding> findings() {
+    if (pauses.size() < PAUSES_MIN
+        || pauses.stream().mapToLong(Pause::nanos).sum() < WINDOW.toNanos() / 4) {
+      return List.of();
+    }
+    return List.of(
+        Finding.Check.LATENCY.warning(
+            List.of(),
+            "The process pauses repeatedly, for over a quarter of the time. Its requests are slow.",
+            "Take it out of the load balancer, and check its CPU limit, swap and garbage collection."));
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}
