@@ -6,10 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.version.ClusterVersion;
+import dev.stator.proto.node.ClockReport;
+import dev.stator.proto.node.LatencyReport;
+import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +29,36 @@ class NodeReportsTest {
     assertEquals(
         60_000,
         new NodeReports(nanos::get, () -> 0, Duration.ofMinutes(1)).leaderSilenceMillisMax());
+  }
+
+  @Test
+  void slownessComesFromTheReportsAndNotFromTheirArrival() {
+    for (int second = 0; second < 20; second++) {
+      nanos.addAndGet(1_000_000_000);
+      reportFsync("n1", 200_000);
+      reportFsync("n2", 1_000);
+      if (second % 7 == 0) {
+        reportFsync("n3", 1_000);
+      }
+    }
+    assertEquals(Set.of("n1"), reports.slowness().slowProcesses().keySet());
+    assertTrue(reports.unfitToLead("n1"));
+    assertFalse(reports.unfitToLead("n3"));
+  }
+
+  private void reportFsync(String nodeId, long micros) {
+    var latency = new LatencyReport(0, 0, 0, micros, 0, 0, Map.of(), true);
+    var report =
+        new NodeReport(
+            nodeId,
+            0,
+            List.of(),
+            ClusterVersion.supported(),
+            List.of(),
+            ClockReport.NORMAL,
+            128,
+            latency);
+    reports.reported(NodeCodec.decode(NodeCodec.encode(report)));
   }
 
   @Test
