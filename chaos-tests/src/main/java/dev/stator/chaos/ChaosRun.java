@@ -15,6 +15,7 @@ import dev.stator.chaos.fault.NamespaceSandbox;
 import dev.stator.chaos.fault.NetnsDriver;
 import dev.stator.chaos.fault.Program;
 import dev.stator.chaos.fault.Topology;
+import dev.stator.chaos.fault.disk.IoControl;
 import dev.stator.runtime.health.LoggedExceptions;
 import dev.stator.runtime.pki.IssueOptions;
 import dev.stator.runtime.pki.SecurityDirectory;
@@ -45,7 +46,7 @@ public final class ChaosRun {
   public static final int UNABLE = 77;
 
   private static final int ROUTERS = 2;
-  private static final String PROCESSES = "processes";
+  static final String PROCESSES = "processes";
   private static final String NESTED = "STATOR_CHAOS_NESTED";
 
   /** Long, so that the time in which two members believe to lead is long, too. */
@@ -79,7 +80,9 @@ public final class ChaosRun {
       return UNABLE;
     }
     if (System.getenv(NESTED) == null) {
-      return nested(options, arguments);
+      var seeded = new ArrayList<>(List.of(arguments));
+      seeded.addAll(List.of("--seed", Long.toString(options.seed())));
+      return nested(ChaosRun.class, options.driver(), seeded);
     }
     return play(options);
   }
@@ -95,8 +98,23 @@ public final class ChaosRun {
     };
   }
 
-  /** Runs this same command, with the seed drawn here, where the driver needs it to run. */
-  private static int nested(Options options, String... arguments)
+  /**
+   * Runs a tool that needs the distribution and a C compiler in a new sandbox, and returns its exit
+   * code.
+   */
+  public static int runInSandbox(Class<?> main, List<String> arguments)
+      throws IOException, InterruptedException {
+    for (var unable : List.of(Program.unable(), NamespaceSandbox.unable(), IoControl.unable())) {
+      if (!unable.isEmpty()) {
+        System.out.println("SKIPPED: " + unable);
+        return UNABLE;
+      }
+    }
+    return nested(main, DriverKind.NETNS, arguments);
+  }
+
+  /** Runs a main class where the driver needs it to run. */
+  private static int nested(Class<?> main, DriverKind driver, List<String> arguments)
       throws IOException, InterruptedException {
     var command = new ArrayList<String>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
@@ -111,17 +129,16 @@ public final class ChaosRun {
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.startsWith("chaos."))
         .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), ChaosRun.class.getName()));
-    command.addAll(List.of(arguments));
-    command.addAll(List.of("--seed", Long.toString(options.seed())));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(arguments);
     var builder =
         new ProcessBuilder(
-            switch (options.driver()) {
+            switch (driver) {
               case NETNS -> NamespaceSandbox.enter(command);
               case DOCKER -> command;
             });
     builder.environment().put(NESTED, "1");
-    if (options.driver() == DriverKind.DOCKER) {
+    if (driver == DriverKind.DOCKER) {
       builder.environment().putAll(DockerDriver.environment());
     }
     var process = builder.inheritIO().start();
@@ -194,7 +211,9 @@ public final class ChaosRun {
       } catch (ClusterUnderTest.UnhealthyException unhealthy) {
         var verdict = new Verdict.Undecided(String.valueOf(unhealthy.getMessage()));
         exitCode =
-            conclude(options, Map.of(RecoveryCheck.CHECKER, verdict, PROCESSES, processes(driver)));
+            conclude(
+                options.seed(),
+                Map.of(RecoveryCheck.CHECKER, verdict, PROCESSES, processes(driver)));
       } finally {
         driver.logs();
         if (exitCode != FINE) {
@@ -219,7 +238,7 @@ public final class ChaosRun {
       boolean caught = new BugHunt(bug, options.seed(), cluster, driver, runLog).hunt();
       var processes = processes(driver);
       if (!processes.passed()) {
-        return conclude(options, Map.of(PROCESSES, processes));
+        return conclude(options.seed(), Map.of(PROCESSES, processes));
       }
       return caught ? FINE : VIOLATED;
     }
@@ -246,10 +265,10 @@ public final class ChaosRun {
     verdicts.put(IndexCheck.CHECKER, IndexCheck.compare(cluster, IndexCheck.LONG_TIMEOUT_SECONDS));
     verdicts.put(PROCESSES, processes(driver));
     verdicts.forEach((name, verdict) -> System.out.println(name + ": " + verdict));
-    return conclude(options, verdicts);
+    return conclude(options.seed(), verdicts);
   }
 
-  private static Verdict processes(Driver driver) throws IOException {
+  static Verdict processes(Driver driver) throws IOException {
     var exits = driver.unexplainedExits();
     return exits.isEmpty()
         ? checkLogs(driver.logs())
@@ -314,12 +333,13 @@ public final class ChaosRun {
     return all;
   }
 
-  private static int conclude(Options options, Map<String, Verdict> verdicts) {
+  /** Prints the worst verdict, and returns its exit code. */
+  public static int conclude(long seed, Map<String, Verdict> verdicts) {
     var worst = Verdict.worst("verdicts", List.copyOf(verdicts.values()));
-    var repeat = "; repeat the schedule with --seed " + options.seed();
+    var repeat = "; repeat the schedule with --seed " + seed;
     return switch (worst) {
       case Verdict.Pass pass -> {
-        System.out.println("PASSED, seed " + options.seed());
+        System.out.println("PASSED, seed " + seed);
         yield FINE;
       }
       case Verdict.Violation(var what) -> {

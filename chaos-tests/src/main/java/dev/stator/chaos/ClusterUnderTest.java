@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /** The cluster of a run: its processes, tables and health. The caller owns the driver. */
-final class ClusterUnderTest implements AutoCloseable {
+public final class ClusterUnderTest implements AutoCloseable {
   /** Enough tables that, by chance, every partition holds one. */
   private static final int TABLES = 16;
 
-  private static final Duration START_MAX = Duration.ofSeconds(90);
+  private static final Duration START_MAX = Duration.ofMinutes(3);
   private static final Duration HEALTHY_MAX = Duration.ofSeconds(90);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
   private static final Duration JOB_MAX = Duration.ofSeconds(30);
@@ -61,7 +61,7 @@ final class ClusterUnderTest implements AutoCloseable {
   private final ClientSecurity security;
   private volatile String notFollowed = "";
 
-  ClusterUnderTest(Driver driver, Topology topology) throws IOException {
+  public ClusterUnderTest(Driver driver, Topology topology) throws IOException {
     this.driver = driver;
     this.topology = topology;
     var directory = topology.securityDirectory();
@@ -73,7 +73,7 @@ final class ClusterUnderTest implements AutoCloseable {
             directory == null ? Security.NONE : Security.open(directory, ProcessRole.ADMIN));
   }
 
-  Topology topology() {
+  public Topology topology() {
     return topology;
   }
 
@@ -84,12 +84,12 @@ final class ClusterUnderTest implements AutoCloseable {
     return before.storageNames().getLast();
   }
 
-  AdminClient admin() {
+  public AdminClient admin() {
     return admin;
   }
 
   /** Starts every member and waits until every table can be written. */
-  void start() throws IOException {
+  public void start() throws IOException {
     for (var member : topology.members(driver::data)) {
       driver.start(member);
       if (topology.storageNames().contains(member.name())) {
@@ -130,7 +130,7 @@ final class ClusterUnderTest implements AutoCloseable {
   }
 
   /** A client that knows one router only. */
-  DynamoStore storeOnlyBy(int router) {
+  public DynamoStore storeOnlyBy(int router) {
     return new DynamoStore(List.of(router(router)), security, tables, ENTRIES, INDEXED, STREAMED);
   }
 
@@ -181,7 +181,7 @@ final class ClusterUnderTest implements AutoCloseable {
   }
 
   /** Waits until every partition is led and every replica lives. */
-  void awaitFollowed() {
+  public void awaitFollowed() {
     try {
       await("every replica to follow its leader", HEALTHY_MAX, this::followed);
     } catch (UnhealthyException sick) {
@@ -214,7 +214,7 @@ final class ClusterUnderTest implements AutoCloseable {
     return rowOf(tables.get(DynamoStore.tableOf(key, TABLES)), key);
   }
 
-  Bytes rowOf(String table, String key) {
+  public Bytes rowOf(String table, String key) {
     return Keyspace.rowOfKey(schema(table), DynamoStore.keyOf(key));
   }
 
@@ -232,7 +232,7 @@ final class ClusterUnderTest implements AutoCloseable {
   }
 
   /** Has a job done, from its submission to its end; returns what was made of it. */
-  JobSpec carryOut(JobSpec spec) {
+  public JobSpec carryOut(JobSpec spec) {
     var submitted = admin.submit(spec);
     var ended = new AtomicReference<@Nullable JobRecord>();
     await(
@@ -300,7 +300,7 @@ final class ClusterUnderTest implements AutoCloseable {
     }
   }
 
-  static void await(String what, Duration timeout, BooleanSupplier condition) {
+  public static void await(String what, Duration timeout, BooleanSupplier condition) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {

@@ -50,7 +50,7 @@ final class Machine {
     boolean startsWithFault = damagedSinceLastStart || clockBreaksTls || disk.isFilled();
     damagedSinceLastStart = false;
     int before = faults.get() + io.errors();
-    return () -> startsWithFault || faults.get() + io.errors() > before;
+    return () -> startsWithFault || io.isStalled() || faults.get() + io.errors() > before;
   }
 
   void skew(Duration offset) throws IOException {

@@ -201,6 +201,26 @@ public final class NetnsDriver implements Driver {
     network.limit(member, kilobitsPerSecond);
   }
 
+  /** Drops a random share of the packets that a member sends, until {@link #heal}. */
+  public void losePackets(String member, int percent) throws IOException {
+    network.lose(member, percent);
+  }
+
+  /**
+   * Delays a member's packets to some others for the rest of the run. Call it once for a member.
+   * Needs /dev/net/tun.
+   */
+  public void delayPackets(String member, List<String> receivers, Duration delay)
+      throws IOException {
+    network.delay(
+        machine(member).spec, receivers.stream().map(each -> machine(each).spec).toList(), delay);
+  }
+
+  /** Returns how many disk calls of all members {@link #setIo} has slowed or stalled. */
+  public int ioDelays() {
+    return machines.values().stream().mapToInt(machine -> machine.io.delays()).sum();
+  }
+
   @Override
   public void heal() throws IOException {
     network.heal();

@@ -1,7 +1,10 @@
 package dev.stator.chaos.fault;
 
+import dev.stator.chaos.shell.NativeCode;
 import dev.stator.chaos.shell.Shell;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,10 +19,12 @@ import java.util.TreeSet;
 final class SwitchNetwork {
   private static final String SWITCH = "sw";
   private static final String DEVICE = "eth0";
+  private static final String DELAY_DEVICE = "delay0";
   private static final String RULES =
       """
       table bridge chaos {
         set cut { type ifname . ifname; }
+        chain lossy { type filter hook forward priority 1; }
         chain passing {
           type filter hook forward priority 0;
           iifname . oifname @cut drop;
@@ -122,8 +127,44 @@ final class SwitchNetwork {
         "2s");
   }
 
+  void lose(String member, int percent) throws IOException {
+    var rule = "iifname \"%s\" numgen random mod 100 < %d drop".formatted(port(member), percent);
+    Shell.run(inSwitch("nft", "add rule bridge chaos lossy " + rule), "");
+  }
+
+  /**
+   * Routes the packets through {@code packet_delay.c}, which ends with the sandbox. Cuts still
+   * apply.
+   */
+  void delay(MemberSpec sender, List<MemberSpec> receivers, Duration delay) throws IOException {
+    var program = NamespaceSandbox.SCRATCH.resolve("packet_delay");
+    if (!Files.exists(program)) {
+      NativeCode.compile(SwitchNetwork.class, List.of("packet_delay.c"), program);
+    }
+    var command =
+        List.of(program.toString(), DELAY_DEVICE, DEVICE, Long.toString(delay.toMillis()));
+    var process = new ProcessBuilder(as(sender.name(), command)).redirectErrorStream(true).start();
+    String line = process.inputReader().readLine();
+    if (!"ready".equals(line)) {
+      throw new IOException("cannot delay packets: " + line);
+    }
+    // Replies arrive on another device than the route names, so reverse path filtering must be
+    // loose.
+    var script =
+        new ArrayList<>(
+            List.of(
+                "echo 2 > /proc/sys/net/ipv4/conf/all/rp_filter",
+                "ip link set " + DELAY_DEVICE + " up"));
+    for (var receiver : receivers) {
+      script.add(
+          "ip route add %s dev %s src %s"
+              .formatted(receiver.address(), DELAY_DEVICE, sender.address()));
+    }
+    Shell.run(as(sender.name(), List.of("bash", "-e")), String.join("\n", script));
+  }
+
   void heal() throws IOException {
-    Shell.run(inSwitch("nft", "flush set bridge chaos cut"), "");
+    Shell.run(inSwitch("nft", "flush set bridge chaos cut; flush chain bridge chaos lossy"), "");
     for (var member : slow) {
       Shell.run("tc", "-n", member, "qdisc", "del", "dev", DEVICE, "root");
     }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The cluster of a chaos run: storage nodes, one or three control-plane members and routers. It
  * names members, addresses and ports, which are the same in every driver.
  *
- * @param zones the storage nodes take this many AZs in turn
+ * @param zones the storage nodes take this many AZs in turn, as do routers and members if there is
+ *     one for each
  * @param splitNewTables into how many parts every new table is cut at creation
  * @param electionTimeout of every group
  * @param storageFlags flags that every storage node gets
@@ -66,6 +67,11 @@ public record Topology(
   /** Returns the addresses of the routers, which their certificate must list. */
   public static List<String> routerAddresses(int routers) {
     return IntStream.rangeClosed(1, routers).mapToObj(i -> NETWORK + (FIRST_ROUTER + i)).toList();
+  }
+
+  /** Returns the address of a storage node, counting from 1. */
+  public static String storageAddress(int number) {
+    return NETWORK + (FIRST_STORAGE_NODE + number);
   }
 
   /** Returns the flags with which an admin command reaches the cluster. */
@@ -148,6 +154,9 @@ public record Topology(
                           + SERVICE_PORT)
                   .toList()));
     }
+    if (controlPlaneMembers == zones) {
+      arguments.addAll(List.of("--az", zone(number)));
+    }
     arguments.addAll(List.of("--initial-nodes", Integer.toString(storageNodes)));
     arguments.addAll(List.of("--split-new-tables", Integer.toString(splitNewTables)));
     arguments.addAll(election());
@@ -156,15 +165,8 @@ public record Topology(
   }
 
   private MemberSpec storageNode(int number, String data) {
-    var address = NETWORK + (FIRST_STORAGE_NODE + number);
-    var arguments =
-        new ArrayList<>(
-            List.of(
-                "storage-node",
-                "--data",
-                data,
-                "--az",
-                "" + (char) ("A".charAt(0) + (number - 1) % zones)));
+    var address = storageAddress(number);
+    var arguments = new ArrayList<>(List.of("storage-node", "--data", data, "--az", zone(number)));
     arguments.addAll(List.of("--control-plane", controlPlane()));
     arguments.addAll(serverFlags(address));
     arguments.addAll(election());
@@ -177,12 +179,19 @@ public record Topology(
     var arguments =
         new ArrayList<>(List.of("router", "--data", data, "--control-plane", controlPlane()));
     arguments.addAll(List.of("--host", address, "--port", Integer.toString(HTTP_PORT)));
+    if (routers == zones) {
+      arguments.addAll(List.of("--az", zone(number)));
+    }
     if (securityDirectory == null) {
       arguments.add("--insecure");
     }
     arguments.addAll(List.of("--metrics-port", Integer.toString(METRICS_PORT)));
     arguments.addAll(election());
     return new MemberSpec("r" + number, address, arguments);
+  }
+
+  private String zone(int number) {
+    return Character.toString('A' + (number - 1) % zones);
   }
 
   private List<String> election() {

@@ -1,17 +1,16 @@
 package dev.stator.chaos.fault.disk;
 
+import dev.stator.chaos.shell.NativeCode;
 import dev.stator.chaos.shell.Shell;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** Controls the preloaded library {@code io_faults.c} in one member, through a shared file. */
 public final class IoControl {
@@ -20,11 +19,13 @@ public final class IoControl {
   private static final int AMOUNT = 1;
   private static final int BLOCK_FSYNC = 2;
   private static final int ERRORS = 3;
-  private static final int WORDS = 4;
+  private static final int DELAYS = 4;
+  private static final int WORDS = 5;
 
   private final Path file;
   private final Path disk;
   private final IntBuffer words;
+  private volatile boolean stalled;
 
   public IoControl(Path file, Path disk) throws IOException {
     this.file = Files.createFile(file);
@@ -45,13 +46,26 @@ public final class IoControl {
 
   /** Compiles the library into a directory, and returns its path. */
   public static Path compile(Path directory) throws IOException {
-    var library = directory.resolve("io_faults.so");
-    try (var source = Objects.requireNonNull(IoControl.class.getResourceAsStream("io_faults.c"))) {
-      Shell.run(
-          List.of("cc", "-shared", "-fPIC", "-o", library.toString(), "-xc", "-", "-ldl"),
-          new String(source.readAllBytes(), StandardCharsets.UTF_8));
-    }
-    return library;
+    return NativeCode.compile(
+        IoControl.class,
+        List.of("io_faults.c"),
+        directory.resolve("io_faults.so"),
+        "-shared",
+        "-fPIC",
+        "-ldl");
+  }
+
+  /**
+   * Compiles a program that runs its arguments under the same faults, for commands that bypass the
+   * C library.
+   */
+  public static Path compileLauncher(Path directory) throws IOException {
+    return NativeCode.compile(
+        IoControl.class,
+        List.of("io_faults.c", "io_launcher.c"),
+        directory.resolve("io_launcher"),
+        "-pthread",
+        "-ldl");
   }
 
   public Map<String, String> environment() {
@@ -64,12 +78,22 @@ public final class IoControl {
       // Restarts the kernel's writeback timers, which would otherwise save some of the next writes.
       Shell.run("sync", "--file-system", disk.toString());
     }
+    stalled = mode == IoMode.STALL_READ || mode == IoMode.STALL_WRITE;
     words.put(AMOUNT, amount).put(MODE, mode.ordinal());
   }
 
   /** While blocked, an fsync neither writes nor returns. */
   public void blockFsync(boolean blocked) {
     words.put(BLOCK_FSYNC, blocked ? 1 : 0);
+  }
+
+  public boolean isStalled() {
+    return stalled;
+  }
+
+  /** Returns how many calls have been slowed or stalled. */
+  public int delays() {
+    return words.get(DELAYS);
   }
 
   /** Returns how many calls have been failed, in all of the member's processes. */

@@ -12,5 +12,11 @@ public enum IoMode {
   /** An fsync takes {@code amount} milliseconds, and a read or write a hundredth of that. */
   SLOW,
   /** An fsync succeeds without writing anything. This is a planted bug, not a tolerated fault. */
-  SKIP_FSYNC
+  SKIP_FSYNC,
+  /** A read takes {@code amount} milliseconds. */
+  SLOW_READ,
+  /** Reads block until the mode changes. */
+  STALL_READ,
+  /** Writes and fsyncs block until the mode changes. */
+  STALL_WRITE
 }

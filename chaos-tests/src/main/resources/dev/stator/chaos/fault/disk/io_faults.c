@@ -17,10 +17,10 @@
 #include <unistd.h>
 
 /* The ordinals of IoMode. */
-enum mode { NORMAL, FAIL_FSYNC, FAIL_WRITE, FAIL_READ, SLOW, SKIP_FSYNC };
+enum mode { NORMAL, FAIL_FSYNC, FAIL_WRITE, FAIL_READ, SLOW, SKIP_FSYNC, SLOW_READ, STALL_READ, STALL_WRITE };
 
 /* The words of the shared file. */
-enum word { MODE, AMOUNT, BLOCK_FSYNC, ERRORS, WORDS };
+enum word { MODE, AMOUNT, BLOCK_FSYNC, ERRORS, DELAYS, WORDS };
 
 static atomic_int *control;
 static atomic_uint calls;
@@ -57,17 +57,23 @@ static bool is_affected(int fd) {
 }
 
 /* Returns -1 to fail the call, 0 to skip it, and 1 to make it. */
-static int intercept(int fd, enum mode failure) {
-  if (!is_affected(fd)) {
-    return 1;
-  }
+static int inject(enum mode failure) {
   while (failure == FAIL_FSYNC && control[BLOCK_FSYNC]) {
     sleep_micros(10000);
   }
   enum mode mode = control[MODE];
   unsigned amount = control[AMOUNT];
   if (mode == SLOW) {
+    control[DELAYS]++;
     sleep_micros(amount * (failure == FAIL_FSYNC ? 1000 : 10));
+  } else if (mode == SLOW_READ && failure == FAIL_READ) {
+    control[DELAYS]++;
+    sleep_micros(amount * 1000);
+  } else if (mode == (failure == FAIL_READ ? STALL_READ : STALL_WRITE)) {
+    control[DELAYS]++;
+    while (control[MODE] == mode) {
+      sleep_micros(50000);
+    }
   } else if (mode == failure && amount > 0 && ++calls % amount == 0) {
     control[ERRORS]++;
     errno = EIO;
@@ -82,7 +88,7 @@ static int intercept(int fd, enum mode failure) {
     if (real == NULL) {                                  \
       real = dlsym(RTLD_NEXT, #name);                    \
     }                                                    \
-    int result = intercept(fd, failure);                 \
+    int result = is_affected(fd) ? inject(failure) : 1;  \
     return result == 1 ? real arguments : result;        \
   }
 
