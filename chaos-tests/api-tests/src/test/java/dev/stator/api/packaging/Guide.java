@@ -10,12 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** The shell blocks of a Markdown page whose first line says on which machine they run. */
+/**
+ * The runnable code of a Markdown page: shell blocks whose first line says on which machine they
+ * run, and examples that are followed by their output.
+ */
 public final class Guide {
   private static final Pattern HEADING_OR_BLOCK =
       Pattern.compile("(?ms)^##+ ([^\n]+)|^```bash\n(# On .*?)^```");
   private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^([A-Z_]+)=.*");
+  private static final Pattern EXAMPLE =
+      Pattern.compile("(?ms)^```(bash|python)\n(?>(.*?)^```)\n\n```text\n(.*?)^```");
 
   private final List<Block> blocks = new ArrayList<>();
   private final List<Block> unused = new ArrayList<>();
@@ -35,6 +41,30 @@ public final class Guide {
                 value == null ? line.group() : line.group(1) + "='" + value + "'");
           });
     }
+  }
+
+  /** A {@code bash} or {@code python} block, and the {@code text} block directly after it. */
+  public record Example(String language, String code, String output) {
+    /** Compares without regard to the amount of white space. An ellipsis matches any text. */
+    public boolean matches(String printed) {
+      var parts = Stream.of(singleSpaced(output).split(" ?… ?", -1)).map(Pattern::quote);
+      return singleSpaced(printed).matches(String.join(".*", parts.toList()));
+    }
+
+    private static String singleSpaced(String text) {
+      return text.strip().replaceAll("\\s+", " ");
+    }
+  }
+
+  public static List<Example> examples(Path page) throws IOException {
+    var found =
+        EXAMPLE
+            .matcher(Files.readString(page))
+            .results()
+            .map(match -> new Example(match.group(1), match.group(2), match.group(3)))
+            .toList();
+    assertFalse(found.isEmpty(), page + " has no example with output");
+    return found;
   }
 
   public Guide(Path page) throws IOException {
