@@ -5,13 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.admin.AdminClient;
 import dev.stator.deploy.local.LocalCluster;
 import dev.stator.deploy.local.LocalConfig;
 import dev.stator.deploy.local.LocalLayout;
+import dev.stator.rpc.control.ControlPlaneClient;
+import dev.stator.rpc.diagnostics.KnownRouter;
+import dev.stator.rpc.health.ClusterSurveyor;
+import dev.stator.rpc.health.HealthReport;
+import dev.stator.rpc.membership.MemberProbe;
+import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.file.TemporaryDirectory;
+import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import io.prometheus.client.CollectorRegistry;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +59,46 @@ class LocalClusterTest {
   private static final int PUTS = 20;
 
   @TempDir Path data;
+
+  @Test
+  void theStatusSkipsAnAddressThatHangsAndEveryRoleTestsItsLinks() throws Exception {
+    try (var cluster = start();
+        var hung = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
+        var admin =
+            new AdminClient(
+                List.of("127.0.0.1:" + hung.getLocalPort(), cluster.controlPlaneAddress()),
+                Security.NONE,
+                Await.TIMEOUT)) {
+      Await.until(
+          "the responding member comes first",
+          () -> {
+            admin.preferRespondingMember();
+            return admin
+                .ask(ControlPlaneClient::addresses)
+                .getFirst()
+                .equals(cluster.controlPlaneAddress());
+          });
+      var surveyor = new ClusterSurveyor(admin::channel, /* quick= */ true);
+      Await.until(
+          "a healthy survey with the router's heartbeat",
+          () -> {
+            var survey =
+                surveyor.survey(
+                    admin.image(),
+                    () ->
+                        MemberReport.collect(
+                            new MemberProbe(admin::channel, Await.TIMEOUT),
+                            List.of(cluster.controlPlaneAddress())));
+            return HealthReport.of(survey).forStatus().healthy()
+                && survey.facts().values().stream()
+                    .noneMatch(facts -> facts.ports().reachable().isEmpty())
+                && survey.routers().stream()
+                    .map(KnownRouter::address)
+                    .toList()
+                    .equals(List.of(cluster.address()));
+          });
+    }
+  }
 
   @Test
   void writesSurviveARestart() throws Exception {
