@@ -90,6 +90,12 @@ final class Appender extends LogAppenderBase {
   private volatile long nudgeAtNanos = System.nanoTime();
   private volatile boolean answers = true;
 
+  /**
+   * An unanswered request is repeated without later entries. If it timed out during a slow fsync,
+   * more entries would need another one, and time out too.
+   */
+  private volatile int entriesMax = REQUEST_ENTRIES_MAX;
+
   /** Until when new entries wait for a batch; see {@link FollowerPacing}. */
   private volatile long entriesDueNanos = System.nanoTime();
 
@@ -344,8 +350,7 @@ final class Appender extends LogAppenderBase {
 
   private SegmentReader.Span nextSpan() {
     long next = getFollower().getNextIndex();
-    return SegmentReader.span(
-        getRaftLog(), next, REQUEST_ENTRIES_MAX, RaftSettings.ENTRY_BYTES_MAX);
+    return SegmentReader.span(getRaftLog(), next, entriesMax, RaftSettings.ENTRY_BYTES_MAX);
   }
 
   /** Counts the entries and the serialized request. */
@@ -375,6 +380,7 @@ final class Appender extends LogAppenderBase {
     boolean paced =
         next + entries.size() >= end // a follower that is catching up never waits
             && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());
+    entriesMax = entries.size();
     return begin(paced ? withPacedCommit(request) : request, paced);
   }
 
@@ -423,6 +429,9 @@ final class Appender extends LogAppenderBase {
     recordConfirmation(request, reply, sent.sentNanos);
     disks.readFrom(getFollowerId().toString(), reply, this::configurations);
     answers = true;
+    if (request.getEntriesCount() > 0) {
+      entriesMax = REQUEST_ENTRIES_MAX;
+    }
     long now = System.nanoTime();
     long elapsed = now - sent.sentNanos;
     long soon = Math.max(SOON_NANOS, pacing.contendedIntervalNanos());

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
@@ -120,15 +122,41 @@ class StalledReplicaTest {
 
   @Test
   void anElectionEndsWhenVotesAreSlowerThanTheElectionTimeout() throws Exception {
-    cluster = new LoopbackCluster(dir, 0, false).electionTimeout(Duration.ofMillis(100));
+    cluster = new LoopbackCluster(dir, 0, false).manualElections();
     var peers = List.of(cluster.newPeer("candidate"), cluster.newPeer("slow-voter"));
     cluster.start(peers.getLast(), peers);
     var voter = division("slow-voter");
     DivisionBridge.pauseElections(voter);
     hooks.onVote((id, term) ->
         delay(id.equals("slow-voter") && term > voter.getInfo().getCurrentTerm() ? 500 : 0));
-    cluster.start(peers.getFirst(), peers);
+    cluster.electionTimeout(Duration.ofMillis(100)).start(peers.getFirst(), peers);
     cluster.await("a leader is elected", () -> cluster.log("candidate").status().leader() != null);
+  }
+
+  @Test
+  void aFailedRequestIsRepeatedWithoutLaterEntries() throws Exception {
+    cluster = new LoopbackCluster(dir, 2, false).startWithStableLeader();
+    cluster.put("before");
+    var log = cluster.log("n1");
+    var counts = new CopyOnWriteArrayList<Integer>();
+    hooks.onAppend(
+        cluster,
+        (_, request) -> {
+          if (request.getEntriesCount() > 0
+              && counts.add(request.getEntriesCount())
+              && counts.size() == 1) {
+            recovered.join();
+            throw new IllegalStateException("no reply in time");
+          }
+        });
+    log.renew();
+    Await.until("the first entry has arrived", () -> !counts.isEmpty());
+    long first = log.lastIndex();
+    var later = log.proposeAlone(new byte[1]);
+    Await.until("the second entry is logged", () -> log.lastIndex() > first);
+    recovered.complete(null);
+    assertInstanceOf(Proposal.Committed.class, Futures.get(later));
+    assertEquals(1, counts.get(1));
   }
 
   private String start() throws IOException {

@@ -74,7 +74,7 @@ public final class Candidacy {
   }
 
   synchronized Cause causeOf(long term) {
-    if (term == causeTerm) {
+    if (term == causeTerm || (causeTerm >= 0 && cause != Cause.TRANSFER)) {
       return cause;
     }
     return leader == null ? Cause.STARTUP : Cause.LEADER_SILENT;
@@ -82,6 +82,7 @@ public final class Candidacy {
 
   public synchronized void leaderKnown(String leader) {
     this.leader = leader;
+    causeTerm = -1;
     attempts = 0;
     backoffNanos = 0;
     extraWaitNanos = 0;

@@ -17,6 +17,14 @@ class CandidacyTest {
   }
 
   @Test
+  void anExitExplainsAllTermsUntilThereIsALeader() {
+    candidacy.starting(Candidacy.Cause.LEADER_EXITED, 1);
+    assertEquals(Candidacy.Cause.LEADER_EXITED, candidacy.causeOf(3));
+    candidacy.leaderKnown("n1");
+    assertEquals(Candidacy.Cause.LEADER_SILENT, candidacy.causeOf(4));
+  }
+
+  @Test
   void repeatedFailuresLengthenTheWait() {
     for (long expected : new long[] {0, 0, 100, 300, 700}) {
       candidacy.votedForSelf(0);
@@ -25,7 +33,7 @@ class CandidacyTest {
   }
 
   @Test
-  void aCauseAppliesOnlyToTheNextTerm() {
+  void aTransferExplainsOnlyTheNextTerm() {
     assertEquals(Candidacy.Cause.STARTUP, candidacy.causeOf(1));
     candidacy.leaderKnown("n1");
     candidacy.starting(Candidacy.Cause.TRANSFER, 1);
