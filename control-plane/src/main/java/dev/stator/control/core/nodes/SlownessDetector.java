@@ -26,6 +26,9 @@ public final class SlownessDetector {
   private static final int FACTOR = 3;
   private static final long STALL_MICROS = 1_000_000;
 
+  /** An election takes several fsyncs in a row. With slower ones, a transfer is an outage. */
+  private static final long ELECTION_FSYNC_MICROS_MAX = 250_000;
+
   /** A slow process must fall below this share of the threshold to recover. */
   private static final double RECOVERY_SHARE = 0.6;
 
@@ -139,14 +142,10 @@ public final class SlownessDetector {
    * stalled disk resigns sooner.
    */
   public synchronized boolean isSuspected(String id) {
+    var report = reports.getOrDefault(id, LatencyReport.NONE);
     return processes.isSuspectedOrSlow(id)
-        || (isStalled(reports.getOrDefault(id, LatencyReport.NONE))
-            && 2 * reports.values().stream().filter(SlownessDetector::isStalled).count()
-                <= reports.size());
-  }
-
-  private static boolean isStalled(LatencyReport report) {
-    return report.diskStallMicros() >= STALL_MICROS;
+        || report.diskStallMicros() >= STALL_MICROS
+        || report.writeDelayMicros() >= ELECTION_FSYNC_MICROS_MAX;
   }
 
   /** Returns the slow processes that still report, by ID. */

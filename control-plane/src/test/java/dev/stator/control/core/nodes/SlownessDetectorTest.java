@@ -78,6 +78,13 @@ class SlownessDetectorTest {
   }
 
   @Test
+  void noLeadersAreRebalancedWhileAllFsyncsAreVerySlow() {
+    reports.replaceAll((_, _) -> delayed(Cause.DISK_WRITES, 500));
+    assertEquals(Set.of(), slowAfter(60));
+    assertTrue(reports.keySet().stream().allMatch(detector::isSuspected));
+  }
+
+  @Test
   void loadIsNoEvidence() {
     reports.put("n1", new LatencyReport(400_000, 900_000, 400_000, 2_000, 0, 0, Map.of(), true));
     assertEquals(Set.of(), slowAfter(60));
