@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -79,11 +78,16 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerAnswers implements PeerServer.Service {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAnswers.class);
-  private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS);
   private static final int THREADS_PER_GROUP_MAX = 8;
   private static final long FIRST_TERM = 1;
   private static final long OPEN_POLL_NANOS = 2_000_000;
   private static final int OPEN_POLLS_MAX = 100;
+
+  /** Longer than a leader waits. It resends after each timeout, so waits would accumulate. */
+  private static final long FSYNC_WAIT_MILLIS_MAX = 60_000;
+
+  /** Polling lengthens a wait for an fsync by at most this fraction. */
+  private static final int FSYNC_POLL_DIVISOR = 16;
 
   /** Bounds the part of the log that cannot be purged, and that Ratis must index at a restart. */
   private static final long UNAPPLIED_ENTRIES_MAX = 16_384;
@@ -360,7 +364,7 @@ final class PeerAnswers implements PeerServer.Service {
         return CompletableFuture.completedFuture(answer);
       }
       var flushed = new CompletableFuture<AppendEntriesReplyProto>();
-      replyWhenFsynced(division, request.getLeaderTerm(), answer, flushed);
+      replyWhenFsynced(division, request.getLeaderTerm(), answer, flushed, 0);
       return flushed;
     });
   }
@@ -399,12 +403,13 @@ final class PeerAnswers implements PeerServer.Service {
     }
   }
 
-  /** Completes the reply once the entries are fsynced, or fails it if they never will be. */
+  /** Completes the reply once the entries are fsynced, or fails it if they will not be in time. */
   private static void replyWhenFsynced(
       RaftServer.Division division,
       long term,
       AppendEntriesReplyProto answer,
-      CompletableFuture<AppendEntriesReplyProto> flushed) {
+      CompletableFuture<AppendEntriesReplyProto> flushed,
+      long waitedMillis) {
     try {
       var log = division.getRaftLog();
       // Ratis accepts the entries after a snapshot before the snapshot is durable.
@@ -423,8 +428,14 @@ final class PeerAnswers implements PeerServer.Service {
       } else if (!division.getInfo().isAlive() || log.getNextIndex() <= answer.getMatchIndex()) {
         flushed.completeExceptionally(
             new IOException("entry " + answer.getMatchIndex() + " is not in the log any more"));
+      } else if (waitedMillis > FSYNC_WAIT_MILLIS_MAX) {
+        flushed.completeExceptionally(
+            new IOException("entry " + answer.getMatchIndex() + " was not fsynced in time"));
       } else {
-        SOON.execute(() -> replyWhenFsynced(division, term, answer, flushed));
+        long millis = 1 + waitedMillis / FSYNC_POLL_DIVISOR;
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
+            .execute(
+                () -> replyWhenFsynced(division, term, answer, flushed, waitedMillis + millis));
       }
     } catch (RuntimeException e) {
       flushed.completeExceptionally(e);

@@ -219,6 +219,9 @@ final class StallFailover {
   /** On a follower: answers a stalled leader. Blocks for an fsync, which the leader times. */
   ProgressReport answer(ProgressRequest request) throws IOException {
     var division = log.division();
+    if (division.getInfo().getCurrentTerm() > request.term()) {
+      return ProgressReport.LATER_TERM; // a blocked monitor can keep that leader from stepping down
+    }
     boolean electable = DivisionBridge.isElectable(division) && !storage.votes().isRestricted();
     synchronized (division) {
       if (division.getInfo().getCurrentTerm() != request.term()

@@ -68,6 +68,16 @@ class StalledReplicaTest {
   }
 
   @Test
+  void aDeposedLeaderThatCannotStepDownResigns() throws Exception {
+    var leader = start();
+    block(division(leader));
+    DivisionBridge.campaign(division(follower(leader)), /* deposes= */ true);
+    Futures.runAsync(cluster.log(leader)::renew); // this thread waits for the monitor
+    Await.until("the former leader stops serving", () -> !cluster.log(leader).status().serving());
+    assertReplaced(leader);
+  }
+
+  @Test
   void aLeaderDoesNotResignWhileItsFollowersAreStalledToo() throws Exception {
     var leader = start();
     var log = ((RatisGroup<?>) cluster.log(leader)).log();
@@ -76,7 +86,11 @@ class StalledReplicaTest {
       stallDisk(peer.id());
     }
     cluster.log(leader).renew();
-    Await.throughout("the leader stays", Duration.ofSeconds(4), () -> !log.hasResigned(term));
+    var follower = cluster.log(follower(leader));
+    Await.throughout(
+        "the leader stays unless it is deposed",
+        Duration.ofSeconds(4),
+        () -> !log.hasResigned(term) || follower.status().term() > term);
     recovered.complete(null);
     cluster.put("after");
   }

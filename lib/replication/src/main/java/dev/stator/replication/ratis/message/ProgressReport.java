@@ -11,6 +11,10 @@ import java.nio.ByteBuffer;
  */
 public record ProgressReport(
     long lastIndex, long appliedIndex, boolean fsynced, boolean electable) {
+  /** The answer to a deposed leader. It counts as free of every stall. */
+  public static final ProgressReport LATER_TERM =
+      new ProgressReport(-1, Long.MAX_VALUE, /* fsynced= */ true, /* electable= */ true);
+
   private static final int BYTES = 2 * Long.BYTES + 2;
 
   public byte[] encode() {
