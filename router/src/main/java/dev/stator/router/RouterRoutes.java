@@ -1,7 +1,7 @@
 package dev.stator.router;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.membership.ControlPlaneMembers;
+import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.relay.LinkProblem;
 import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.rpc.relay.RelayService;
@@ -28,12 +28,11 @@ record RouterRoutes(
         zone);
   }
 
-  /** Probes the servers in the map. A configured address may be an alias, or out of date. */
-  void start(Supplier<ClusterImage> map) {
+  /** Starts probing. The map does not list the members of every cluster. */
+  void start(Supplier<ClusterImage> map, ControlPlaneClient controlPlane) {
     nodes.start(() -> PeerRoutes.nodesOf(map.get()));
     members.start(() ->
-        ControlPlaneMembers.of(map.get()).addresses(List.of()).stream()
-            .distinct()
+        controlPlane.calledAddresses().stream()
             .collect(Collectors.toMap(address -> address, address -> address)));
   }
 

@@ -191,6 +191,13 @@ public final class ControlPlaneClient implements AutoCloseable {
     return addresses;
   }
 
+  /** Like {@link #addresses}, with the leader that a member last named. They may not list it. */
+  public List<String> calledAddresses() {
+    return Stream.concat(addresses.stream(), Stream.ofNullable(calls.namedLeader()))
+        .distinct()
+        .toList();
+  }
+
   public List<String> configuredAddresses() {
     return configured;
   }

@@ -30,6 +30,7 @@ final class LeaderCalls {
   private final Supplier<List<String>> addresses;
   private final Function<String, Channel> channels;
   private volatile String target;
+  private volatile @Nullable String namedLeader;
   private volatile String clusterId = "";
   private volatile long generation;
 
@@ -54,6 +55,10 @@ final class LeaderCalls {
 
   void prefer(String address) {
     target = address;
+  }
+
+  @Nullable String namedLeader() {
+    return namedLeader;
   }
 
   private Channel channel(String address) {
@@ -90,6 +95,9 @@ final class LeaderCalls {
       } catch (StatusRuntimeException e) {
         throwIfPermanent(e);
         var leader = leaderIn(e);
+        if (leader != null) {
+          namedLeader = leader;
+        }
         // Also after the last attempt, or a hung member would use up every later call's timeout.
         target = leader != null && !leader.equals(address) ? leader : after(address, attempt);
         if (System.nanoTime() + pauseMillis * 1_000_000 >= deadline) {

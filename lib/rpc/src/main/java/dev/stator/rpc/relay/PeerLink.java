@@ -47,6 +47,7 @@ final class PeerLink {
 
   private volatile boolean used;
   private volatile boolean degraded;
+  private volatile boolean oftenLate;
   private volatile @Nullable Detour active;
   private volatile @Nullable Fault fault;
 
@@ -86,6 +87,12 @@ final class PeerLink {
     return degraded;
   }
 
+  /** Whether another link should stop using this one for its relay. One lost ping is no reason. */
+  boolean isPoorRelay() {
+    markUsed();
+    return active != null || oftenLate;
+  }
+
   /** Reads first, so that request threads do not contend for the cache line. */
   private void markUsed() {
     if (!used) {
@@ -118,6 +125,7 @@ final class PeerLink {
     }
     if (isDue()) {
       probe();
+      oftenLate = history.isOftenLate();
     }
     if (tick - comparedTick > TUNNEL_DRAIN_TICKS) {
       closeTunnel();
@@ -144,6 +152,9 @@ final class PeerLink {
       }
     }
     comparedTick = tick;
+    if (candidate != null && routes.hasBetterRelay(address, candidate.relay)) {
+      closeTunnel();
+    }
     var detour = openTunnel();
     var direct = ping(channel, TIMEOUT);
     var relayed = detour == null ? null : ping(detour.tunnel.channel(), TIMEOUT).join();

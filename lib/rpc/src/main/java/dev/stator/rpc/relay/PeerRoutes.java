@@ -143,6 +143,11 @@ public final class PeerRoutes implements AutoCloseable {
     return namesByAddress.getOrDefault(address, address);
   }
 
+  boolean hasBetterRelay(String target, String relay) {
+    var current = links.get(relay);
+    return (current == null || current.link.isPoorRelay()) && !relaysFor(target).contains(relay);
+  }
+
   /** Returns the other servers with a good link, or all others if there is none. */
   List<String> relaysFor(String target) {
     var others = new TreeMap<>(links);

@@ -63,7 +63,11 @@ final class PingHistory {
 
   /** Whether the server is silent or often late, whatever the cause. */
   boolean isDegraded() {
-    return failuresInARow() > 0 || Long.bitCount(late) >= REPEATED;
+    return failuresInARow() > 0 || isOftenLate();
+  }
+
+  boolean isOftenLate() {
+    return Long.bitCount(late) >= REPEATED;
   }
 
   boolean isRelayFaster() {

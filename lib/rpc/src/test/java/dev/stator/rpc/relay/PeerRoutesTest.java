@@ -61,6 +61,7 @@ class PeerRoutesTest {
   private FaultyLink link;
   private GrpcChannels channels;
   private PeerRoutes routes;
+  private volatile Map<String, String> servers;
 
   private void start(Security router, Security node) throws IOException {
     // The target needs no relay service either.
@@ -82,7 +83,7 @@ class PeerRoutesTest {
     var old = closing.add(GrpcServer.start("127.0.0.1", 0, node, new Echo()));
     channels = closing.add(new GrpcChannels(router));
     routes = closing.add(new PeerRoutes(RelayService.NODES, channels, true, Duration.ofMillis(5)));
-    var servers = Map.of(link.address(), "n1", addressOf(relay), "n2", addressOf(old), "n3");
+    servers = Map.of(link.address(), "n1", addressOf(relay), "n2", addressOf(old), "n3");
     routes.start(() -> servers);
   }
 
@@ -120,6 +121,18 @@ class PeerRoutesTest {
     link.replyDelay = Duration.ofMillis(650);
     awaitProblem(LinkProblem.Kind.SLOW, "n2");
     awaitEcho(10);
+  }
+
+  @Test
+  void aRelayWhoseOwnLinkBecomesSlowIsReplaced() throws Exception {
+    start(Security.NONE, Security.NONE);
+    var toRelay = closing.add(new FaultyLink(relay.port()));
+    servers = Map.of(link.address(), "n1", toRelay.address(), "n4");
+    link.close();
+    awaitProblem(LinkProblem.Kind.UNREACHABLE, "n4");
+    servers = Map.of(link.address(), "n1", toRelay.address(), "n4", addressOf(relay), "n2");
+    toRelay.replyDelay = Duration.ofMillis(650);
+    awaitProblem(LinkProblem.Kind.UNREACHABLE, "n2");
   }
 
   @Test
