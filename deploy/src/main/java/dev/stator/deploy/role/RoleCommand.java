@@ -1,6 +1,7 @@
 package dev.stator.deploy.role;
 
 import dev.stator.client.support.sizing.ServerKind;
+import dev.stator.deploy.local.SlowStartLog;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
@@ -125,7 +126,10 @@ public final class RoleCommand {
           process.security(), process.isSecure(), LoggerFactory.getLogger("settings")::warn);
       process.startWatchdog();
       process.offerBundleFiles();
-      String banner = startup.start();
+      String banner;
+      try (var _ = SlowStartLog.start()) {
+        banner = startup.start();
+      }
       process.lifecycle.runUntilStopped(() -> out.println(banner));
     } catch (IOException e) {
       throw startFailure(e);

@@ -3,6 +3,7 @@ package dev.stator.deploy.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -46,5 +47,16 @@ class StartupWaitTest {
           throw RequestException.validation("wrong region");
         };
     assertThrows(RequestException.class, () -> startup.untilAnswered("pair", refused, () -> null));
+  }
+
+  @Test
+  void otherStepsAreNamed() throws IOException {
+    assertTrue(
+        SlowStartLog.step(Thread.currentThread().getStackTrace())
+            .startsWith("StartupWaitTest.otherStepsAreNamed"));
+    startup.until(() -> {
+      assertNull(SlowStartLog.step(Thread.currentThread().getStackTrace()));
+      return null;
+    });
   }
 }
