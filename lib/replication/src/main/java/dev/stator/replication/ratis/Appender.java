@@ -78,6 +78,9 @@ final class Appender extends LogAppenderBase {
 
   private static final long MEMORY_WAIT_MILLIS_MAX = 500;
 
+  /** A request that fails sooner has not timed out. */
+  private static final long PROMPT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final PeerCalls calls;
   private final BufferPool memory;
   private final LogHolds holds;
@@ -95,6 +98,8 @@ final class Appender extends LogAppenderBase {
    * more entries would need another one, and time out too.
    */
   private volatile int entriesMax = REQUEST_ENTRIES_MAX;
+
+  private volatile long entriesSentNanos = System.nanoTime();
 
   /** Until when new entries wait for a batch; see {@link FollowerPacing}. */
   private volatile long entriesDueNanos = System.nanoTime();
@@ -308,6 +313,9 @@ final class Appender extends LogAppenderBase {
   private void recordFailure(IOException failed) {
     LOGGER.debug("{}: {}", this, failed.toString());
     answers = false;
+    if (System.nanoTime() - entriesSentNanos < PROMPT_FAILURE_NANOS) {
+      entriesMax = REQUEST_ENTRIES_MAX;
+    }
     disks.disconnected(getFollowerId().toString());
     checkLearnerTimeout();
   }
@@ -381,6 +389,7 @@ final class Appender extends LogAppenderBase {
         next + entries.size() >= end // a follower that is catching up never waits
             && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());
     entriesMax = entries.size();
+    entriesSentNanos = System.nanoTime();
     return begin(paced ? withPacedCommit(request) : request, paced);
   }
 

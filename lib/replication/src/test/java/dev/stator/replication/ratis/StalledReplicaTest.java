@@ -144,7 +144,7 @@ class StalledReplicaTest {
     hooks.onVote((id, term) ->
         delay(id.equals("slow-voter") && term > voter.getInfo().getCurrentTerm() ? 500 : 0));
     cluster.electionTimeout(Duration.ofMillis(100)).start(peers.getFirst(), peers);
-    cluster.await("a leader is elected", () -> cluster.log("candidate").status().leader() != null);
+    cluster.await("a leader is elected", () -> cluster.log("slow-voter").status().leader() != null);
   }
 
   @Test
@@ -160,6 +160,7 @@ class StalledReplicaTest {
               && counts.add(request.getEntriesCount())
               && counts.size() == 1) {
             recovered.join();
+            delay(1_000);
             throw new IllegalStateException("no reply in time");
           }
         });
