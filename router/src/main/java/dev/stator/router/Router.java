@@ -347,6 +347,11 @@ public final class Router implements AutoCloseable {
     return bootstrap == null ? null : bootstrap.notReadyBecause();
   }
 
+  /** Returns why this router cannot become ready without the operator, or null. */
+  public @Nullable String misconfiguredBecause() {
+    return bootstrap == null ? null : bootstrap.misconfiguredBecause();
+  }
+
   /** Whether this router's map says that the cluster was started with {@code --lab}. */
   public boolean allowsFaults() {
     return LabMode.isOn(map.image());

@@ -11,6 +11,7 @@ import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +28,17 @@ final class TableCalls {
 
   private final InitApi api;
   private final String table;
+  private final Duration faultTimeout;
 
   TableCalls(InitApi api, String table) {
+    this(api, table, TIMEOUT);
+  }
+
+  /**
+   * @param faultTimeout how long an awaited table may be missing or lack its key
+   */
+  TableCalls(InitApi api, String table, Duration faultTimeout) {
+    this.faultTimeout = faultTimeout;
     this.api = api;
     this.table = table;
   }
@@ -71,7 +81,6 @@ final class TableCalls {
 
   /** Waits for the table and its global indexes. */
   JsonNode awaitActive() throws InterruptedException {
-    await("visible", TIMEOUT, found -> !found.isMissingNode());
     return await("active", Poll.NO_TIMEOUT, TableCalls::isActive);
   }
 
@@ -83,10 +92,17 @@ final class TableCalls {
   JsonNode await(String state, Duration timeout, Predicate<JsonNode> reached)
       throws InterruptedException {
     var poll = poll(timeout);
+    var faultLimit = poll(faultTimeout);
     do {
       var description = describe();
       if (reached.test(description)) {
         return description;
+      }
+      String fault = fault(description);
+      if (fault == null) {
+        faultLimit.restart();
+      } else if (faultLimit.expired()) {
+        throw new InitException("The table %s is not %s: %s".formatted(table, state, fault));
       }
       if (poll.isReportDue(REPORT_INTERVAL)) {
         LOG.warn("Waiting to start: the table {} is not {} yet", table, state);
@@ -94,6 +110,15 @@ final class TableCalls {
     } while (poll.pause());
     throw new InitException(
         "The table %s is not %s after %d s.".formatted(table, state, timeout.toSeconds()));
+  }
+
+  private static @Nullable String fault(JsonNode description) {
+    if (description.isMissingNode()) {
+      return "it does not exist. Check the log, and start again.";
+    }
+    return description.path("TableStatus").asText().equals("INACCESSIBLE_ENCRYPTION_CREDENTIALS")
+        ? "its encryption key is inaccessible. Restore the key, or start without --init."
+        : null;
   }
 
   /** Whether the table exists, is neither a replica nor a restored table, and has no items. */

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerRole;
+import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.pki.SecurityChoice;
+import dev.stator.testing.Await;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
@@ -182,6 +184,7 @@ class SupportBundleTest {
     processes.process("c1").pause();
     processes.process("c2").kill();
     processes.processes(ServerRole.ROUTER).getFirst().kill();
+Await.until("no member hears from a leader", () -> cluster.admin().memberReport().members().stream().noneMatch(MemberReport.Member::inTouch));
 
     var partial = Bundle.collect(cluster.client, temp.resolve("partial.zip"));
     partial.assertLacks(secrets);

@@ -12,6 +12,7 @@ import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
 import dev.stator.model.key.Keyspace;
 import dev.stator.rpc.control.PropertiesClient;
+import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.net.SimulatedLink;
 import dev.stator.testing.Await;
@@ -138,7 +139,7 @@ class HealthFaultsTest {
     outputs.awaitCleared(Stream.concat(outsideFindings.stream(), serverFindings.stream()).toList());
 
     Stream.of("c2", "c3", "n3").forEach(name -> cluster.processes.process(name).kill());
-    Await.until("no leader", () -> cluster.admin().memberReport().leader() == null);
+    Await.until("no member hears from a leader", () -> cluster.admin().memberReport().members().stream().noneMatch(MemberReport.Member::inTouch));
     TestClient.expect(
         TestProcess.stator("cluster", "status", endpoint()),
         1,

@@ -296,7 +296,26 @@ public final class ThrowawayCluster implements AutoCloseable {
 
   private void awaitPartitions(int partitionsMin, Poll poll, Consumer<String> progress) {
     progress.accept("waiting for every partition to elect a leader");
-    await(poll, "a partition has no leader", () -> everyPartitionServes(partitionsMin), progress);
+    var faultLimit = Poll.of(START_TIMEOUT, POLL_INTERVAL);
+    await(poll, "a partition has no leader", () -> {
+      var snapshot = admin.snapshot();
+      failIfStopped(snapshot, faultLimit);
+      return everyPartitionServes(snapshot, partitionsMin);
+    }, progress);
+  }
+
+  /** Ends even a wait without a timeout if a partition cannot repair its stopped replicas. */
+  private void failIfStopped(ClusterSnapshot snapshot, Poll faultLimit) {
+    if (snapshot.reports().values().stream()
+        .flatMap(node -> node.replicas().stream())
+        .allMatch(each -> each.alive() || snapshot.servingLeader(each.partitionId()) != null)) {
+      faultLimit.restart();
+    } else if (faultLimit.expired()) {
+      keepFolder = true;
+      throw new CommandFailure(
+          "The cluster cannot start: a partition has a stopped replica and no leader.",
+          "Read the logs in " + folder().resolve("logs") + ".");
+    }
   }
 
   private void awaitRouters(Poll poll, Consumer<String> progress) {
@@ -312,8 +331,7 @@ public final class ThrowawayCluster implements AutoCloseable {
     }
   }
 
-  private boolean everyPartitionServes(int partitionsMin) {
-    ClusterSnapshot snapshot = admin.snapshot();
+  private static boolean everyPartitionServes(ClusterSnapshot snapshot, int partitionsMin) {
     var partitions = snapshot.image().partitions().values();
     return partitions.size() >= partitionsMin
         && partitions.stream()

@@ -56,6 +56,7 @@ public final class AdminBootstrap implements AutoCloseable {
   private final BackgroundLoop loop;
   private volatile String problem = "";
   private volatile boolean checked;
+  private volatile boolean fileUnusable;
 
   AdminBootstrap(
       Path file,
@@ -101,17 +102,24 @@ public final class AdminBootstrap implements AutoCloseable {
     }
   }
 
+  /** Like {@link #notReadyBecause}, but only for a file or key that the operator must correct. */
+  public @Nullable String misconfiguredBecause() {
+    return checked && (fileUnusable || !store.image().isEmpty()) ? notReadyBecause() : null;
+  }
+
   /** Applies the file if its key is new. Each problem is logged once. */
   void check() {
     if (map.get().clusterId().isEmpty()) {
       return;
     }
     var found = "";
+    boolean unusable = false;
     try {
       applyIfNew();
     } catch (NoSuchFileException e) {
       if (store.image().isEmpty()) {
         found = "The cluster has no users and " + file + " is missing. 'stator init' creates it.";
+        unusable = true;
       }
     } catch (IOException
         | KeyException
@@ -119,11 +127,13 @@ public final class AdminBootstrap implements AutoCloseable {
         | RequestException
         | ControlPlaneUnavailableException e) {
       found = "Cannot apply " + file + ": " + e.getMessage();
+      unusable = e instanceof IOException || e instanceof KeyException;
     }
     if (!found.isEmpty() && !found.equals(problem)) {
       LOG.warn("{}", found);
     }
     problem = found;
+    fileUnusable = unusable;
     checked = true;
   }
 

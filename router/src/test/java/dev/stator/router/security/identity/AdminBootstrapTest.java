@@ -84,20 +84,26 @@ class AdminBootstrapTest {
     router.bootstrap.check();
     assertSame(before, iam.map);
     assertEquals(Failure.UNAVAILABLE, router.find(iam.admin));
-    assertNotReady(router, "other.key");
+    assertMisconfigured(router, "other.key");
   }
 
   @Test
   void aRouterWithoutIdentitiesSaysWhyItIsNotReady() throws IOException {
     iam.map = iam.map.withProperties(ClusterProperties.EMPTY).withClusterVersion(1);
     assertNotReady(iam.router, "stator upgrade finalize");
+    assertNull(iam.router.bootstrap.misconfiguredBecause());
     assertEquals(Failure.UNAVAILABLE, iam.router.find(iam.admin));
 
     iam.map = iam.map.withClusterVersion(2);
     Files.writeString(iam.bootstrapFile, "text");
-    assertNotReady(iam.router, "must have two lines");
+    assertMisconfigured(iam.router, "must have two lines");
     Files.delete(iam.bootstrapFile);
-    assertNotReady(iam.router, "admin.bootstrap is missing");
+    assertMisconfigured(iam.router, "admin.bootstrap is missing");
+  }
+
+  private static void assertMisconfigured(IamFixture.RouterParts router, String expected) {
+    assertNotReady(router, expected);
+    assertEquals(router.bootstrap.notReadyBecause(), router.bootstrap.misconfiguredBecause());
   }
 
   private static void assertNotReady(IamFixture.RouterParts router, String expected) {
