@@ -245,7 +245,7 @@ final class MemberLog {
     if (log == null) {
       return List.of();
     }
-    var lag = log.lag();
+    var lag = log.timeBehind();
     return MemberRules.ofOwnProgress(
         member.config().memberId(),
         member.leadership().inTouch(),

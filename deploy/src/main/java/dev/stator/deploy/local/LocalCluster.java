@@ -235,7 +235,10 @@ public final class LocalCluster implements AutoCloseable {
       if (refused != null) {
         throw new IOException(refused.getMessage(), refused);
       }
-      String stopped = Optional.ofNullable(stoppedPart()).or(() -> Optional.ofNullable(router.misconfiguredBecause())).orElseGet(this::notAliveBecause);
+      String stopped =
+          Optional.ofNullable(stoppedPart())
+              .or(() -> Optional.ofNullable(router.misconfiguredBecause()))
+              .orElseGet(this::notAliveBecause);
       if (stopped == null) {
         stoppedLimit.restart();
       } else if (stoppedLimit.expired()) {

@@ -14,7 +14,8 @@ class TableCallsTest {
   private record Statuses(Iterator<String> remaining) implements InitApi {
     @Override
     public DynamoReply call(String operation, String body) {
-      return new DynamoReply(200, "{\"Table\":{\"TableStatus\":\"%s\"}}".formatted(remaining.next()));
+      return new DynamoReply(
+          200, "{\"Table\":{\"TableStatus\":\"%s\"}}".formatted(remaining.next()));
     }
 
     @Override

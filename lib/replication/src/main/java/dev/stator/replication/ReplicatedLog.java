@@ -63,6 +63,14 @@ public interface ReplicatedLog<R> {
   }
 
   /**
+   * Returns the {@link #lag}, or while that is unknown, the time since the first announcement. That
+   * is only a lower bound: it can show that a replica is behind, but not that it is current.
+   */
+  default @Nullable Duration timeBehind() {
+    return lag();
+  }
+
+  /**
    * Returns the silence after which a follower has lost contact with its leader: the election
    * timeout, but at least a second. An idle leader sends two heartbeats in that time.
    */

@@ -6,7 +6,8 @@ import java.util.List;
  * How far a replica is behind in time, and which voters it waits for.
  *
  * @param lagMillis the age of the latest commit index that a leader announced and this replica has
- *     applied, or -1 if unknown. It grows while there is no leader
+ *     applied, or of the first if it has applied none, or -1 if unknown. It grows while there is no
+ *     leader
  * @param voteRestricted whether the replica may have lost acknowledged entries, and awaits repair
  * @param awaitedVoters the voters that a restricted replica needs, and that do not answer
  */

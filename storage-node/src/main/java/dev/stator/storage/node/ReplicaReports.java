@@ -119,7 +119,7 @@ final class ReplicaReports {
   private static ReplicaReport report(long partitionId, OpenReplica replica, ClusterImage map) {
     var log = replica.partition().log();
     var status = log.status();
-    var lag = log.lag();
+    var lag = log.timeBehind();
     var range = replica.state().range();
     return new ReplicaReport(
         partitionId,

@@ -184,7 +184,11 @@ class SupportBundleTest {
     processes.process("c1").pause();
     processes.process("c2").kill();
     processes.processes(ServerRole.ROUTER).getFirst().kill();
-Await.until("no member hears from a leader", () -> cluster.admin().memberReport().members().stream().noneMatch(MemberReport.Member::inTouch));
+    Await.until(
+        "no member hears from a leader",
+        () ->
+            cluster.admin().memberReport().members().stream()
+                .noneMatch(MemberReport.Member::inTouch));
 
     var partial = Bundle.collect(cluster.client, temp.resolve("partial.zip"));
     partial.assertLacks(secrets);

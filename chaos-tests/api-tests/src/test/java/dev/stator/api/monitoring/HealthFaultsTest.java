@@ -139,7 +139,11 @@ class HealthFaultsTest {
     outputs.awaitCleared(Stream.concat(outsideFindings.stream(), serverFindings.stream()).toList());
 
     Stream.of("c2", "c3", "n3").forEach(name -> cluster.processes.process(name).kill());
-    Await.until("no member hears from a leader", () -> cluster.admin().memberReport().members().stream().noneMatch(MemberReport.Member::inTouch));
+    Await.until(
+        "no member hears from a leader",
+        () ->
+            cluster.admin().memberReport().members().stream()
+                .noneMatch(MemberReport.Member::inTouch));
     TestClient.expect(
         TestProcess.stator("cluster", "status", endpoint()),
         1,

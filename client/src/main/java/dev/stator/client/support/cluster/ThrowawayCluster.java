@@ -297,11 +297,15 @@ public final class ThrowawayCluster implements AutoCloseable {
   private void awaitPartitions(int partitionsMin, Poll poll, Consumer<String> progress) {
     progress.accept("waiting for every partition to elect a leader");
     var faultLimit = Poll.of(START_TIMEOUT, POLL_INTERVAL);
-    await(poll, "a partition has no leader", () -> {
-      var snapshot = admin.snapshot();
-      failIfStopped(snapshot, faultLimit);
-      return everyPartitionServes(snapshot, partitionsMin);
-    }, progress);
+    await(
+        poll,
+        "a partition has no leader",
+        () -> {
+          var snapshot = admin.snapshot();
+          failIfStopped(snapshot, faultLimit);
+          return everyPartitionServes(snapshot, partitionsMin);
+        },
+        progress);
   }
 
   /** Ends even a wait without a timeout if a partition cannot repair its stopped replicas. */

@@ -176,6 +176,20 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
+  public @Nullable Duration timeBehind() {
+    var lag = lag();
+    try {
+      return lag == null
+              && alive()
+              && log.division().getStateMachine() instanceof RatisStateMachine<?> own
+          ? own.lag().timeBehind()
+          : lag;
+    } catch (IOException gone) {
+      return null;
+    }
+  }
+
+  @Override
   public boolean isCurrent(long silenceMillisMax, long unappliedEntriesMax) {
     return alive() && log.isCurrent(silenceMillisMax, unappliedEntriesMax);
   }

@@ -24,8 +24,11 @@ final class TriggerMetrics {
   private final Counter trims;
   private final Map<TriggerRecord, TriggerProgressTracker> running = new ConcurrentHashMap<>();
 
-  /** By trigger ID: when records were last discarded or trimmed. */
-  private final Map<Long, Long> lossNanos = new ConcurrentHashMap<>();
+  /**
+   * By trigger name: when records were last discarded or trimmed, also after the trigger ended
+   * here.
+   */
+  private final Map<String, Long> lossNanos = new ConcurrentHashMap<>();
 
   TriggerMetrics(CollectorRegistry registry) {
     batches = counter("stator_trigger_batches", "Batches delivered").register(registry);
@@ -77,14 +80,14 @@ final class TriggerMetrics {
   void gaveUp(TriggerRecord trigger, Reason why, int count) {
     givenUp.labels(trigger.name(), trigger.spec().table(), why.label()).inc(count);
     if (count > 0) {
-      lossNanos.put(trigger.triggerId(), System.nanoTime());
+      lossNanos.put(trigger.name(), System.nanoTime());
     }
   }
 
   /** Records that changes were trimmed before delivery. Their number is unknown. */
   void trimmed(TriggerRecord trigger) {
     of(trims, trigger).inc();
-    lossNanos.put(trigger.triggerId(), System.nanoTime());
+    lossNanos.put(trigger.name(), System.nanoTime());
   }
 
   private static Counter.Child of(Counter counter, TriggerRecord trigger) {
@@ -108,7 +111,7 @@ final class TriggerMetrics {
     if (running.keySet().stream().anyMatch(other -> other.triggerId() == trigger.triggerId())) {
       return;
     }
-    lossNanos.remove(trigger.triggerId());
+    lossNanos.entrySet().removeIf(each -> loss(each.getKey(), each.getValue()).isEmpty());
     for (var counter : List.of(batches, failures, changes, filtered, trims)) {
       counter.remove(trigger.name(), trigger.spec().table());
     }
@@ -117,19 +120,18 @@ final class TriggerMetrics {
     }
   }
 
-  /** Returns the problems of the running triggers. */
+  /** Returns the problems of the running triggers, and all recent losses. */
   List<Finding> findings() {
     long nowMillis = System.currentTimeMillis();
     var findings = new ArrayList<Finding>();
-    running.forEach((trigger, tracker) -> {
-      findings.addAll(TriggerFindings.of(trigger.name(), tracker.health(), nowMillis));
-      Long nanos = lossNanos.get(trigger.triggerId());
-      if (nanos != null) {
-        findings.addAll(
-            TriggerFindings.ofLoss(trigger.name(), Duration.ofNanos(System.nanoTime() - nanos)));
-      }
-    });
+    running.forEach((trigger, tracker) ->
+        findings.addAll(TriggerFindings.of(trigger.name(), tracker.health(), nowMillis)));
+    lossNanos.forEach((name, nanos) -> findings.addAll(loss(name, nanos)));
     return findings;
+  }
+
+  private static List<Finding> loss(String name, long nanos) {
+    return TriggerFindings.ofLoss(name, Duration.ofNanos(System.nanoTime() - nanos));
   }
 
   /** Collects the lag of this router's triggers on each scrape. */

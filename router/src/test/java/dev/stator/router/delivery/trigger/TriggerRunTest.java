@@ -239,14 +239,16 @@ class TriggerRunTest {
       Await.until("all is done", () -> rig.next(1) == 7);
       assertEquals(List.of(range(1, 6), range(3, 6), range(4, 6)), endpoint.events());
       assertEquals(1, rig.tracker.health().givenUp(), "the third, and no other");
-      assertTrue(
-          rig.metrics.findings().stream()
-              .anyMatch(each -> each.message().startsWith("Records were discarded")));
       assertEquals(5, rig.tracker.health().delivered());
       endpoint.answer(event -> new Answer(200, "{\"batchItemFailures\": [{\"item\": 1}]}"));
       put(1);
       Await.until("it is given up", () -> rig.next(1) == 8);
       assertEquals(2, rig.tracker.health().givenUp(), "an answer without sense is a failure");
+      rig.stop();
+      Await.until("the trigger has ended", rig::finished);
+      assertTrue(
+          rig.metrics.findings().stream()
+              .anyMatch(each -> each.message().startsWith("Records were discarded")));
     }
   }
 

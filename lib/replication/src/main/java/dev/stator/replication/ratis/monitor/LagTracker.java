@@ -47,6 +47,14 @@ public final class LagTracker {
     return reached == null ? null : Duration.ofNanos(nanoClock.getAsLong() - reached.nanos());
   }
 
+  /** See {@link dev.stator.replication.ReplicatedLog#timeBehind}. */
+  public synchronized @Nullable Duration timeBehind() {
+    var lag = lag();
+    return lag != null || pending == null
+        ? lag
+        : Duration.ofNanos(nanoClock.getAsLong() - pending.nanos());
+  }
+
   /** Returns the age of the latest announcement, or {@link Long#MAX_VALUE}. Takes no lock. */
   public long silenceMillis() {
     var announcement = latest;

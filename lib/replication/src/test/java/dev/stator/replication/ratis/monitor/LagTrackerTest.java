@@ -28,6 +28,17 @@ class LagTrackerTest {
   }
 
   @Test
+  void aReplicaThatHasNeverCaughtUpIsBehindSinceTheFirstAnnouncement() {
+    assertNull(tracker.timeBehind());
+    tracker.announced(1, 20);
+    seconds = 30;
+    tracker.announced(1, 21);
+    assertEquals(Duration.ofSeconds(30), tracker.timeBehind());
+    applied = new LogPosition(1, 21);
+    assertEquals(Duration.ZERO, tracker.timeBehind());
+  }
+
+  @Test
   void aFollowerThatIsAlwaysOneRequestBehindHasAShortLag() {
     for (seconds = 0; seconds < 100; seconds++) {
       applied = new LogPosition(1, 10 + seconds);
