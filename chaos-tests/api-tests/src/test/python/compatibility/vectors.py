@@ -85,13 +85,17 @@ def search(api: Api, vectors: Vectors, query: list[int], **members: object) -> l
     return list(scores)
 
 
-def recall(api: Api, vectors: Vectors) -> float:
-    """Returns the share of the results that are as near as those of an exact search."""
+def recall(api: Api, vectors: Vectors, earlier: Vectors | None = None) -> float:
+    """Returns the share of the results that are as near as those of an exact search.
+
+    A lagging replica may return deleted items of `earlier`. They count as misses.
+    """
     queries = [vectors[str(number)] for number in range(1, 31)]
     found = 0
     for query in queries:
         limit = sorted(math.dist(query, vector) for vector in vectors.values())[TOP_K - 1]
-        found += sum(math.dist(query, vectors[name]) <= limit + 1e-6 for name in search(api, vectors, query))
+        names = search(api, earlier or vectors, query)
+        found += sum(name in vectors and math.dist(query, vectors[name]) <= limit + 1e-6 for name in names)
     return found / (TOP_K * len(queries))
 
 
@@ -116,4 +120,4 @@ def check(api: Api, recorded: Vectors) -> None:
     left = names & set(kinds)
     wait_until("the zeros are gone", lambda: set(search(api, vectors, vectors["1"], **members)) == left)
     remaining = {name: vector for name, vector in vectors.items() if any(vector)}
-    wait_until(f"the recall is at least {RECALL_MIN}", lambda: recall(api, remaining) >= RECALL_MIN)
+    wait_until(f"the recall is at least {RECALL_MIN}", lambda: recall(api, remaining, vectors) >= RECALL_MIN)

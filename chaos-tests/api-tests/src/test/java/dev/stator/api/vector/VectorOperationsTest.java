@@ -34,7 +34,7 @@ class VectorOperationsTest {
       client.await(
           "the control plane has the load of the searches",
           () -> {
-            table.assertSearches(INDEX);
+            table.awaitSearches(INDEX);
             return admin.ask(each -> new HeatClient(each).overview(10)).tables().stream()
                 .anyMatch(total -> total.rates().searchUnits() > 0);
           });
