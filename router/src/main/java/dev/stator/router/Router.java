@@ -136,7 +136,7 @@ public final class Router implements AutoCloseable {
                   new MapFile(config.data().resolve("map")),
                   image -> versionFile.raise(image.clusterVersion())));
       channels.setClusterId(() -> map.image().clusterId());
-      routes.start(map::image, controlPlane);
+      routes.start(map::image, controlPlane, node -> config.inProcess().apply(node) != null);
       var findings = new FindingSources();
       MapFindings.addTo(findings, map::image);
       var boundPort = new AtomicInteger(config.port());

@@ -7,6 +7,7 @@ import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.rpc.relay.RelayService;
 import dev.stator.runtime.grpc.GrpcChannels;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,9 +29,18 @@ record RouterRoutes(
         zone);
   }
 
-  /** Starts probing. The map does not list the members of every cluster. */
-  void start(Supplier<ClusterImage> map, ControlPlaneClient controlPlane) {
-    nodes.start(() -> PeerRoutes.nodesOf(map.get()));
+  /**
+   * Starts probing. The map does not list the members of every cluster.
+   *
+   * @param isInProcess whether the node with an ID is in this process, and so has no link to probe
+   */
+  void start(
+      Supplier<ClusterImage> map, ControlPlaneClient controlPlane, Predicate<String> isInProcess) {
+    nodes.start(() -> {
+      var remote = PeerRoutes.nodesOf(map.get());
+      remote.values().removeIf(isInProcess);
+      return remote;
+    });
     members.start(() ->
         controlPlane.calledAddresses().stream()
             .collect(Collectors.toMap(address -> address, address -> address)));
