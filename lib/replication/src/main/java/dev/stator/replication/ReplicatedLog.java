@@ -149,8 +149,8 @@ public interface ReplicatedLog<R> {
   CompletableFuture<Boolean> transferLeadership(String peer);
 
   /**
-   * Transfers leadership to the most current voter that responds and is fit to lead. Completes with
-   * false on failure, or if the other voters have no majority.
+   * Transfers leadership to the most current voter that responds, is fit to lead and has disk
+   * space. Completes with false on failure, or if the other voters have no majority.
    */
   default CompletableFuture<Boolean> handOver() {
     return CompletableFuture.completedFuture(false);

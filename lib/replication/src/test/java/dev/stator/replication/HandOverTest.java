@@ -8,6 +8,7 @@ import dev.stator.testing.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -67,6 +68,25 @@ class HandOverTest {
 
       cluster.state(others.getLast()).fitToLead = true;
       cluster.put("fit");
+      Await.until("the transfer", () -> Futures.get(log.handOver()));
+      assertEquals(others.getLast(), cluster.awaitServing());
+    }
+  }
+
+  @Test
+  void aHandOverNeedsAFollowerWithDiskSpace() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startWithStableLeader()) {
+      String leader = cluster.awaitServing();
+      var log = cluster.log(leader);
+      var others = log.status().voters().stream().filter(id -> !id.equals(leader)).toList();
+      others.forEach(
+          id -> cluster.state(id).reportDisk(new DiskNotice(DiskNotice.Level.LOW, Set.of())));
+      cluster.put("full");
+      Await.until("both notices", () -> log.followerDisks().size() == 2);
+      assertEquals(false, log.handOver().getNow(null));
+
+      cluster.state(others.getLast()).reportDisk(DiskNotice.NONE);
+      cluster.put("room");
       Await.until("the transfer", () -> Futures.get(log.handOver()));
       assertEquals(others.getLast(), cluster.awaitServing());
     }

@@ -27,11 +27,12 @@ public final class LeaderEviction implements BackgroundLoop.Task {
   /** A failed attempt interrupts its partition for an election timeout. */
   private static final int RETRY_ELECTION_TIMEOUTS = 4;
 
-  private static final Duration READ_UNFIT = Duration.ofMillis(750);
+  private static final Duration DISK_UNFIT = Duration.ofMillis(750);
   private static final Duration READ_STALLED = Duration.ofSeconds(2);
 
   private final BooleanSupplier slow;
   private final Supplier<Duration> readLatency;
+  private final Supplier<Duration> writeLatency;
   private final Supplier<List<? extends ReplicatedLog<?>>> logs;
   private final LongSupplier nanoTime;
   private final Map<UUID, Long> retryNanos = new HashMap<>();
@@ -39,17 +40,21 @@ public final class LeaderEviction implements BackgroundLoop.Task {
   public LeaderEviction(
       BooleanSupplier slow,
       Supplier<Duration> readLatency,
+      Supplier<Duration> writeLatency,
       Supplier<List<? extends ReplicatedLog<?>>> logs,
       LongSupplier nanoTime) {
     this.slow = slow;
     this.readLatency = readLatency;
+    this.writeLatency = writeLatency;
     this.logs = logs;
     this.nanoTime = nanoTime;
   }
 
   /** Whether other nodes should transfer no leadership to this one. Thread-safe. */
   public boolean isUnfitToLead() {
-    return slow.getAsBoolean() || readLatency.get().compareTo(READ_UNFIT) >= 0;
+    return slow.getAsBoolean()
+        || readLatency.get().compareTo(DISK_UNFIT) >= 0
+        || writeLatency.get().compareTo(DISK_UNFIT) >= 0;
   }
 
   @Override

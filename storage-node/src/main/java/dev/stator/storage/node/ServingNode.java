@@ -206,6 +206,7 @@ final class ServingNode implements AutoCloseable {
         new LeaderEviction(
             contact::isSlow,
             latency::readLatency,
+            latency::writeLatency,
             () -> replicas.all().stream().map(replica -> replica.partition().log()).toList(),
             System::nanoTime);
     this.reports =

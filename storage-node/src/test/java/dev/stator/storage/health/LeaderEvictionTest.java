@@ -16,9 +16,11 @@ class LeaderEvictionTest {
   private final List<TestLog> logs = Stream.generate(() -> new TestLog(null)).limit(300).toList();
   private long nanos;
   private Duration readLatency = Duration.ZERO;
+  private Duration writeLatency = Duration.ZERO;
   private final ControlPlaneContact contact = new ControlPlaneContact(() -> nanos);
   private final LeaderEviction eviction =
-      new LeaderEviction(contact::isSlow, () -> readLatency, () -> logs, () -> nanos);
+      new LeaderEviction(
+          contact::isSlow, () -> readLatency, () -> writeLatency, () -> logs, () -> nanos);
 
   @Test
   void aSlowNodeTriesEveryPartitionAndRetriesUntilTheVerdictExpires() {
@@ -40,6 +42,14 @@ class LeaderEvictionTest {
     assertEquals(0, attemptsAfter(3));
     readLatency = Duration.ofSeconds(2);
     assertEquals(300, attemptsAfter(3));
+  }
+
+  /** A stall that all disks share blocks some probes in a read, and the others in a write. */
+  @Test
+  void aNodeWithAStalledWriteTakesNoLeaders() {
+    writeLatency = Duration.ofSeconds(2);
+    assertTrue(eviction.isUnfitToLead());
+    assertEquals(0, attemptsAfter(3));
   }
 
   private int attemptsAfter(long seconds) {

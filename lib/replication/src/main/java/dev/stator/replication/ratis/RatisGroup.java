@@ -362,7 +362,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   @Override
   public CompletableFuture<Boolean> handOver() {
     var best = successors(peerExited).best();
-    return best != null && isFitToLead(best)
+    return best != null && isFitToLead(best) && log.notices().disks().hasRoom(best)
         ? handOver(peerExited, electionTimeoutMillis)
         : CompletableFuture.completedFuture(false);
   }

@@ -173,6 +173,7 @@ final class StallFailover {
         .max(
             Comparator.comparing((RaftPeerId id) -> lastIndexes.getOrDefault(id, -1L))
                 .thenComparing(id -> log.notices().isFit(id.toString()))
+                .thenComparing(id -> log.notices().disks().hasRoom(id.toString()))
                 .thenComparing(Successors.spreading(division)))
         .orElse(null);
   }

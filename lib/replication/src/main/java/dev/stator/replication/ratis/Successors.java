@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The voters of a group that will still run after this member has shut down.
  *
  * @param haveMajority whether they can elect a leader without this member
- * @param best the one with the longest log, of those that are fit to lead if any is; null without a
- *     majority, or if this member does not lead
+ * @param best the one with the longest log, preferring those that are fit to lead and have disk
+ *     space; null without a majority, or if this member does not lead
  */
 record Successors(boolean haveMajority, @Nullable String best) {
   private static final Successors NONE = new Successors(false, null);
@@ -53,6 +53,7 @@ record Successors(boolean haveMajority, @Nullable String best) {
               .filter(id -> !log.notices().disks().isPaused(id.toString()))
               .max(
                   Comparator.comparing((RaftPeerId id) -> log.notices().isFit(id.toString()))
+                      .thenComparing(id -> log.notices().disks().hasRoom(id.toString()))
                       .thenComparing(id -> matchIndexes.getOrDefault(id, -1L))
                       .thenComparing(spreading(division)))
               .map(RaftPeerId::toString)

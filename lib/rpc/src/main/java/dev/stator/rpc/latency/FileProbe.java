@@ -27,7 +27,11 @@ final class FileProbe implements BackgroundLoop.Task {
   final Timer writes = new Timer();
   final Timer reads = new Timer();
   private final Path path;
-  private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+
+  /** With a heap buffer, direct I/O leaks the JDK's temporary buffers. */
+  private final ByteBuffer block =
+      ByteBuffer.allocateDirect(2 * BLOCK_BYTES - 1).alignedSlice(BLOCK_BYTES);
+
   private @Nullable FileChannel file;
   private boolean direct = true;
   private boolean directWorks;
@@ -62,7 +66,9 @@ final class FileProbe implements BackgroundLoop.Task {
 
   FileProbe(Path directory) {
     this.path = directory.resolve("probe.new");
-    ThreadLocalRandom.current().nextBytes(block.array()); // zeros may never reach the device
+    var bytes = new byte[BLOCK_BYTES];
+    ThreadLocalRandom.current().nextBytes(bytes); // zeros may never reach the device
+    block.put(bytes);
   }
 
   @Override
@@ -83,6 +89,7 @@ final class FileProbe implements BackgroundLoop.Task {
     } catch (IOException | UnsupportedOperationException | ClassNotFoundException e) {
       // Other checks report a full or failing disk. Some file systems only reject direct I/O.
       LOG.debug("The disk probe failed", e);
+      reads.lastNanos = 0; // no read replaces it while writes fail
       direct = directWorks || !direct;
       stopped();
     } finally {

@@ -108,6 +108,11 @@ public final class LatencyMonitor extends Collector implements AutoCloseable {
     return Duration.ofNanos(disk.reads.latestNanos());
   }
 
+  /** Returns the same for its latest write and fsync, during which it does not read. */
+  public Duration writeLatency() {
+    return Duration.ofNanos(disk.writes.latestNanos());
+  }
+
   /** Wakes often, and takes its own lateness as a pause of the process. */
   private final class Sampler implements BackgroundLoop.Task {
     private final Map<String, LinkProbe> links = new HashMap<>();

@@ -22,9 +22,14 @@ final class LinkProbe implements AutoCloseable {
   /** TCP retransmits after 200 ms or more. */
   private static final long LATE_NANOS = 180_000_000;
 
+  /** The shortest round trip expires after one to two such periods, because routes change. */
+  private static final long PERIOD_SAMPLES = Duration.ofHours(6).toSeconds();
+
   private final BackgroundLoop loop;
   private final DelayWindow window = new DelayWindow();
   private long shortestNanos = Long.MAX_VALUE;
+  private long periodShortestNanos = Long.MAX_VALUE;
+  private long samples;
   private long longestNanos = -1;
   private int silentSamples = DelayWindow.SAMPLES;
   private int fastPings;
@@ -51,6 +56,7 @@ final class LinkProbe implements AutoCloseable {
   /** Records a round trip, and returns the time until the next ping. */
   synchronized Duration answered(long nanos) {
     shortestNanos = Math.min(shortestNanos, nanos);
+    periodShortestNanos = Math.min(periodShortestNanos, nanos);
     longestNanos = Math.max(longestNanos, nanos);
     fastPings = nanos - shortestNanos >= LATE_NANOS ? FAST_PINGS : Math.max(0, fastPings - 1);
     return fastPings > 0 ? FAST_INTERVAL : INTERVAL;
@@ -61,6 +67,10 @@ final class LinkProbe implements AutoCloseable {
     if (longestNanos >= 0) {
       window.add(longestNanos - shortestNanos - ignoredNanos);
       silentSamples = 0;
+      if (++samples % PERIOD_SAMPLES == 0) {
+        shortestNanos = periodShortestNanos;
+        periodShortestNanos = Long.MAX_VALUE;
+      }
     } else if (silentSamples < DelayWindow.SAMPLES) {
       silentSamples++;
     }

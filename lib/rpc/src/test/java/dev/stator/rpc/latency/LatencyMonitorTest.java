@@ -78,6 +78,15 @@ class LatencyMonitorTest {
     }
   }
 
+  @Test
+  void aLongerRouteCountsAsDistanceAfterHours() {
+    try (var link = new LinkProbe(stalled, "up")) {
+      assertEquals(0, delayMillis(link, 10, 10));
+      assertEquals(150, delayMillis(link, 6 * 3_600, 160));
+      assertEquals(0, delayMillis(link, 6 * 3_600, 160));
+    }
+  }
+
   private static long delayMillis(LinkProbe link, int seconds, long roundTripMillis) {
     long micros = 0;
     for (int i = 0; i < seconds; i++) {

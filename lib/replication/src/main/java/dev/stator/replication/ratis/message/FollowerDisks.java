@@ -83,6 +83,11 @@ public final class FollowerDisks {
     reports.remove(follower);
   }
 
+  /** Whether a follower would accept new data as the leader. */
+  public boolean hasRoom(String follower) {
+    return levelOf(follower) == DiskNotice.Level.ENOUGH;
+  }
+
   /** Whether a follower is sent no entries, because it has no room and the others can commit. */
   public boolean isPaused(String follower) {
     var report = reports.get(follower);
