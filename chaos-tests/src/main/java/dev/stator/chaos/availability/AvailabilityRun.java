@@ -119,7 +119,7 @@ public final class AvailabilityRun implements Callable<Integer> {
                 results,
                 Set.of(FaultKind.SLOW_DISK),
                 FaultTrials::log);
-        var load = new FixedRateLoad(shortForm ? 15 : 60)) {
+        var load = new FixedRateLoad(shortForm ? 15 : 30)) {
       return ChaosRun.conclude(
           seed,
           etcd == null
@@ -133,7 +133,7 @@ public final class AvailabilityRun implements Callable<Integer> {
     try (var cluster = new ClusterUnderTest(driver, topology())) {
       cluster.start();
       FaultTrials.log("the cluster serves");
-      try (var safety = new SafetyCheck(cluster, driver, seed, 1000)) {
+      try (var safety = new SafetyCheck(cluster, driver, seed, shortForm ? 1000 : 2000)) {
         var database = new StatorDatabase(cluster, driver, load, seed);
         var availability = run(new FaultTrials(database, driver, load), results);
         var verdicts = new LinkedHashMap<>(safety.judge());

@@ -60,7 +60,8 @@ final class FaultTrials {
    */
   Map<String, Verdict> measure(List<GrayFault> faults, int seconds, Path folder)
       throws IOException, InterruptedException, ExecutionException {
-    var _ = load.run(database, seconds / 4); // warm-up
+    // Without a warm-up, a slow baseline would lower every ratio.
+    load.warmUp(database, seconds);
     var baseline = load.run(database, seconds / 2);
     baseline.write(folder.resolve("none.tsv"));
     if (!report("service without a fault", baseline.judge())) {

@@ -53,6 +53,14 @@ final class FixedRateLoad implements AutoCloseable {
         .POST(HttpRequest.BodyPublishers.ofString(json));
   }
 
+  /** Sends requests one after another without pauses, so that the JVMs compile the request path. */
+  void warmUp(Database database, int seconds) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    for (int i = 0; System.nanoTime() - deadline < 0; i++) {
+      var _ = attempt(database.request(i).http());
+    }
+  }
+
   /** Returns when the last request has ended. */
   ServiceHistory run(Database database, int seconds) throws InterruptedException {
     var calls = new ArrayList<CompletableFuture<ServiceHistory.Call>>();

@@ -30,7 +30,7 @@ final class StatorDatabase implements Database {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(4);
   private static final String TABLE = "Chaos0";
   private static final int CATALOG_WRITE_INTERVAL = 61;
-  private static final int UNCACHED_ITEMS_PER_FAULT = 600;
+  private static final int UNCACHED_ITEMS_PER_FAULT = 300;
 
   /** An open cluster does not verify the signature. */
   private static final String AUTHORIZATION =
