@@ -97,6 +97,7 @@ class SlowClusterTest {
 
       receiver.awaitRequest(accepted);
       stator.process().awaitOutput("Slow request " + accepted);
+      stator.process().awaitOutput(" caller=arn:aws:");
       assertFalse(receiver.spans.toString().contains(rejected));
       assertFalse(stator.process().output().contains("Slow request " + rejected));
     }

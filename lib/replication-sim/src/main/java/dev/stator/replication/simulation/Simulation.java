@@ -332,6 +332,7 @@ public final class Simulation {
             process.execute(task);
           }
         },
+        Runnable::run,
         (delay, task) ->
             later(
                 delay,

@@ -64,6 +64,11 @@ public final class BufferPool {
     }
   }
 
+  /** Returns the reserved bytes, without those of small buffers. */
+  public long usedBytes() {
+    return limit.usedBytes();
+  }
+
   private long counted(long bytes) {
     return Math.min(bytes, limit.largeLimitBytes());
   }

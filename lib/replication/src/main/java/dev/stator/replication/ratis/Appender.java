@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.transport.PeerClient;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.leader.DepartingVoterLimit;
@@ -81,6 +82,9 @@ final class Appender extends LogAppenderBase {
   /** A request that fails sooner has not timed out. */
   private static final long PROMPT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** Longer than a follower waits for memory before it refuses a request. */
+  private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_250);
+
   private final PeerCalls calls;
   private final BufferPool memory;
   private final LogHolds holds;
@@ -100,6 +104,9 @@ final class Appender extends LogAppenderBase {
   private volatile int entriesMax = REQUEST_ENTRIES_MAX;
 
   private volatile long entriesSentNanos = System.nanoTime();
+
+  /** The size of the entries that await a reply, or 0. */
+  private volatile long unansweredBytes;
 
   /** Until when new entries wait for a batch; see {@link FollowerPacing}. */
   private volatile long entriesDueNanos = System.nanoTime();
@@ -310,7 +317,19 @@ final class Appender extends LogAppenderBase {
     }
   }
 
+  /**
+   * Whether entries are unanswered for longer than a slow link needs for them, and for the requests
+   * of other groups to the same peer.
+   */
+  boolean hasOverdueEntries() {
+    long own = unansweredBytes;
+    long bytes = Math.max(own, memory.usedBytes() / 2); // a request reserves twice its size
+    return own > 0
+        && System.nanoTime() - entriesSentNanos > OVERDUE_NANOS + bytes * PeerClient.NANOS_PER_BYTE;
+  }
+
   private void recordFailure(IOException failed) {
+    unansweredBytes = 0;
     LOGGER.debug("{}: {}", this, failed.toString());
     answers = false;
     if (System.nanoTime() - entriesSentNanos < PROMPT_FAILURE_NANOS) {
@@ -390,6 +409,7 @@ final class Appender extends LogAppenderBase {
             && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());
     entriesMax = entries.size();
     entriesSentNanos = System.nanoTime();
+    unansweredBytes = request.getSerializedSize();
     return begin(paced ? withPacedCommit(request) : request, paced);
   }
 
@@ -438,6 +458,7 @@ final class Appender extends LogAppenderBase {
     recordConfirmation(request, reply, sent.sentNanos);
     disks.readFrom(getFollowerId().toString(), reply, this::configurations);
     answers = true;
+    unansweredBytes = 0;
     if (request.getEntriesCount() > 0) {
       entriesMax = REQUEST_ENTRIES_MAX;
     }
@@ -508,6 +529,7 @@ final class Appender extends LogAppenderBase {
       var sent = beginAppend(entries, end);
       long bytes = memoryFor(span);
       if (sent == null || !memory.reserve(bytes, Duration.ZERO)) {
+        unansweredBytes = 0;
         return null;
       }
       return new LaneRequest(sent, bytes);
@@ -580,6 +602,7 @@ final class Appender extends LogAppenderBase {
 
     @Override
     public void unsent() {
+      unansweredBytes = 0;
       memory.release(reservedBytes);
     }
   }

@@ -73,6 +73,13 @@ public final class RatisProcess implements AutoCloseable {
   private final RatisRecovery recovery;
   private final Map<UUID, RatisGroup<?>> groups = new ConcurrentHashMap<>();
   private final ExecutorService reads = Executors.newVirtualThreadPerTaskExecutor();
+
+  /** Platform threads, because reads from a stalled disk would block all carriers of virtual ones. */
+  private final ExecutorService readers =
+      Executors.newFixedThreadPool(
+          Math.max(8, Runtime.getRuntime().availableProcessors()),
+          Thread.ofPlatform().daemon().name("retried-read-", 0).factory());
+
   private final ExecutorService blocking =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("replication-", 0).factory());
   private final ScheduledThreadPoolExecutor timers =
@@ -112,6 +119,7 @@ public final class RatisProcess implements AutoCloseable {
             LeaseTimes.of(config.electionTimeout(), config.quorumReads()),
             clock,
             reads,
+readers,
             scheduler::after,
             new SecureRandom()::nextLong,
             new SharedLinger(
@@ -423,6 +431,7 @@ public final class RatisProcess implements AutoCloseable {
     }
     timers.shutdownNow();
     reads.shutdown();
+readers.shutdown();
     blocking.shutdown();
   }
 

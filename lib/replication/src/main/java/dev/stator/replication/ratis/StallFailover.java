@@ -80,7 +80,8 @@ final class StallFailover {
       long term = division.getInfo().getCurrentTerm();
       var current = advanceTimer(waitingWork(division));
       if (current != null
-          && current.isComparisonDue()
+          && (current.isComparisonDue()
+ || (current.mayHaveLostEntries() && isMajority(division, overdueIndexes(division)::containsKey)))
           && log.leads()
           && comparing.compareAndSet(false, true)) {
         executor.execute(() -> {
@@ -141,7 +142,8 @@ final class StallFailover {
     if (!isMajority(division, better::containsKey)
         || better.values().stream().noneMatch(ProgressReport::electable)
         || !current.equals(timer)
-        || !current.followersAreBetter()
+        || !((current.mayHaveLostEntries() && hasLostEntries(division, better))
+ || (current.isComparisonDue() && current.followersAreBetter()))
         || !log.resign(term)) {
       return;
     }
@@ -159,6 +161,26 @@ final class StallFailover {
         term,
         tick.toMillis() * current.ticks(),
         current.stall().stage());
+  }
+
+  /** Returns the index of the first overdue entry, for each follower that has one. */
+  private static Map<RaftPeerId, Long> overdueIndexes(RaftServer.Division division) {
+    var indexes = new HashMap<RaftPeerId, Long>();
+    for (var appender : DivisionBridge.appenders(division)) {
+      if (appender instanceof Appender own && own.hasOverdueEntries()) {
+        indexes.put(own.getFollowerId(), own.getFollower().getNextIndex());
+      }
+    }
+    return indexes;
+  }
+
+  /** Whether a majority has answered promptly, but has not received entries that are overdue. */
+  private static boolean hasLostEntries(RaftServer.Division division, Map<RaftPeerId, ProgressReport> reports) {
+    var overdue = overdueIndexes(division);
+    return isMajority(division, id -> {
+      var report = reports.get(id);
+      return report != null && report.lastIndex() < overdue.getOrDefault(id, Long.MIN_VALUE);
+    });
   }
 
   private @Nullable RaftPeerId successor(

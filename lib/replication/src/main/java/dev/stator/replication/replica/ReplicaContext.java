@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 /**
  * A replica's only sources of time, threads and randomness.
  *
- * @param executor runs tasks that may block, such as reads that had to wait
+ * @param executor runs tasks that may block
+ * @param readers runs the reads that had to wait. They may block in native code
  * @param incarnations random numbers
  * @param linger shared by the replicas of one process
  */
@@ -17,6 +18,7 @@ public record ReplicaContext(
     LeaseTimes times,
     Supplier<Moment> clock,
     Executor executor,
+    Executor readers,
     Timers timers,
     LongSupplier incarnations,
     SharedLinger linger) {}

@@ -1,5 +1,7 @@
 package dev.stator.replication.replica;
 
+import java.util.concurrent.CompletionException;
+import java.util.Objects;
 import dev.stator.replication.Reading;
 import dev.stator.replication.lease.LeaseRule;
 import dev.stator.replication.replica.EntryLog.Role;
@@ -113,12 +115,17 @@ final class StrongReads {
   private <T> void tryAgain(
       Supplier<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
     try {
-      var found = attempt(read, arrived);
+      var found = attempt(() -> CompletableFuture.supplyAsync(read, context.readers()).join(), arrived);
       if (found != null) {
         answer.complete(new Reading.Value<>(found.value()));
       } else {
         waitAndRead(read, arrived, deadline, answer);
       }
+    } catch (CompletionException wrapped) {
+      if (wrapped.getCause() instanceof Error error) {
+        throw error;
+      }
+      answer.completeExceptionally(Objects.requireNonNullElse(wrapped.getCause(), wrapped));
     } catch (RuntimeException failure) {
       answer.completeExceptionally(failure);
     }

@@ -39,7 +39,7 @@ public final class PeerClient implements AutoCloseable {
   static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
   /** A large request is given the time that it takes at 64 KB a second. */
-  static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (64 << 10);
+  public static final long NANOS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (64 << 10);
 
   private record Idle(Connection connection, long sinceNanos) {}
 

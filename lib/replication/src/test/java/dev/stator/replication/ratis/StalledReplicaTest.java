@@ -1,5 +1,7 @@
 package dev.stator.replication.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -75,6 +77,48 @@ class StalledReplicaTest {
     Futures.runAsync(cluster.log(leader)::renew); // this thread waits for the monitor
     Await.until("the former leader stops serving", () -> !cluster.log(leader).status().serving());
     assertReplaced(leader);
+  }
+
+  @Test
+  void aLeaderWhoseEntriesAreLostIsReplaced() throws Exception {
+    var leader = start();
+    long term = cluster.log(leader).status().term();
+    var lost = new AtomicInteger();
+    hooks.onAppend(cluster, (_, request) -> {
+      if (request.getEntriesCount() > 0 && request.getLeaderTerm() == term) {
+        lost.incrementAndGet();
+        delay(4_500);
+        throw new IllegalStateException("no reply in time");
+      }
+    });
+    cluster.log(leader).renew();
+    cluster.put("during");
+    assertNotEquals(term, cluster.log(cluster.awaitServing()).status().term());
+    assertTrue(lost.get() <= 10, lost + " requests were lost"); // 2, unless the machine is busy
+  }
+
+  @Test
+  void aLargeEntryOnASlowLinkIsNotOverdueAsSoonAsASmallOne() throws Exception {
+    cluster = new LoopbackCluster(dir, 2, false).startWithStableLeader();
+    cluster.put("before");
+    var appender = (Appender) DivisionBridge.appenders(division("n1")).getFirst();
+    var sent = new CompletableFuture<Void>();
+    hooks.onAppend(cluster, (_, request) -> {
+      if (request.getSerializedSize() > 800_000) {
+        sent.complete(null);
+        recovered.join();
+      }
+    });
+    var _ = cluster.log("n1").propose(new byte[800_000]);
+    Futures.get(sent);
+    Await.throughout("the entry is not overdue", Duration.ofSeconds(3), () -> !appender.hasOverdueEntries());
+  }
+
+  @Test
+  void aReadThatHadToWaitDoesNotBlockACarrierOfVirtualThreads() throws Exception {
+    cluster = new LoopbackCluster(dir, 1, /* quorumReads= */ true).startAll();
+    var read = cluster.log(cluster.awaitServing()).read(() -> Thread.currentThread().isVirtual());
+    assertEquals(new Reading.Value<>(false), Futures.get(read));
   }
 
   @Test

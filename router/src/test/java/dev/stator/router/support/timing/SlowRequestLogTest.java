@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class SlowRequestLogTest {
   private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final String CALLER = "arn:aws:iam::000000000000:user/app";
 
   private final SlowRequestLog log = new SlowRequestLog(new CollectorRegistry());
   private final long now = System.nanoTime();
@@ -25,7 +26,7 @@ class SlowRequestLogTest {
     var call = new SlowRequest.Call(7, "n2", SlowRequest.ANSWERED, 0, 150_250);
     var stages = Map.of("raft", 150_250L);
     return new SlowRequest(
-        id, 0, 150_250, "r", "PutItem", table, "", "", "", "", "", stages, 1, 0, List.of(call));
+        id, 0, 150_250, "r", "PutItem", table, "", CALLER, "", "", "", stages, 1, 0, List.of(call));
   }
 
   private long admitted(long durationMillis, long atMillis) {
@@ -70,9 +71,9 @@ class SlowRequestLogTest {
   }
 
   @Test
-  void aLineHasTheIdAndTheStages() {
+  void aLineHasTheIdTheStagesAndTheCaller() {
     assertEquals(
-        "Slow request ID operation=PutItem table=Music total=150.3ms raft=150.3ms calls=1 retries=0 partition=7 replica=n2",
+        "Slow request ID operation=PutItem table=Music total=150.3ms raft=150.3ms calls=1 retries=0 partition=7 replica=n2 caller=" + CALLER,
         SlowRequestLog.line(entry("ID", "Music")));
   }
 }

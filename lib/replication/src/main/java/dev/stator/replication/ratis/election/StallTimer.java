@@ -17,6 +17,9 @@ public final class StallTimer {
   /** The largest entry may take 16 seconds on a slow link, and as long from any other leader. */
   private static final int REPLICATION_TICKS = 20 * TICKS_PER_TIMEOUT;
 
+  /** The earliest time at which overdue entries count as lost. */
+  private static final int LOST_ENTRIES_TICKS = 3 * TICKS_PER_TIMEOUT;
+
   private static final int GRACE_TICKS_MAX = 10 * TICKS_PER_TIMEOUT;
 
   /** A prompt answer takes at most this fraction of the stall's duration. */
@@ -58,6 +61,11 @@ public final class StallTimer {
 
   public synchronized boolean isComparisonDue() {
     return ticks >= dueTicks;
+  }
+
+  /** Whether the leader should resign if its overdue entries have not reached prompt followers. */
+  public synchronized boolean mayHaveLostEntries() {
+    return stall.stage() == Stall.Stage.REPLICATION && ticks >= LOST_ENTRIES_TICKS;
   }
 
   /** Returns how long a follower may take to answer. */

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import java.util.List;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -148,6 +149,12 @@ public final class DivisionBridge {
     var indexes = new HashMap<>(matchIndexes(division));
     indexes.put(division.getId(), division.getRaftLog().getFlushIndex());
     return indexes;
+  }
+
+  /** Returns the appender of each follower; empty if this member does not lead. */
+  public static List<LogAppender> appenders(RaftServer.Division division) {
+    var leader = ((RaftServerImpl) division).getRole().getLeaderState().orElse(null);
+    return leader == null ? List.of() : leader.getLogAppenders().toList();
   }
 
   /** Returns the match index of each follower; empty if this member does not lead. */
