@@ -1,6 +1,5 @@
 package dev.stator.replication.ratis;
 
-import dev.stator.replication.transport.PeerClient;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.leader.DepartingVoterLimit;
@@ -11,6 +10,7 @@ import dev.stator.replication.ratis.message.FollowerDisks;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.retention.LogHolds;
 import dev.stator.replication.transport.Lane;
+import dev.stator.replication.transport.PeerClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

@@ -74,7 +74,9 @@ public final class RatisProcess implements AutoCloseable {
   private final Map<UUID, RatisGroup<?>> groups = new ConcurrentHashMap<>();
   private final ExecutorService reads = Executors.newVirtualThreadPerTaskExecutor();
 
-  /** Platform threads, because reads from a stalled disk would block all carriers of virtual ones. */
+  /**
+   * Platform threads, because reads from a stalled disk would block all carriers of virtual ones.
+   */
   private final ExecutorService readers =
       Executors.newFixedThreadPool(
           Math.max(8, Runtime.getRuntime().availableProcessors()),
@@ -119,7 +121,7 @@ public final class RatisProcess implements AutoCloseable {
             LeaseTimes.of(config.electionTimeout(), config.quorumReads()),
             clock,
             reads,
-readers,
+            readers,
             scheduler::after,
             new SecureRandom()::nextLong,
             new SharedLinger(
@@ -431,7 +433,7 @@ readers,
     }
     timers.shutdownNow();
     reads.shutdown();
-readers.shutdown();
+    readers.shutdown();
     blocking.shutdown();
   }
 

@@ -81,7 +81,8 @@ final class StallFailover {
       var current = advanceTimer(waitingWork(division));
       if (current != null
           && (current.isComparisonDue()
- || (current.mayHaveLostEntries() && isMajority(division, overdueIndexes(division)::containsKey)))
+              || (current.mayHaveLostEntries()
+                  && isMajority(division, overdueIndexes(division)::containsKey)))
           && log.leads()
           && comparing.compareAndSet(false, true)) {
         executor.execute(() -> {
@@ -143,7 +144,7 @@ final class StallFailover {
         || better.values().stream().noneMatch(ProgressReport::electable)
         || !current.equals(timer)
         || !((current.mayHaveLostEntries() && hasLostEntries(division, better))
- || (current.isComparisonDue() && current.followersAreBetter()))
+            || (current.isComparisonDue() && current.followersAreBetter()))
         || !log.resign(term)) {
       return;
     }
@@ -175,12 +176,15 @@ final class StallFailover {
   }
 
   /** Whether a majority has answered promptly, but has not received entries that are overdue. */
-  private static boolean hasLostEntries(RaftServer.Division division, Map<RaftPeerId, ProgressReport> reports) {
+  private static boolean hasLostEntries(
+      RaftServer.Division division, Map<RaftPeerId, ProgressReport> reports) {
     var overdue = overdueIndexes(division);
-    return isMajority(division, id -> {
-      var report = reports.get(id);
-      return report != null && report.lastIndex() < overdue.getOrDefault(id, Long.MIN_VALUE);
-    });
+    return isMajority(
+        division,
+        id -> {
+          var report = reports.get(id);
+          return report != null && report.lastIndex() < overdue.getOrDefault(id, Long.MIN_VALUE);
+        });
   }
 
   private @Nullable RaftPeerId successor(

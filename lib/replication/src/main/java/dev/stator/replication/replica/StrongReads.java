@@ -1,13 +1,13 @@
 package dev.stator.replication.replica;
 
-import java.util.concurrent.CompletionException;
-import java.util.Objects;
 import dev.stator.replication.Reading;
 import dev.stator.replication.lease.LeaseRule;
 import dev.stator.replication.replica.EntryLog.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -115,7 +115,8 @@ final class StrongReads {
   private <T> void tryAgain(
       Supplier<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
     try {
-      var found = attempt(() -> CompletableFuture.supplyAsync(read, context.readers()).join(), arrived);
+      var found =
+          attempt(() -> CompletableFuture.supplyAsync(read, context.readers()).join(), arrived);
       if (found != null) {
         answer.complete(new Reading.Value<>(found.value()));
       } else {

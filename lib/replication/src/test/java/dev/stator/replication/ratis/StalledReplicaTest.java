@@ -1,11 +1,10 @@
 package dev.stator.replication.ratis;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.Futures;
 import dev.stator.replication.LoopbackCluster;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.junit.jupiter.api.AfterEach;
@@ -84,13 +84,15 @@ class StalledReplicaTest {
     var leader = start();
     long term = cluster.log(leader).status().term();
     var lost = new AtomicInteger();
-    hooks.onAppend(cluster, (_, request) -> {
-      if (request.getEntriesCount() > 0 && request.getLeaderTerm() == term) {
-        lost.incrementAndGet();
-        delay(4_500);
-        throw new IllegalStateException("no reply in time");
-      }
-    });
+    hooks.onAppend(
+        cluster,
+        (_, request) -> {
+          if (request.getEntriesCount() > 0 && request.getLeaderTerm() == term) {
+            lost.incrementAndGet();
+            delay(4_500);
+            throw new IllegalStateException("no reply in time");
+          }
+        });
     cluster.log(leader).renew();
     cluster.put("during");
     assertNotEquals(term, cluster.log(cluster.awaitServing()).status().term());
@@ -103,15 +105,18 @@ class StalledReplicaTest {
     cluster.put("before");
     var appender = (Appender) DivisionBridge.appenders(division("n1")).getFirst();
     var sent = new CompletableFuture<Void>();
-    hooks.onAppend(cluster, (_, request) -> {
-      if (request.getSerializedSize() > 800_000) {
-        sent.complete(null);
-        recovered.join();
-      }
-    });
+    hooks.onAppend(
+        cluster,
+        (_, request) -> {
+          if (request.getSerializedSize() > 800_000) {
+            sent.complete(null);
+            recovered.join();
+          }
+        });
     var _ = cluster.log("n1").propose(new byte[800_000]);
     Futures.get(sent);
-    Await.throughout("the entry is not overdue", Duration.ofSeconds(3), () -> !appender.hasOverdueEntries());
+    Await.throughout(
+        "the entry is not overdue", Duration.ofSeconds(3), () -> !appender.hasOverdueEntries());
   }
 
   @Test

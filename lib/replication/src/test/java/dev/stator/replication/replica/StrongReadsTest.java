@@ -46,7 +46,7 @@ class StrongReadsTest {
               LeaseTimes.of(Duration.ofSeconds(1), false),
               () -> new Moment(nanos, nanos, nanos),
               Runnable::run,
-Runnable::run,
+              Runnable::run,
               (_, _) -> {},
               () -> 1,
               SharedLinger.none()));

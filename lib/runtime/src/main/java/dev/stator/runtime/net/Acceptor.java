@@ -36,8 +36,21 @@ public final class Acceptor {
   private long recentFailures;
 
   public Acceptor(int port, BooleanSupplier closed) {
+    startSocketPoller();
     this.port = port;
     this.closed = closed;
+  }
+
+  /**
+   * The JDK opens its poller when a virtual thread first waits for a socket. If no file descriptor
+   * is free at that moment, every later wait fails too.
+   */
+  private static void startSocketPoller() {
+    try {
+      Class.forName("sun.nio.ch.Poller");
+    } catch (ClassNotFoundException e) {
+      LOG.debug("This JDK has no socket poller to start", e);
+    }
   }
 
   /** Passes each connection to a handler, and returns when the listener is closed. */

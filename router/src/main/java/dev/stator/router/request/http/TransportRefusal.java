@@ -1,15 +1,21 @@
 package dev.stator.router.request.http;
 
+import dev.stator.runtime.security.connection.ThrottledWarning;
 import io.helidon.http.DirectHandler;
 import io.helidon.http.ServerResponseHeaders;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.DirectHandlers;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers input that is not valid HTTP or is truncated. That is always the client's fault, so it is
- * neither counted as a server error nor logged.
+ * neither counted as a server error nor logged. Helidon also passes an {@link Error} of the server
+ * here, which is logged.
  */
 final class TransportRefusal implements DirectHandler {
+  private static final ThrottledWarning SERVER_FAULT =
+      new ThrottledWarning(LoggerFactory.getLogger(TransportRefusal.class));
+
   private TransportRefusal() {}
 
   /** The handlers for all requests that the web server itself rejects. */
@@ -30,6 +36,12 @@ final class TransportRefusal implements DirectHandler {
       ServerResponseHeaders headers,
       Throwable cause,
       System.Logger log) {
+    for (var each = cause; each != null; each = each.getCause()) {
+      if (each instanceof Error) {
+        SERVER_FAULT.warn("Cannot read a request. If this repeats, restart the router: " + each);
+        break;
+      }
+    }
     return handle(request, type, status, headers, "");
   }
 

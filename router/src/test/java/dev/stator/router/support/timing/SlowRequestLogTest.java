@@ -73,7 +73,8 @@ class SlowRequestLogTest {
   @Test
   void aLineHasTheIdTheStagesAndTheCaller() {
     assertEquals(
-        "Slow request ID operation=PutItem table=Music total=150.3ms raft=150.3ms calls=1 retries=0 partition=7 replica=n2 caller=" + CALLER,
+        "Slow request ID operation=PutItem table=Music total=150.3ms raft=150.3ms calls=1 retries=0 partition=7 replica=n2 caller="
+            + CALLER,
         SlowRequestLog.line(entry("ID", "Music")));
   }
 }

@@ -1,7 +1,7 @@
 package org.apache.ratis.server.impl;
 
-import java.util.List;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
