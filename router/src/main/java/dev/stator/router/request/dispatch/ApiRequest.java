@@ -19,6 +19,11 @@ public interface ApiRequest extends SignedRequest {
    */
   byte[] body();
 
+  /** Whether the client has closed its side of the connection. Call it after {@link #body}. */
+  default boolean isClosedByClient() {
+    return false;
+  }
+
   /** Asks for the connection to be closed without a response. Only the lab's faults do this. */
   default void dropConnection() {}
 

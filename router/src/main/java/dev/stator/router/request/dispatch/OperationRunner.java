@@ -58,6 +58,7 @@ public final class OperationRunner {
   private final RequestReporter reporter;
   private final IdentityHashMap<Catalogue.Entry, AuditedOperation> audited =
       new IdentityHashMap<>();
+  private final AbandonedAttempts abandoned = new AbandonedAttempts();
   private final LongAdder inFlight = new LongAdder();
   private final Semaphore largeParses =
       new Semaphore((int) Math.max(1, MemoryBudget.heapBytes() / HEAP_BYTES_PER_LARGE_PARSE));
@@ -270,6 +271,9 @@ public final class OperationRunner {
         if (mayHaveFaults) {
           parsed.context().injectFaults(faults.select(entry.name()));
         }
+        if (!entry.isData()) {
+          abandoned.check(request);
+        }
         return entry.operation().handle(parsed);
       } catch (RequestException e) {
         if (e.code() == ErrorCode.REQUEST_TOO_LARGE) {
@@ -323,6 +327,7 @@ public final class OperationRunner {
               caller,
               request.memory(),
               () -> RequestIds.of(caller, request::header, body, body.length));
+      context.setAbandonmentCheck(() -> abandoned.check(request));
       return new Call(services, request, members, context);
     }
 

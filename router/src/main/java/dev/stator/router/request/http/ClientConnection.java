@@ -1,5 +1,6 @@
 package dev.stator.router.request.http;
 
+import dev.stator.router.request.http.socket.SocketInput;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.timing.RequestTimeline;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -45,6 +46,7 @@ public final class ClientConnection {
   private final boolean excess;
 
   private volatile boolean keepAlive = true;
+  private volatile @Nullable SocketInput input;
   private Phase phase = Phase.IDLE;
   private long phaseStartNanos;
   private long progressNanos;
@@ -76,6 +78,15 @@ public final class ClientConnection {
 
   public boolean isExcess() {
     return excess;
+  }
+
+  void setInput(SocketInput input) {
+    this.input = input;
+  }
+
+  boolean isClosedByClient() {
+    var current = input;
+    return current != null && current.hasEnded();
   }
 
   void disableKeepAlive() {

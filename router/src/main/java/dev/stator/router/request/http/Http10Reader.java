@@ -2,7 +2,6 @@ package dev.stator.router.request.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.helidon.common.socket.HelidonSocket;
 import java.util.Arrays;
 
 /**
@@ -19,7 +18,7 @@ final class Http10Reader extends MeteredReader {
   private boolean readingHeaders;
   private boolean http10;
 
-  Http10Reader(HelidonSocket socket, ClientConnection connection) {
+  Http10Reader(Source socket, ClientConnection connection) {
     super(socket, connection);
   }
 

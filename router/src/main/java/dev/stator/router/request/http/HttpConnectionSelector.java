@@ -1,5 +1,6 @@
 package dev.stator.router.request.http;
 
+import dev.stator.router.request.http.socket.SocketInput;
 import dev.stator.runtime.security.tls.ProcessTls;
 import io.helidon.common.Builder;
 import io.helidon.common.buffers.BufferData;
@@ -70,13 +71,13 @@ final class HttpConnectionSelector implements ServerConnectionSelector {
   public ServerConnection connection(ConnectionContext context) {
     var socket = context.serverSocket();
     var client = connections.opened(socket::close);
-    var https = tls == null ? null : new HttpsSocket(socket, tls.apiEngine(), client);
+    var input = new SocketInput(socket);
+    client.setInput(input);
+    var https = tls == null ? null : new HttpsSocket(socket, input, tls.apiEngine(), client);
     var stream = https == null ? socket : https;
+    var reader = new Http10Reader(https == null ? input::next : https::get, client);
     var writer = https == null ? context.dataWriter() : SocketWriter.create(https);
-    var http =
-        http11.connection(
-            new ContextWithStreams(
-                context, router, stream, new Http10Reader(stream, client), writer));
+    var http = http11.connection(new ContextWithStreams(context, router, stream, reader, writer));
     return new TrackedConnection(http, client, connections, https);
   }
 

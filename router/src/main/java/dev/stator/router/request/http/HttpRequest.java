@@ -310,6 +310,11 @@ final class HttpRequest implements ApiRequest {
     dropped = true;
   }
 
+  @Override
+  public boolean isClosedByClient() {
+    return connection.isClosedByClient();
+  }
+
   boolean isDropped() {
     return dropped;
   }

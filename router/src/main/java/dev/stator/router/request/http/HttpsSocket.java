@@ -1,6 +1,7 @@
 package dev.stator.router.request.http;
 
 import dev.stator.model.error.ErrorCode;
+import dev.stator.router.request.http.socket.SocketInput;
 import dev.stator.runtime.security.connection.ChunkInputStream;
 import dev.stator.runtime.security.connection.PlaintextPeerException;
 import dev.stator.runtime.security.connection.TlsStream;
@@ -30,10 +31,10 @@ final class HttpsSocket implements HelidonSocket {
   private final TlsStream tls;
   private boolean established;
 
-  HttpsSocket(HelidonSocket plain, SSLEngine engine, ClientConnection client) {
+  HttpsSocket(HelidonSocket plain, SocketInput input, SSLEngine engine, ClientConnection client) {
     this.plain = plain;
     this.client = client;
-    this.tls = new TlsStream(engine, new ChunkInputStream(plain::get), new PlainOutput(plain));
+    this.tls = new TlsStream(engine, new ChunkInputStream(input::next), new PlainOutput(plain));
   }
 
   @Override

@@ -4,7 +4,6 @@ import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.RequestException;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.buffers.DataReader;
-import io.helidon.common.socket.HelidonSocket;
 import io.helidon.http.BadRequestException;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.ServerConnectionException;
@@ -21,15 +20,20 @@ class MeteredReader extends DataReader {
   private static final int CHUNK_LINE_BYTES_MAX = 1 << 10;
   private static final int CRLF_BYTES = 2;
 
+  /** Blocks for the next plaintext bytes. Returns null at the end. */
+  interface Source {
+    byte @Nullable [] get();
+  }
+
   private final ClientConnection connection;
 
   @SuppressWarnings("removal") // the factory method that replaces the constructor cannot subclass
-  MeteredReader(HelidonSocket socket, ClientConnection connection) {
+  MeteredReader(Source socket, ClientConnection connection) {
     super(() -> receive(socket, connection));
     this.connection = connection;
   }
 
-  private static byte @Nullable [] receive(HelidonSocket socket, ClientConnection connection) {
+  private static byte @Nullable [] receive(Source socket, ClientConnection connection) {
     byte[] bytes;
     connection.awaitingClient();
     try {

@@ -150,7 +150,7 @@ final class DataAccess {
           case RangePlan.Query query -> new ItemReads(client).query(query, memory);
           case RangePlan.Scan scan -> new ItemReads(client).scan(scan, memory);
           case WritePlan write ->
-              new ItemWrites(client).write(write, request.writeId(position), memory);
+              new ItemWrites(client).write(write, request.writeId(position), request);
         };
     return (R) result;
   }

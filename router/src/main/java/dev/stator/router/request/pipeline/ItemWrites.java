@@ -18,7 +18,6 @@ import dev.stator.router.request.plan.WriteOptions;
 import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.plan.WriteResult;
 import dev.stator.router.request.routing.StorageClient;
-import dev.stator.router.support.memory.RequestMemory;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +32,11 @@ final class ItemWrites {
     this.storage = storage;
   }
 
-  WriteResult write(WritePlan plan, WriteId id, RequestMemory memory) {
+  WriteResult write(WritePlan plan, WriteId id, RequestContext request) {
+    var memory = request.memory();
     LongFunction<Bytes> command =
         notAfterMillis -> {
+          request.requireNotAbandoned();
           if (id.attempt() instanceof SdkAttempt.Retry) {
             storage.requireRetryIsSafe(plan.rowKey());
           }

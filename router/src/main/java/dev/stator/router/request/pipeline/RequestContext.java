@@ -31,6 +31,7 @@ public final class RequestContext {
   private boolean admitted;
   private boolean cachesEveryTable;
   private @Nullable RequestFaults faults;
+  private Runnable abandonmentCheck = () -> {};
 
   // The parts of a batch all set the same values, before the request's thread reads them.
   private RequestKind kind = RequestKind.OTHER;
@@ -137,6 +138,16 @@ public final class RequestContext {
 
   public RequestMemory memory() {
     return memory;
+  }
+
+  /** Sets a check that throws if the client has abandoned the request. */
+  public void setAbandonmentCheck(Runnable check) {
+    abandonmentCheck = check;
+  }
+
+  /** Call this after choosing a write's notAfter, which then limits every later wait. */
+  void requireNotAbandoned() {
+    abandonmentCheck.run();
   }
 
   WriteId writeId(int position) {

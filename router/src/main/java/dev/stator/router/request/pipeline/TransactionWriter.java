@@ -167,6 +167,7 @@ final class TransactionWriter {
   private TransactionResult attempt(Bytes ledgerKey, Bytes fingerprint) {
     var id = new TransactionId(ledgerKey, ThreadLocalRandom.current().nextLong());
     long notAfterMillis = client.notAfterMillis(ledgerKey, writes);
+    request.requireNotAbandoned();
     if (request.writeId(RequestContext.NOT_IN_BATCH).attempt() instanceof SdkAttempt.Retry) {
       client.requireRetryIsSafe(ledgerKey);
       // The notAfter can also come from a participant that has passed its lead on to the ledger.

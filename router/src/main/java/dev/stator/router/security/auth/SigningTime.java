@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the time of a signature. SDKs recognise these errors and correct their clocks. */
-final class SigningTime {
+public final class SigningTime {
   private static final long SKEW_SECONDS_MAX = 15 * 60;
   private static final long EXPIRES_SECONDS_MAX = 7 * 24 * 3600;
   private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
@@ -63,6 +63,15 @@ final class SigningTime {
           SKEW_SECONDS_MAX);
     }
     return time;
+  }
+
+  /** Returns an X-Amz-Date in epoch seconds, or 0 if it is missing or malformed. */
+  public static long secondsOrZero(@Nullable String date) {
+    try {
+      return date != null && SignatureFields.isBasicIso8601(date) ? epochSeconds(date) : 0;
+    } catch (DateTimeException | NumberFormatException e) {
+      return 0;
+    }
   }
 
   /** Several times faster than a DateTimeFormatter. */

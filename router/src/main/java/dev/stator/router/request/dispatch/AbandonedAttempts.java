@@ -1,0 +1,37 @@
+package dev.stator.router.request.dispatch;
+
+import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
+import dev.stator.router.security.auth.SigningTime;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Rejects an SDK's attempt that has waited so long, for example in the socket of a paused router,
+ * that its retry may have been applied and forgotten.
+ *
+ * <p>An old date can also come from a skewed clock, and a closed input from a client that still
+ * waits for the response. Only an attempt with both is rejected.
+ */
+final class AbandonedAttempts {
+  /** Deduplication covers a wait of 20 seconds. The rest allows for a client clock that leads. */
+  private static final long AGE_SECONDS_MAX = 10;
+
+  /** An earlier date is a placeholder, because no request waits from before the router's start. */
+  private final long earliestSeconds = nowSeconds() - TimeUnit.DAYS.toSeconds(1);
+
+  void check(ApiRequest request) {
+    long signedSeconds = SigningTime.secondsOrZero(request.header("x-amz-date"));
+    if (Math.abs(nowSeconds() - signedSeconds) > AGE_SECONDS_MAX
+        && signedSeconds >= earliestSeconds
+        && SdkHeaders.invocationId(request::header) != null
+        && request.isClosedByClient()) {
+      throw new RequestException(
+          ErrorCode.INTERNAL_SERVER_ERROR,
+          "The request was stopped, because its date is not current and the client has closed the connection. Keep the connection open until the response arrives.");
+    }
+  }
+
+  private static long nowSeconds() {
+    return System.currentTimeMillis() / 1_000;
+  }
+}
