@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What a {@link GrayFault} does to its machines. */
+/** The effect of a {@link GrayFault} on its machines. */
 enum Effect {
   STALLED_WRITES,
   SLOW_DISK,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LinkProblem(
     String peer, String address, Kind kind, @Nullable String relay, long durationMillis) {
-  /** How the direct link fails. */
+  /** The failure mode of the direct link. */
   public enum Kind {
     UNREACHABLE,
     /** Repeatedly slower than the path through the relay, as with packet loss. */

@@ -35,10 +35,10 @@ final class PeerLink {
   /** The time between the pings of an unused link, or to a server that is down. */
   private static final int IDLE_TICKS = 8;
 
-  /** How long calls may finish on a slow direct link after a relay has taken over. */
+  /** The grace period for calls on a slow direct link after a relay has taken over. */
   private static final int DIRECT_DRAIN_TICKS = 4;
 
-  /** How long an unneeded tunnel stays open, so that its calls can finish. */
+  /** The delay before an unneeded tunnel closes, so that its calls can finish. */
   private static final int TUNNEL_DRAIN_TICKS = 60;
 
   private final PeerRoutes routes;

@@ -3,7 +3,7 @@ package dev.stator.runtime.observe;
 import java.io.IOException;
 import java.util.List;
 
-/** What a Raft server offers for measuring its latency. No method waits for the disk. */
+/** The sources of the latency measurements of a Raft server. No method waits for the disk. */
 public interface RaftTimings {
   /** Receives the duration of each operation. It must not block. */
   interface Listener {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * announcement counts only once the replica has applied an entry of that leader's term.
  */
 public final class LagTracker {
-  /** How long a current replica may take to apply what its leader has announced. */
+  /** The time limit for a current replica to apply what its leader has announced. */
   public static final Duration APPLY_DELAY_MAX = Duration.ofSeconds(3);
 
   private record Announcement(long term, long commitIndex, long nanos) {}

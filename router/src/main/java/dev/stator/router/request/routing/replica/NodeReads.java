@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a router has learned from its reads on one node. Thread-safe. */
+/** The recent results of the reads that a router sent to one node. Thread-safe. */
 final class NodeReads {
   private static final long PROBE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
   private static final long COMPARISON_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
