@@ -1,5 +1,7 @@
 package dev.stator.chaos;
 
+import dev.stator.chaos.check.History;
+import dev.stator.chaos.check.HistoryWriter;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.workload.CounterWorkload;
@@ -24,6 +26,7 @@ public final class SafetyCheck implements AutoCloseable {
 
   private final ClusterUnderTest cluster;
   private final Driver driver;
+  private final long startNanos = History.now();
   private final ClientThreads clients;
   private final List<DynamoStore> stores = new ArrayList<>();
   private final Workload<NumberStore> register = new RegisterWorkload(4, 400, 6);
@@ -64,9 +67,18 @@ public final class SafetyCheck implements AutoCloseable {
     clients.stop();
     var verdicts = new LinkedHashMap<String, Verdict>();
     workloads.forEach(each -> verdicts.put(each.name(), each.judge(stores.getFirst())));
+    writeHistory();
     verdicts.put(ReplicaCheck.CHECKER, ReplicaCheck.compare(cluster, driver.logs(), false));
     verdicts.put(ChaosRun.PROCESSES, ChaosRun.processes(driver));
     return verdicts;
+  }
+
+  private void writeHistory() throws IOException {
+    try (var out = new HistoryWriter(driver.logs().resolveSibling("history.jsonl"), startNanos)) {
+      for (var workload : workloads) {
+        workload.export(out);
+      }
+    }
   }
 
   @Override

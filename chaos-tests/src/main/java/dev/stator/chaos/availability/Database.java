@@ -7,6 +7,9 @@ import java.util.Optional;
 
 /** A running cluster whose availability is measured. */
 interface Database {
+  /** Waits until the last fault has no more effect. */
+  void awaitRecovery() throws InterruptedException;
+
   /** Waits for recovery from the previous fault, and returns the machines that this one affects. */
   List<String> prepare(GrayFault fault) throws InterruptedException;
 

@@ -55,7 +55,7 @@ final class EtcdDatabase implements Database {
                   "--initial-advertise-peer-urls=" + url(member, PEER_PORT),
                   "--initial-cluster=" + peers)));
     }
-    awaitServing();
+    awaitRecovery();
   }
 
   private static String address(String member) {
@@ -66,7 +66,8 @@ final class EtcdDatabase implements Database {
     return "http://" + address(member) + ":" + port;
   }
 
-  private void awaitServing() {
+  @Override
+  public void awaitRecovery() {
     for (var member : MEMBERS) {
       ClusterUnderTest.await(
           member + " to write",
@@ -85,7 +86,7 @@ final class EtcdDatabase implements Database {
 
   @Override
   public List<String> prepare(GrayFault fault) {
-    awaitServing();
+    awaitRecovery();
     return fault.target == GrayFault.Target.ALL_DISKS ? MEMBERS : List.of(leader);
   }
 

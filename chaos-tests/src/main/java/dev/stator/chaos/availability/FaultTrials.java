@@ -62,12 +62,10 @@ final class FaultTrials {
       throws IOException, InterruptedException, ExecutionException {
     // Without a warm-up, a slow baseline would lower every ratio.
     load.warmUp(database, seconds);
-    var baseline = load.run(database, seconds / 2);
-    baseline.write(folder.resolve("none.tsv"));
-    if (!report("service without a fault", baseline.judge())) {
+    var table = new ResultTable(folder.resolve("table.md"), seconds * 1000 / 2.0);
+    if (!measureBaseline("before", seconds / 2, table, folder)) {
       return verdicts;
     }
-    var table = new ResultTable(folder.resolve("table.md"), baseline, seconds * 1000 / 2.0);
     for (var fault : faults) {
       var members = database.prepare(fault);
       var termsBefore = database.terms();
@@ -87,7 +85,17 @@ final class FaultTrials {
         }
       }
     }
+    database.awaitRecovery();
+    measureBaseline("after", seconds / 2, table, folder);
     return verdicts;
+  }
+
+  private boolean measureBaseline(String when, int seconds, ResultTable table, Path folder)
+      throws IOException, InterruptedException {
+    var history = load.run(database, seconds);
+    history.write(folder.resolve(when + ".tsv"));
+    table.addBaseline(when, history);
+    return report("service " + when + " the faults", history.judge());
   }
 
   private Closeable inject(GrayFault fault, List<String> members) throws IOException {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 
 /** The benchmark's Markdown table. Each row is printed and saved as soon as it is known. */
 final class ResultTable {
@@ -16,38 +17,50 @@ final class ResultTable {
   private static final int FINDING_SECONDS_MAX = 30;
 
   private final Path file;
-  private final double baselineP99Millis;
   private final double settleMillis;
-  private final List<String> lines = new ArrayList<>();
+  private final List<Supplier<String>> rows = new ArrayList<>();
+  private double baselineP99Millis = Double.POSITIVE_INFINITY;
 
   /** The p99 of a fault omits its first {@code settleMillis}. */
-  ResultTable(Path file, ServiceHistory baseline, double settleMillis) throws IOException {
+  ResultTable(Path file, double settleMillis) throws IOException {
     this.file = file;
     this.settleMillis = settleMillis;
-    baselineP99Millis = baseline.p99Millis(0);
-    row(
-        "Fault",
-        "Failed requests",
-        "Longest gap (election timeouts)",
-        "p99 (ms)",
-        "p99 / fault-free",
-        "Elections",
-        "Finding (s)",
-        "Missed targets");
-    row("---", "---", "---", "---", "---", "---", "---", "---");
-    row(
-        "None",
-        failed(baseline),
-        number(gap(baseline), ""),
-        number(baselineP99Millis, "failed"),
-        "",
-        "",
-        "",
-        "");
+    append(() ->
+        row(
+            "Fault",
+            "Failed requests",
+            "Longest gap (election timeouts)",
+            "p99 (ms)",
+            "p99 / fault-free",
+            "Elections",
+            "Finding (s)",
+            "Missed targets"));
+    append(() -> "|---".repeat(8) + "|");
+  }
+
+  /** All ratios in the file refer to the lowest baseline, also those of earlier rows. */
+  void addBaseline(String when, ServiceHistory history) throws IOException {
+    double p99 = history.p99Millis(0);
+    baselineP99Millis = Math.min(baselineP99Millis, p99);
+    append(() ->
+        row(
+            "None, " + when,
+            failed(history),
+            number(gap(history), ""),
+            number(p99, "failed"),
+            "",
+            "",
+            "",
+            ""));
   }
 
   void add(GrayFault fault, ServiceHistory history, long elections, OptionalDouble findingSeconds)
       throws IOException {
+    append(() -> faultRow(fault, history, elections, findingSeconds));
+  }
+
+  private String faultRow(
+      GrayFault fault, ServiceHistory history, long elections, OptionalDouble findingSeconds) {
     double p99 = history.p99Millis(settleMillis);
     var missed = new StringJoiner(", ");
     if (!history.failures().isEmpty()) {
@@ -62,7 +75,7 @@ final class ResultTable {
     if (findingSeconds.orElse(0) > FINDING_SECONDS_MAX) {
       missed.add("finding");
     }
-    row(
+    return row(
         "`" + fault + "`",
         failed(history),
         number(gap(history), ""),
@@ -85,9 +98,13 @@ final class ResultTable {
     return Double.isFinite(value) ? String.format(Locale.ROOT, "%.1f", value) : ifInfinite;
   }
 
-  private void row(String... cells) throws IOException {
-    lines.add("| " + String.join(" | ", cells) + " |");
-    System.out.println(lines.getLast());
-    Files.write(file, lines);
+  private static String row(String... cells) {
+    return "| " + String.join(" | ", cells) + " |";
+  }
+
+  private void append(Supplier<String> row) throws IOException {
+    rows.add(row);
+    System.out.println(row.get());
+    Files.write(file, rows.stream().map(Supplier::get).toList());
   }
 }

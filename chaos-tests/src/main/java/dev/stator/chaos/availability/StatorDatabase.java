@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Stator, with the load sent to its first router. */
 final class StatorDatabase implements Database {
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(4);
+  /** The finding about a process that has been slow repeatedly lasts for up to 8 minutes. */
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(10);
+
   private static final String TABLE = "Chaos0";
   private static final int CATALOG_WRITE_INTERVAL = 61;
   private static final int UNCACHED_ITEMS_PER_FAULT = 300;
@@ -58,10 +60,15 @@ final class StatorDatabase implements Database {
   }
 
   @Override
-  public List<String> prepare(GrayFault fault) throws InterruptedException {
+  public void awaitRecovery() throws InterruptedException {
     awaitNoExpectedFinding();
     cluster.awaitFollowed();
     uncachedKeys.clear();
+  }
+
+  @Override
+  public List<String> prepare(GrayFault fault) throws InterruptedException {
+    awaitRecovery();
     if (fault.effect.affectsReadsOnly()) {
       writeUncachedItems(fault + "-");
     }

@@ -29,7 +29,7 @@ class AvailabilityTest {
   @Soak
   @Test
   void noRequestFailsAndHealthNamesTheCauseDuringAMinuteOfEachFault() {
-    run(Duration.ofMinutes(60));
+    run(Duration.ofHours(2));
   }
 
   private void run(Duration timeout, String... flags) {
