@@ -1,5 +1,7 @@
 package dev.stator.storage.node;
 
+import dev.stator.model.settings.CapacitySettings;
+import dev.stator.model.cluster.ClusterProperties;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
