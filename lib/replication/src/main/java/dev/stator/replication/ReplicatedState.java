@@ -14,6 +14,9 @@ import java.util.List;
  * @param <R> the result of one command, returned to its proposer on this replica
  */
 public interface ReplicatedState<R> extends AutoCloseable {
+  /** Names the group for operators, such as "partition 7". It must contain no user data. */
+  String groupName();
+
   /** Opens the stored state, and returns the position of its last durable entry, or NONE. */
   LogPosition open() throws IOException;
 

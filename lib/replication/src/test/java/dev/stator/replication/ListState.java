@@ -81,6 +81,11 @@ public final class ListState implements ReplicatedState<String> {
   }
 
   @Override
+  public String groupName() {
+    return "a list";
+  }
+
+  @Override
   public synchronized LogPosition open() throws IOException {
     if (opensNot != null) {
       throw opensNot;

@@ -112,6 +112,11 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   }
 
   @Override
+  public String groupName() {
+    return "partition " + environment.partitionId();
+  }
+
+  @Override
   public LogPosition open() throws IOException {
     var child = bootstrap;
     if (child != null) {

@@ -1,7 +1,5 @@
 package dev.stator.storage.node;
 
-import dev.stator.model.settings.CapacitySettings;
-import dev.stator.model.cluster.ClusterProperties;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

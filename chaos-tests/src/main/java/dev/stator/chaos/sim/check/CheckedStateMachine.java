@@ -51,6 +51,11 @@ public final class CheckedStateMachine implements ReplicatedState<Outcome> {
   }
 
   @Override
+  public String groupName() {
+    return "a simulated partition";
+  }
+
+  @Override
   public LogPosition open() throws IOException {
     var position = state.open();
     check();

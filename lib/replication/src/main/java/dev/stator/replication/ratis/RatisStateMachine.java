@@ -418,6 +418,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         log.candidacy()
             .won(
                 member.getGroupId().getUuid(),
+                replica.groupName(),
                 leader.toString(),
                 division.getInfo().getCurrentTerm());
       }

@@ -65,6 +65,10 @@ public final class Replica<R> {
     return state.isFitToLead();
   }
 
+  public String groupName() {
+    return state.groupName();
+  }
+
   /** See {@link ReplicatedState#diskNotice}. */
   public DiskNotice diskNotice() {
     return state.diskNotice();

@@ -111,6 +111,11 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   }
 
   @Override
+  public String groupName() {
+    return "the control plane";
+  }
+
+  @Override
   public LogPosition open() throws IOException {
     try {
       current = read(file.open());

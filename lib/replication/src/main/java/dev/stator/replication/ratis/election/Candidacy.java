@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis.election;
 
+import dev.stator.runtime.text.Shareable;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
@@ -63,11 +64,12 @@ public final class Candidacy {
   }
 
   /** Logs an election that this replica has won. Call before {@link #leaderKnown}. */
-  public synchronized void won(UUID group, String self, long term) {
+  public synchronized void won(UUID group, String groupName, String self, long term) {
     LOG.info(
-        "group {}: {} was elected leader of term {}; cause {}, previous leader {}",
+        "group {}: {} was elected leader of {} in term {}; cause {}, previous leader {}",
         group,
         self,
+        new Shareable(groupName),
         term,
         causeOf(term),
         Objects.requireNonNullElse(leader, "unknown"));
