@@ -3,7 +3,9 @@ package dev.stator.router.request.dispatch;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.security.auth.SigningTime;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects an SDK's attempt that has waited so long, for example in the socket of a paused router,
@@ -19,8 +21,13 @@ final class AbandonedAttempts {
   /** An earlier date is a placeholder, because no request waits from before the router's start. */
   private final long earliestSeconds = nowSeconds() - TimeUnit.DAYS.toSeconds(1);
 
+  private record ParsedDate(@Nullable String text, long seconds) {}
+
+  /** Most requests have the same date as the previous one. */
+  private volatile ParsedDate lastDate = new ParsedDate(null, 0);
+
   void check(ApiRequest request) {
-    long signedSeconds = SigningTime.secondsOrZero(request.header("x-amz-date"));
+    long signedSeconds = secondsOf(request.header("x-amz-date"));
     if (Math.abs(nowSeconds() - signedSeconds) > AGE_SECONDS_MAX
         && signedSeconds >= earliestSeconds
         && SdkHeaders.invocationId(request::header) != null
@@ -29,6 +36,15 @@ final class AbandonedAttempts {
           ErrorCode.INTERNAL_SERVER_ERROR,
           "The request was stopped, because its date is not current and the client has closed the connection. Keep the connection open until the response arrives.");
     }
+  }
+
+  private long secondsOf(@Nullable String date) {
+    var parsed = lastDate;
+    if (!Objects.equals(parsed.text(), date)) {
+      parsed = new ParsedDate(date, SigningTime.secondsOrZero(date));
+      lastDate = parsed;
+    }
+    return parsed.seconds();
   }
 
   private static long nowSeconds() {

@@ -1,6 +1,7 @@
 package dev.stator.router.request.routing;
 
 import dev.stator.proto.item.StorageReply;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,10 +19,14 @@ import org.jspecify.annotations.Nullable;
  * request's thread.
  */
 final class OverdueCalls {
-  private final Map<String, CompletableFuture<StorageReply>> byNode = new HashMap<>(4);
-  private final Set<String> silent = new HashSet<>(4);
+  // Most requests have no overdue call, so both collections are allocated on first use.
+  private Map<String, CompletableFuture<StorageReply>> byNode = Collections.emptyMap();
+  private Set<String> silent = Collections.emptySet();
 
   void add(String node, CompletableFuture<StorageReply> reply) {
+    if (byNode.isEmpty()) {
+      byNode = new HashMap<>(4);
+    }
     byNode.put(node, reply);
   }
 
@@ -36,6 +41,9 @@ final class OverdueCalls {
   }
 
   void markSilent(String node) {
+    if (silent.isEmpty()) {
+      silent = new HashSet<>(4);
+    }
     silent.add(node);
   }
 
