@@ -1,6 +1,5 @@
 package dev.stator.runtime.cpu;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -38,7 +37,7 @@ public final class CpuMeter {
   }
 
   public static CpuMeter ofProcess() {
-    var machine = new MachineCpu(Path.of("/proc"), Runtime.getRuntime().availableProcessors());
+    var machine = MachineCpu.ofProcess();
     return new CpuMeter(
         CpuShare.ofProcess(),
         machine::measure,

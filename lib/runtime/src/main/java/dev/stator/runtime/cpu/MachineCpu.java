@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The JDK's figure counts time that a hypervisor takes as idle, and can omit other containers.
  * So it is used only where {@code /proc/stat} is missing, and for a container's CPU limit.
  */
-final class MachineCpu {
+public final class MachineCpu {
   private static final String ALLOWED_CORES = "Cpus_allowed_list:";
 
   // Columns of /proc/stat. Those after the steal time repeat parts of earlier ones.
@@ -36,8 +36,12 @@ final class MachineCpu {
     this.last = read();
   }
 
+  public static MachineCpu ofProcess() {
+    return new MachineCpu(Path.of("/proc"), Runtime.getRuntime().availableProcessors());
+  }
+
   /** Returns the busy share since the previous call, from 0 to 1; 0 if it is unknown. */
-  double measure() {
+  public double measure() {
     var before = last;
     var now = read();
     last = now;

@@ -1,0 +1,225 @@
+package dev.stator.runtime.admission;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue that is fair by cost and bounded in waiting time. It has no thread, clock or lock: the
+ * owner passes monotonic time, synchronizes all calls, and bounds the bytes of the entries.
+ *
+ * <p><b>Order.</b> Control work is first. Small requests, large requests and background work each
+ * have a {@link FairLane}, which shares its turns among tenants. The lane that has received the
+ * least cost for each of its tenants is next. So a small request waits for at most one large one,
+ * however many tenants have queued large ones.
+ *
+ * <p><b>Waiting time.</b> A request is refused after one second. A short queue that moves slowly
+ * indicates a cold or starved machine and not too many requests, so its limit is five seconds.
+ */
+public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
+  public static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  public static final long SHORT_QUEUE_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  public static final int SHORT_QUEUE_MAX = 128;
+
+  private static final int REQUEST_TO_BACKGROUND_RATIO = 8;
+
+  /** Queued work. Entries are compared by identity, and are in one queue at a time. */
+  public static class Entry {
+    final Object tenant;
+    final Priority priority;
+    final long cost;
+    long queuedNanos;
+
+    /**
+     * @param tenant what shares capacity with others, usually a table; compared with equals
+     * @param cost see {@link Cost}
+     */
+    protected Entry(Object tenant, Priority priority, long cost) {
+      this.tenant = tenant;
+      this.priority = priority;
+      this.cost = Math.max(1, cost);
+    }
+
+    /** Whether the result is no longer needed. Called when the entry is next; must not block. */
+    public boolean isAbandoned(long nowNanos) {
+      return false;
+    }
+  }
+
+  private final BiConsumer<T, Refusal> onRefused;
+  private final ArrayDeque<T> control = new ArrayDeque<>(0);
+  private final FairLane<T> small = new FairLane<>();
+  private final FairLane<T> large = new FairLane<>();
+  private final FairLane<T> background = new FairLane<>();
+  private final LinkedHashSet<T> requestsByAge = new LinkedHashSet<>();
+
+  /** The position of the lane that was served last. An idle lane saves up no turns. */
+  private long position;
+
+  private int size;
+  private long queuedCost;
+
+  /**
+   * @param onRefused receives each dropped entry, and must not call this queue
+   */
+  public AdmissionQueue(BiConsumer<T, Refusal> onRefused) {
+    this.onRefused = onRefused;
+  }
+
+  public void add(T entry, long nowNanos) {
+    expire(nowNanos);
+    entry.queuedNanos = nowNanos;
+    size++;
+    queuedCost += entry.cost;
+    if (entry.priority == Priority.CONTROL) {
+      control.add(entry);
+      return;
+    }
+    var lane = laneOf(entry);
+    lane.position = Math.max(lane.position, position);
+    lane.add(entry);
+    if (entry.priority == Priority.REQUEST) {
+      requestsByAge.add(entry);
+    }
+  }
+
+  /** Returns the entry that should run next, or null. Pass it to {@link #take} to run it. */
+  public @Nullable T peek(long nowNanos) {
+    return next(false, nowNanos);
+  }
+
+  /** Removes a queued entry that will run, and charges its cost to its tenant. */
+  public void take(T entry) {
+    if (entry.priority != Priority.CONTROL) {
+      var lane = laneOf(entry);
+      position = Math.max(position, lane.position);
+      lane.position +=
+          entry.priority == Priority.REQUEST
+              ? Math.ceilDiv(entry.cost, lane.tenants())
+              : Math.ceilDiv(
+                  entry.cost * REQUEST_TO_BACKGROUND_RATIO,
+                  Math.max(1, small.tenants() + large.tenants()));
+    }
+    unlink(entry, true);
+  }
+
+  public @Nullable T poll(long nowNanos) {
+    var entry = peek(nowNanos);
+    if (entry != null) {
+      take(entry);
+    }
+    return entry;
+  }
+
+  /** Polls control work or a small request, for capacity that the other lanes cannot use. */
+  public @Nullable T pollSmall(long nowNanos) {
+    var entry = next(true, nowNanos);
+    if (entry != null) {
+      unlink(entry, true);
+    }
+    return entry;
+  }
+
+  /** Removes an entry without charging or refusing it. Returns whether it was queued. */
+  public boolean remove(T entry) {
+    return unlink(entry, false);
+  }
+
+  /** Refuses the requests that have waited too long. */
+  public void expire(long nowNanos) {
+    while (true) {
+      boolean isShort = requestsByAge.size() <= SHORT_QUEUE_MAX;
+      var entry = olderThan(isShort ? SHORT_QUEUE_WAIT_NANOS_MAX : WAIT_NANOS_MAX, nowNanos);
+      if (entry == null) {
+        return;
+      }
+      refuse(entry, Refusal.QUEUE_DELAY, nowNanos);
+    }
+  }
+
+  /** Removes and returns all entries, without refusing them. */
+  public List<T> drain() {
+    var all = new ArrayList<>(control);
+    all.addAll(requestsByAge);
+    all.addAll(background.entries());
+    all.forEach(this::remove);
+    return all;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  public boolean isEmpty() {
+    return size == 0;
+  }
+
+  public long queuedCost() {
+    return queuedCost;
+  }
+
+  /** Returns the oldest request if it has waited at least {@code nanos}, or else null. */
+  @Nullable T olderThan(long nanos, long nowNanos) {
+    var oldest = requestsByAge.isEmpty() ? null : requestsByAge.getFirst();
+    return oldest != null && nowNanos - oldest.queuedNanos >= nanos ? oldest : null;
+  }
+
+  /** Records that an entry, which has left the queue, waited too long to be useful. */
+  void markOverloaded(T entry, long nowNanos) {
+    if (entry.priority == Priority.REQUEST) {
+      laneOf(entry).markOverloaded(entry.tenant, nowNanos);
+    }
+  }
+
+  private @Nullable T next(boolean smallOnly, long nowNanos) {
+    expire(nowNanos);
+    if (!control.isEmpty()) {
+      return control.peek();
+    }
+    while (true) {
+      var lane = smallOnly ? small : earlier(earlier(small, large), background);
+      var entry = lane.peek(nowNanos);
+      if (entry == null || !entry.isAbandoned(nowNanos)) {
+        return entry;
+      }
+      refuse(entry, Refusal.ABANDONED, nowNanos);
+    }
+  }
+
+  private FairLane<T> earlier(FairLane<T> first, FairLane<T> second) {
+    return first.tenants() == 0 || (second.tenants() > 0 && second.position < first.position)
+        ? second
+        : first;
+  }
+
+  private void refuse(T entry, Refusal refusal, long nowNanos) {
+    remove(entry);
+    markOverloaded(entry, nowNanos);
+    onRefused.accept(entry, refusal);
+  }
+
+  private boolean unlink(T entry, boolean served) {
+    boolean found =
+        switch (entry.priority) {
+          case CONTROL -> control.remove(entry);
+          case REQUEST -> requestsByAge.remove(entry) && laneOf(entry).remove(entry, served);
+          case BACKGROUND -> background.remove(entry, served);
+        };
+    if (found) {
+      size--;
+      queuedCost -= entry.cost;
+    }
+    return found;
+  }
+
+  private FairLane<T> laneOf(T entry) {
+    if (entry.priority == Priority.BACKGROUND) {
+      return background;
+    }
+    return Cost.isSmall(entry.cost) ? small : large;
+  }
+}

@@ -1,0 +1,54 @@
+package dev.stator.runtime.admission;
+
+import dev.stator.runtime.cpu.MachineCpu;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Tells whether more concurrent work would only wait for a core. It looks at two queues that a
+ * process cannot bound directly: the operating system's, which other processes share, and the
+ * virtual thread scheduler's. Measures only when it is asked. Thread-safe; never waits.
+ */
+public final class CpuPressure {
+  /** A little below the callers' interval, so that each of their calls gets a new sample. */
+  private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+  private static final long SCHEDULER_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final double BUSY_MIN = 0.95;
+
+  private final MachineCpu machine = MachineCpu.ofProcess();
+  private final ReentrantLock sampling = new ReentrantLock();
+  private volatile long sampledNanos = System.nanoTime();
+  private volatile boolean saturated;
+  private volatile boolean probeWaits;
+  private volatile long probeDelayNanos;
+
+  /** Returns the state between the last two samples. */
+  public boolean isSaturated() {
+    long nowNanos = System.nanoTime();
+    if (nowNanos - sampledNanos >= SAMPLE_NANOS && sampling.tryLock()) {
+      try {
+        sampledNanos = nowNanos;
+        saturated =
+            machine.measure() >= BUSY_MIN
+                || probeWaits
+                || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX;
+        probeScheduler();
+      } finally {
+        sampling.unlock();
+      }
+    }
+    return saturated;
+  }
+
+  private void probeScheduler() {
+    if (!probeWaits) {
+      probeWaits = true;
+      long startNanos = System.nanoTime();
+      Thread.startVirtualThread(() -> {
+        probeDelayNanos = System.nanoTime() - startNanos;
+        probeWaits = false;
+      });
+    }
+  }
+}
