@@ -10,6 +10,15 @@ import dev.stator.proto.vector.VectorSearch;
 public sealed interface StorageCall {
   long partitionId();
 
+  /** Whether the call reads items for a client. */
+  default boolean readsItems() {
+    return this instanceof Get
+        || this instanceof Range
+        || this instanceof Observe
+        || this instanceof SearchVectors
+        || (this instanceof Limited(var call) && call.readsItems());
+  }
+
   /** Proposes a command, encoded as the log will store it. */
   record Write(long partitionId, Bytes command) implements StorageCall {}
 

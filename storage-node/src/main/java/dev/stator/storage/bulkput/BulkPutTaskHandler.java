@@ -10,10 +10,12 @@ import dev.stator.archive.task.TaskType;
 import dev.stator.archive.text.Compression;
 import dev.stator.archive.text.format.AwsFormats;
 import dev.stator.model.bulkput.BulkPutCounts;
+import dev.stator.model.bulkput.BulkPutSpec;
 import dev.stator.model.bulkput.ConditionParser;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.table.TableSchema;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.concurrent.Throttle;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
@@ -81,6 +83,13 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
   }
 
   @Override
+  public BackgroundPacer.Work startWork(BulkPutTask request, BackgroundPacer pacer) {
+    return request.spec().tier() == BulkPutSpec.Tier.STANDARD
+        ? pacer.startUrgent()
+        : BackgroundPacer.idle().start();
+  }
+
+  @Override
   public Checkpoint run(BulkPutTask task, TaskContext context)
       throws IOException, InterruptedException {
     var leaders = newCaller.get();
@@ -136,7 +145,7 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
       this.table = table;
       this.results = results;
       this.bucket = context.stores().bucket(source.bucket(), source.owner());
-      this.pacing = Pacing.of(task.spec().tier(), clock);
+      this.pacing = Pacing.of(task.spec().tier(), context.work());
       this.rateLimit = new RateLimit(task.unitsPerSecond(), table, clock);
       this.checkpoint = task.from();
       this.sender =

@@ -25,8 +25,6 @@ final class ObjectLoader {
   /** The objects and array headers of a buffered put. */
   private static final int PUT_OVERHEAD_BYTES = 200;
 
-  private static final int RECORDS_PER_PAUSE = 256;
-
   private final PutSource source;
   private final int object;
   private final TableSchema table;
@@ -85,15 +83,11 @@ final class ObjectLoader {
    */
   void loadNext(PutSender sender, Pacing pacing, long unitsMax)
       throws IOException, InterruptedException {
-    long startNanos = pacing.clock().nanoTime();
     while (state == Checkpoint.State.OPEN
         && bufferedBytes < pacing.bufferBytes()
         && bufferedUnits < unitsMax) {
       readRecord();
-      if (records % RECORDS_PER_PAUSE == 0) {
-        pacing.pause(startNanos);
-        startNanos = pacing.clock().nanoTime();
-      }
+      pacing.work().pace();
     }
     sender.send(buffer);
     buffer.clear();

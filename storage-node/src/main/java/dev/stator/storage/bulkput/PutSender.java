@@ -140,12 +140,8 @@ final class PutSender {
               LogCommand.ENTRY_ITEM_BYTES_MAX,
               body,
               ids);
-      long startNanos = pacing.clock().nanoTime();
-      var reply =
-          leaders.call(
-              partition,
-              new StorageCall.Write(partition.partitionId(), CommandCodec.encode(command)));
-      pacing.pause(startNanos);
+      var write = new StorageCall.Write(partition.partitionId(), CommandCodec.encode(command));
+      var reply = pacing.send(() -> leaders.call(partition, write));
       switch (reply) {
         case StorageReply.Written(Outcome.ItemsPut(var items, var units, var indexes)) -> {
           charge.addUsed(results.written(units, indexes));
@@ -170,14 +166,12 @@ final class PutSender {
         continue;
       }
       charge.beforeSending(writes.puts());
-      long startNanos = pacing.clock().nanoTime();
-      var replies = leaders.callAll(partition, writes.calls());
+      var replies = pacing.send(() -> leaders.callAll(partition, writes.calls()));
       var failures = new ArrayList<StorageReply>();
       long units = 0;
       for (int i = 0; i < replies.size(); i++) {
         units += settle(writes.puts().get(i), replies.get(i), pending, failures);
       }
-      pacing.pause(startNanos);
       charge.addUsed(units);
       if (failures.size() < replies.size()) {
         retries = new Retries(NO_PROGRESS_TIMEOUT);

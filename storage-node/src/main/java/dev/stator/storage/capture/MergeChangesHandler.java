@@ -2,6 +2,7 @@ package dev.stator.storage.capture;
 
 import dev.stator.archive.capture.MergeChanges;
 import dev.stator.archive.task.TaskType;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
 import java.io.IOException;
@@ -14,9 +15,15 @@ public final class MergeChangesHandler
     return MergeChanges.TASK;
   }
 
+  /** Merging must keep up with the writes. */
+  @Override
+  public BackgroundPacer.Work startWork(MergeChanges request, BackgroundPacer pacer) {
+    return pacer.startUrgent();
+  }
+
   @Override
   public MergeChanges.Merged run(MergeChanges request, TaskContext context)
       throws IOException, InterruptedException {
-    return request.run(context.stores().archive(), context.keys());
+    return request.run(context.stores().archive(), context.keys(), context.work()::pace);
   }
 }

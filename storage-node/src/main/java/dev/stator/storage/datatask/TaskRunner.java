@@ -10,6 +10,7 @@ import dev.stator.archive.task.TaskFailures;
 import dev.stator.archive.task.TaskType;
 import dev.stator.model.Bytes;
 import dev.stator.rpc.node.DataTaskClient.Outcome;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -46,6 +47,7 @@ public final class TaskRunner implements AutoCloseable {
   private final ObjectStores stores;
   private final StoreIdCache storeIds;
   private final ArchiveKeys keys;
+  private final BackgroundPacer pacer;
   private final Path scratch;
   private final ThreadPoolExecutor bulkLane;
   private final ThreadPoolExecutor shortLane;
@@ -57,7 +59,12 @@ public final class TaskRunner implements AutoCloseable {
 
   /** Deletes what an earlier process left in {@code scratch}. */
   public TaskRunner(
-      List<DataTaskHandler<?, ?>> handlers, ObjectStores stores, ArchiveKeys keys, Path scratch) {
+      List<DataTaskHandler<?, ?>> handlers,
+      ObjectStores stores,
+      ArchiveKeys keys,
+      Path scratch,
+      BackgroundPacer pacer) {
+    this.pacer = pacer;
     handlers.forEach(handler -> this.handlers.put(handler.type().name(), handler));
     this.stores = stores;
     this.storeIds = new StoreIdCache(stores);
@@ -129,7 +136,9 @@ public final class TaskRunner implements AutoCloseable {
       if (handler.type().usesStore()) {
         storeIds.require(storeId);
       }
-      R result = handler.run(ArchiveJson.read(request, handler.type().request()), context);
+      Q parsed = ArchiveJson.read(request, handler.type().request());
+      context.paceWith(handler.startWork(parsed, pacer));
+      R result = handler.run(parsed, context);
       return new Outcome.Done(Bytes.wrap(ArchiveJson.write(result)));
     } catch (NotLeaderException e) {
       return new Outcome.NotLeader(Objects.requireNonNullElse(e.leader(), ""));

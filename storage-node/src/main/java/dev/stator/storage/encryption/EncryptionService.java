@@ -6,6 +6,7 @@ import dev.stator.model.encryption.KeyUsage;
 import dev.stator.model.key.Keyspace;
 import dev.stator.rpc.keys.DataKeys;
 import dev.stator.rpc.keys.KeyUsers;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.partition.PartitionStateMachine;
@@ -54,11 +55,12 @@ public final class EncryptionService implements FeatureService, KeyUsers {
   private Set<PartitionStore> reportedStores = Set.of();
   private volatile boolean plaintextRemains = true;
 
-  public EncryptionService(EncryptingCodec codec, Replicas replicas, BooleanSupplier diskFull) {
+  public EncryptionService(
+      EncryptingCodec codec, Replicas replicas, BooleanSupplier diskFull, BackgroundPacer pacer) {
     this.codec = codec;
     this.keys = codec.keys();
     this.replicas = replicas;
-    this.reencryptor = new Reencryptor(codec, diskFull);
+    this.reencryptor = new Reencryptor(codec, diskFull, pacer);
     this.rewriting = new BackgroundLoop("reencryption", () -> reencryptor.runRound(replicas.all()));
   }
 

@@ -1,6 +1,7 @@
 package dev.stator.storage.encryption;
 
 import dev.stator.model.encryption.KeyUnavailableException;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.merge.MergeFeature;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.ReplicaEmptyException;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -28,10 +28,6 @@ final class Reencryptor {
   private static final Logger LOG = LoggerFactory.getLogger(Reencryptor.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** The pause after each step, as a multiple of its duration: a quarter of one core. */
-  private static final int PAUSE_FACTOR = 3;
-
-  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   private static final Duration RETRY_FIRST = Duration.ofSeconds(2);
   private static final Duration RETRY_LONGEST = Duration.ofMinutes(10);
 
@@ -41,6 +37,7 @@ final class Reencryptor {
   private static final int WAITS_REPORTED_MAX = 5;
 
   private final EncryptingCodec codec;
+  private final BackgroundPacer pacer;
   private final BooleanSupplier diskFull;
   private final Map<PartitionStateMachine, Attempt> attempts = new HashMap<>();
   private final LongAdder rewrittenRows = new LongAdder();
@@ -51,7 +48,8 @@ final class Reencryptor {
   /** Why the work of a partition does not advance. */
   private final Map<Long, String> waits = new ConcurrentSkipListMap<>();
 
-  Reencryptor(EncryptingCodec codec, BooleanSupplier diskFull) {
+  Reencryptor(EncryptingCodec codec, BooleanSupplier diskFull, BackgroundPacer pacer) {
+    this.pacer = pacer;
     this.codec = codec;
     this.diskFull = diskFull;
   }
@@ -152,7 +150,8 @@ final class Reencryptor {
     }
     boolean pinned = false;
     try {
-      pinned = !pass.run(this::pause);
+      var pacing = pacer.start();
+      pinned = !pass.run(() -> pause(pacing));
     } finally {
       rewrittenRows.add(pass.rewrittenRows() - rewrittenBefore);
       if (!pinned) {
@@ -178,8 +177,11 @@ final class Reencryptor {
     attempts.put(state, new Attempt(work, delay, System.nanoTime()));
   }
 
-  private void pause(long workedNanos) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE_FACTOR * workedNanos, PAUSE_NANOS_MAX));
+  private void pause(BackgroundPacer.Work work) throws InterruptedException {
+    work.paceStep();
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
     if (diskFull.getAsBoolean()) {
       throw new StoreException("the disk is nearly full");
     }

@@ -27,7 +27,7 @@ final class RewritePass {
 
   /** Waits between steps. It throws to abandon the pass. */
   interface Throttle {
-    void pause(long workedNanos) throws InterruptedException;
+    void pause() throws InterruptedException;
   }
 
   private final PartitionStateMachine state;
@@ -121,12 +121,11 @@ final class RewritePass {
   private void scan(ValueRewriter rewriter, Rows rows, Throttle throttle)
       throws InterruptedException {
     for (var rest = rows; rest != null; ) {
-      long startNanos = System.nanoTime();
       var step = rewriter.step(rest);
       scannedRows.addAndGet(step.scannedRows());
       rewrittenRows.addAndGet(step.rewrittenRows());
       rest = step.rest();
-      throttle.pause(System.nanoTime() - startNanos);
+      throttle.pause();
     }
   }
 

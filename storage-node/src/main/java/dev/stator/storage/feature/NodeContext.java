@@ -1,5 +1,6 @@
 package dev.stator.storage.feature;
 
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.health.ClockGuard;
@@ -31,4 +32,5 @@ public record NodeContext(
     Failpoints failpoints,
     Duration expiryInterval,
     IndexLoad indexLoad,
-    ControlPlaneContact contact) {}
+    ControlPlaneContact contact,
+    BackgroundPacer pacer) {}

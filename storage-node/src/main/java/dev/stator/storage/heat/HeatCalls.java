@@ -188,7 +188,7 @@ final class HeatCalls implements CallHandler {
       if (measures.getAsBoolean()) {
         sampler.record(access, row.item() == null ? Sample.Kind.WRITE : Sample.Kind.INSERT, units);
       }
-      // A backfill's rows are stamped later than their items. It runs as fast as it can, so
+      // A backfill's rows are stamped later than their items. It ignores capacity limits, so
       // debiting them would throttle the table until the index is built.
       if (row.stamp() == row.version()) {
         unitsByIndex.merge(access.id(), units, Double::sum);

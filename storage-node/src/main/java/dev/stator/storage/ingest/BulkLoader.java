@@ -10,6 +10,7 @@ import dev.stator.model.write.Decision;
 import dev.stator.model.write.ItemDecider;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.log.LoadRows.Row;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.feature.NodeContext;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,16 +42,22 @@ public final class BulkLoader implements AutoCloseable {
   private final LeaderCaller leaders;
   private final TableSchema table;
   private final BatchSender sender;
+  private final BackgroundPacer.Work work;
   private final int batchBytesMax;
   private final List<Row> buffer = new ArrayList<>();
   private long bufferedBytes;
 
   BulkLoader(LeaderCaller leaders, TableSchema table, Duration batchTimeout) {
-    this(leaders, table, 0, batchTimeout);
+    this(leaders, table, 0, batchTimeout, BackgroundPacer.idle().start());
   }
 
-  private BulkLoader(
-      LeaderCaller leaders, TableSchema table, long refillBeforeTerm, Duration batchTimeout) {
+  BulkLoader(
+      LeaderCaller leaders,
+      TableSchema table,
+      long refillBeforeTerm,
+      Duration batchTimeout,
+      BackgroundPacer.Work work) {
+    this.work = work;
     this.leaders = leaders;
     this.table = table;
     this.sender = new BatchSender(leaders, table.tableId(), refillBeforeTerm, batchTimeout);
@@ -58,15 +65,17 @@ public final class BulkLoader implements AutoCloseable {
     this.batchBytesMax = BATCH_BYTES_MAX / (1 + table.indexes().size());
   }
 
-  public static BulkLoader open(NodeContext node, LoadTarget target)
+  public static BulkLoader open(NodeContext node, LoadTarget target, BackgroundPacer.Work work)
       throws IOException, InterruptedException {
     var leaders = LeaderCaller.of(node);
-    return new BulkLoader(leaders, leaders.awaitSchema(target, MAP_TIMEOUT), BATCH_TIMEOUT);
+    return new BulkLoader(
+        leaders, leaders.awaitSchema(target, MAP_TIMEOUT), 0, BATCH_TIMEOUT, work);
   }
 
   /** Returns a loader for a recreated partition, which rejects the rows from a Raft term on. */
   public static BulkLoader forRefill(NodeContext node, TableSchema table, long beforeTerm) {
-    return new BulkLoader(LeaderCaller.of(node), table, beforeTerm, BATCH_TIMEOUT);
+    return new BulkLoader(
+        LeaderCaller.of(node), table, beforeTerm, BATCH_TIMEOUT, BackgroundPacer.idle().start());
   }
 
   /** Adds an archived row, without validation. Indexes leave out an item that does not fit them. */
@@ -146,6 +155,10 @@ public final class BulkLoader implements AutoCloseable {
       batch.add(row);
     }
     sender.send(batch);
+    if (work.yields()) {
+      sender.awaitAll();
+      work.paceStep();
+    }
     return next;
   }
 

@@ -3,6 +3,7 @@ package dev.stator.storage.ingest;
 import dev.stator.archive.cut.SnapshotReader;
 import dev.stator.archive.load.PartRestore;
 import dev.stator.archive.task.TaskType;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
 import dev.stator.storage.feature.NodeContext;
@@ -21,11 +22,17 @@ public final class PartRestoreTask implements DataTaskHandler<PartRestore, PartR
     return PartRestore.TASK;
   }
 
+  /** An application may be waiting for the table. */
+  @Override
+  public BackgroundPacer.Work startWork(PartRestore request, BackgroundPacer pacer) {
+    return pacer.startUrgent();
+  }
+
   @Override
   public PartRestore.Result run(PartRestore request, TaskContext context)
       throws IOException, InterruptedException {
     long items = 0;
-    try (var loader = BulkLoader.open(node, request.target());
+    try (var loader = BulkLoader.open(node, request.target(), context.work());
         var reader =
             SnapshotReader.open(
                 request.part(), context.stores().archive(), context.keys(), context.scratch())) {

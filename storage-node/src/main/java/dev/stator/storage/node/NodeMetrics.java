@@ -1,6 +1,7 @@
 package dev.stator.storage.node;
 
 import dev.stator.replication.LogUsage;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.health.ClockGuard;
 import dev.stator.storage.health.DiskGuard;
@@ -23,6 +24,7 @@ final class NodeMetrics extends Collector {
   private final StoreResources resources;
   private final DiskGuard disk;
   private final ClockGuard clock;
+  private final BackgroundPacer pacer;
   private final Supplier<LogUsage> logs;
 
   NodeMetrics(
@@ -32,7 +34,9 @@ final class NodeMetrics extends Collector {
       StoreResources resources,
       DiskGuard disk,
       ClockGuard clock,
-      Supplier<LogUsage> logs) {
+      Supplier<LogUsage> logs,
+      BackgroundPacer pacer) {
+    this.pacer = pacer;
     this.nodeId = nodeId;
     this.replicas = replicas;
     this.services = services;
@@ -49,6 +53,10 @@ final class NodeMetrics extends Collector {
     services.forEach(service -> service.collectMetrics(families));
     raft(families);
     stores(families);
+    families.nodeCounter(
+        "stator_node_background_pause_seconds",
+        "Pauses of background tasks that yielded to requests, summed over the tasks",
+        pacer.pauseNanos() / NANOS_PER_SECOND);
     families.node(
         "stator_node_disk_full",
         "1 if writes are rejected because disk space is low, otherwise 0",

@@ -12,6 +12,7 @@ import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicationConfig;
 import dev.stator.rpc.latency.LatencyMonitor;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingSources;
@@ -100,6 +101,7 @@ final class ServingNode implements AutoCloseable {
   private final ClockGuard clock;
   private final ClockConfirmer confirmer;
   private final @Nullable EncryptionService encryption;
+  private final BackgroundPacer pacer;
   private final Closing closing = new Closing();
 
   static ServingNode start(
@@ -108,6 +110,7 @@ final class ServingNode implements AutoCloseable {
       DataFolder folder,
       StoreResources resources,
       SnapshotSender snapshots,
+      BackgroundPacer pacer,
       Function<String, Channel> channels,
       Consumer<HeatReport> heatReports,
       ControlPlaneContact contact)
@@ -136,6 +139,7 @@ final class ServingNode implements AutoCloseable {
             resources,
             replication,
             snapshots,
+            pacer,
             channels,
             heatReports,
             contact);
@@ -157,10 +161,12 @@ final class ServingNode implements AutoCloseable {
       StoreResources resources,
       RatisReplication replication,
       SnapshotSender snapshots,
+      BackgroundPacer pacer,
       Function<String, Channel> channels,
       Consumer<HeatReport> heatReports,
       ControlPlaneContact contact) {
     this.config = config;
+    this.pacer = pacer;
     this.features = bugs.decorate(Features.STANDARD, config.az());
     this.failpoints = bugs.failpoints(config.data());
     this.disk = new DiskGuard(identity.nodeId(), folder.root(), config.limits());
@@ -236,15 +242,16 @@ final class ServingNode implements AutoCloseable {
             failpoints,
             config.expiryInterval(),
             heat,
-            contact);
+            contact,
+            pacer);
     var featureServices = features.services(context);
     this.encryption =
         resources.codec() instanceof EncryptingCodec codec
-            ? new EncryptionService(codec, replicas, disk::full)
+            ? new EncryptionService(codec, replicas, disk::full, pacer)
             : null;
     var all = new ArrayList<>(featureServices);
     all.add(heat);
-    this.scrubber = new NodeScrubber(replicas, folder.versionFile());
+    this.scrubber = new NodeScrubber(replicas, folder.versionFile(), pacer);
     this.disputes = new DisputeResolver(identity.nodeId(), replicas, channels);
     all.add(scrubber);
     all.add(disputes);
@@ -276,10 +283,18 @@ final class ServingNode implements AutoCloseable {
     var keys = new ArchiveKeys(config.security(), replicas::map);
     this.tasks =
         closing.add(
-            new TaskRunner(TaskHandlers.create(context), stores, keys, folder.taskScratch()));
+            new TaskRunner(
+                TaskHandlers.create(context), stores, keys, folder.taskScratch(), pacer));
     var metrics =
         new NodeMetrics(
-            identity.nodeId(), replicas, services, resources, disk, clock, replication::logUsage);
+            identity.nodeId(),
+            replicas,
+            services,
+            resources,
+            disk,
+            clock,
+            replication::logUsage,
+            pacer);
     config.metrics().register(metrics);
     closing.add(() -> config.metrics().unregister(metrics));
   }
@@ -305,6 +320,7 @@ final class ServingNode implements AutoCloseable {
                 () -> services.forEach(FeatureService::replicaReshaped),
                 Limits.ITEM_COLLECTION_BYTES_MAX,
                 failpoints));
+    state.meter().reportRequests(pacer::countRequests);
     state.reportDisk(disk::notice);
     state.reportSlowness(eviction::isUnfitToLead);
     state.replayWithoutKeys(lostKeys.replayOf(partitionId, replicas.map()));

@@ -25,6 +25,9 @@ import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.rpc.relay.RelayEndpoint;
 import dev.stator.rpc.relay.RelayService;
 import dev.stator.rpc.vector.VectorStatusEndpoint;
+import dev.stator.runtime.admission.BackgroundPacer;
+import dev.stator.runtime.admission.CpuPressure;
+import dev.stator.runtime.cpu.CpuShare;
 import dev.stator.runtime.diagnostics.DiskProbe;
 import dev.stator.runtime.grpc.CallTarget;
 import dev.stator.runtime.grpc.GrpcChannels;
@@ -74,6 +77,8 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   private final GrpcChannels channels;
   private final ControlPlaneLink controlPlane;
   private final SnapshotSender snapshots;
+  private final BackgroundPacer pacer =
+      new BackgroundPacer(CpuShare.ofProcess().cores(), new CpuPressure()::isSaturated);
   private final Closing closing;
   private final FindingSources findings = new FindingSources();
   private final CompletableFuture<String> registered = new CompletableFuture<>();
@@ -102,7 +107,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     this.keys = keys;
     this.channels = channels;
     this.controlPlane = controlPlane;
-    this.snapshots = new SnapshotSender(config.limits().snapshotBytesPerSecond());
+    this.snapshots = new SnapshotSender(config.limits().snapshotBytesPerSecond(), pacer);
     this.closing = closing;
   }
 
@@ -293,6 +298,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
             folder,
             resources,
             snapshots,
+            pacer,
             startRoutes()::to,
             controlPlane::reportHeat,
             controlPlane.contact());
@@ -427,6 +433,9 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     var node = serving;
     if (node == null) {
       return CompletableFuture.completedFuture(new StorageReply.NoPartition());
+    }
+    if (call.readsItems()) {
+      pacer.countRequests(1); // Writes are counted by apply, which includes followers.
     }
     var refusal = node.recovery().refusal(call);
     return refusal == null

@@ -309,7 +309,7 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
           current.apply(
               position, EntryStamp.decode(stamp), decoded, start, after -> applied = after);
       semanticsVersion = current.semanticsVersion();
-      meter.applied(commands.size(), System.nanoTime() - startNanos);
+      meter.applied(decoded, System.nanoTime() - startNanos);
       return outcomes;
     } catch (RuntimeException | Error e) {
       environment.onFault().accept(e);

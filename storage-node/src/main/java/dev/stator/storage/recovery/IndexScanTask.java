@@ -13,6 +13,7 @@ import dev.stator.proto.item.RangeRead;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.RepairIndex;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
 import dev.stator.storage.feature.NodeContext;
@@ -41,6 +42,12 @@ public final class IndexScanTask implements DataTaskHandler<IndexScan, IndexScan
   @Override
   public TaskType<IndexScan, IndexScan.Result> type() {
     return IndexScan.TASK;
+  }
+
+  /** The index returns wrong results until it is repaired. */
+  @Override
+  public BackgroundPacer.Work startWork(IndexScan request, BackgroundPacer pacer) {
+    return BackgroundPacer.idle().start();
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.stator.archive.load.PartRestore;
 import dev.stator.archive.task.TaskType;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.key.RelativeKeys;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
 import dev.stator.storage.feature.NodeContext;
@@ -23,6 +24,12 @@ public final class PartRefillTask implements DataTaskHandler<PartRefill, PartRes
   @Override
   public TaskType<PartRefill, PartRestore.Result> type() {
     return PartRefill.TASK;
+  }
+
+  /** The partition is unavailable until it is refilled. */
+  @Override
+  public BackgroundPacer.Work startWork(PartRefill request, BackgroundPacer pacer) {
+    return BackgroundPacer.idle().start();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.stator.storage.scrub;
 
 import dev.stator.model.settings.ScrubSettings;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.concurrent.Throttle;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,21 +32,35 @@ public final class NodeScrubber implements FeatureService {
 
   private final Replicas replicas;
   private final VersionFile directory;
+  private final BackgroundPacer pacer;
   private final Throttle throttle;
+  private final LongConsumer passPacing;
   private final ExecutorService passes =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("scrub").daemon().factory());
   private final BackgroundLoop loop = new BackgroundLoop("scrub-files", this::readFilesIfDue);
   private long filesReadNanos = System.nanoTime();
 
-  public NodeScrubber(Replicas replicas, VersionFile directory) {
+  public NodeScrubber(Replicas replicas, VersionFile directory, BackgroundPacer pacer) {
+    this.pacer = pacer;
     this.replicas = replicas;
     this.directory = directory;
     this.throttle = new Throttle(() -> ScrubSettings.BYTES_PER_SECOND.get(replicas.map()));
+    this.passPacing = newPacing();
   }
 
   /** Call this before the replica applies its first entry. */
   public void attach(PartitionStateMachine state) {
-    state.verifications().scrubWith(passes, throttle::pass);
+    state.verifications().scrubWith(passes, passPacing);
+  }
+
+  /** Returns what one thread calls with the bytes of each step. */
+  private LongConsumer newPacing() {
+    var work = pacer.start();
+    return bytes -> {
+      work.endStep();
+      throttle.pass(bytes);
+      work.awaitDue(() -> false);
+    };
   }
 
   @Override
@@ -72,7 +88,7 @@ public final class NodeScrubber implements FeatureService {
       return;
     }
     try {
-      log.scrub(throttle::pass);
+      log.scrub(newPacing());
       replica.state().store().checkFiles();
     } catch (StoreClosedException | ReplicaEmptyException e) {
       // The replica is being opened or closed.

@@ -1,6 +1,7 @@
 package dev.stator.storage.snapshot;
 
 import dev.stator.proto.wire.SnapshotChunk;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.concurrent.Throttle;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ChunkStream {
   private final ServerCallStreamObserver<SnapshotChunk> observer;
   private final Throttle throttle;
+  private final BackgroundPacer.Work work;
   private final LongSupplier nanoTime;
   private final Semaphore changed = new Semaphore(0);
   private volatile @Nullable String abortReason;
@@ -25,7 +27,9 @@ final class ChunkStream {
   ChunkStream(
       ServerCallStreamObserver<SnapshotChunk> observer,
       long bytesPerSecond,
+      BackgroundPacer.Work work,
       LongSupplier nanoTime) {
+    this.work = work;
     this.observer = observer;
     this.throttle = new Throttle(() -> bytesPerSecond);
     this.nanoTime = nanoTime;
@@ -35,7 +39,9 @@ final class ChunkStream {
 
   /** Waits until the fetcher has room for more, then sends the chunk. */
   void send(SnapshotChunk.Builder chunk) throws IOException, InterruptedException {
+    work.endStep();
     throttle.pass(chunk.getData().size());
+    work.awaitDue(() -> abortReason != null);
     long startNanos = nanoTime.getAsLong();
     changed.drainPermits();
     while (abortReason == null && !observer.isReady()) {

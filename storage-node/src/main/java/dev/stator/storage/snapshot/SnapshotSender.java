@@ -3,6 +3,7 @@ package dev.stator.storage.snapshot;
 import dev.stator.model.version.Format;
 import dev.stator.proto.wire.FetchSnapshotRequest;
 import dev.stator.proto.wire.SnapshotChunk;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.text.Figures;
 import dev.stator.storage.partition.PartitionStateMachine;
@@ -57,6 +58,7 @@ public final class SnapshotSender {
   private record Key(long partitionId, String fetcher) {}
 
   private final long bytesPerSecond;
+  private final BackgroundPacer pacer;
   private final LongSupplier nanoTime;
   private final Map<Key, Attempt> attempts = new ConcurrentHashMap<>();
   private final TransferSlots slots = new TransferSlots(TransferLimits.SENDS_MAX);
@@ -64,11 +66,12 @@ public final class SnapshotSender {
   /**
    * @param bytesPerSecond the rate limit of each transfer
    */
-  public SnapshotSender(long bytesPerSecond) {
-    this(bytesPerSecond, System::nanoTime);
+  public SnapshotSender(long bytesPerSecond, BackgroundPacer pacer) {
+    this(bytesPerSecond, pacer, System::nanoTime);
   }
 
-  SnapshotSender(long bytesPerSecond, LongSupplier nanoTime) {
+  SnapshotSender(long bytesPerSecond, BackgroundPacer pacer, LongSupplier nanoTime) {
+    this.pacer = pacer;
     this.bytesPerSecond = bytesPerSecond;
     this.nanoTime = nanoTime;
   }
@@ -84,7 +87,8 @@ public final class SnapshotSender {
   public void send(
       FetchSnapshotRequest request, Source source, ServerCallStreamObserver<SnapshotChunk> to) {
     var key = new Key(request.getPartitionId(), request.getFetcher());
-    var attempt = new Attempt(key, new ChunkStream(to, bytesPerSecond, nanoTime));
+    var attempt =
+        new Attempt(key, new ChunkStream(to, bytesPerSecond, pacer.startUrgent(), nanoTime));
     var previous = attempts.put(key, attempt);
     Thread.ofVirtual()
         .name("snapshot-" + key.partitionId)

@@ -1,24 +1,22 @@
 package dev.stator.storage.tablebackup;
 
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.settings.BackupSettings;
-import dev.stator.runtime.cpu.CpuShare;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.replica.Replicas;
 import java.util.List;
-import java.util.function.Supplier;
 
-/** Creates the handlers of this package, which share one CPU budget. */
+/** Creates the handlers of this package. */
 public final class BackupTasks {
   private BackupTasks() {}
 
   public static List<DataTaskHandler<?, ?>> create(Replicas replicas) {
-    var pacer = new CpuPacer(System::nanoTime);
-    Supplier<CpuPacer.Work> work =
-        () ->
-            pacer.start(
-                BackupSettings.CPU_PERCENT.get(replicas.map())
-                    / 100.0
-                    * CpuShare.ofProcess().cores());
-    return List.of(new CopyChunkHandler(replicas, work), new VerifyFilesHandler(work));
+    return List.of(new CopyChunkHandler(replicas), new VerifyFilesHandler(replicas));
+  }
+
+  static BackgroundPacer.Work startWork(ClusterImage map, BackgroundPacer pacer) {
+    long percent = BackupSettings.CPU_PERCENT.get(map);
+    return percent == 0 ? pacer.start() : pacer.startWithShare((double) percent / 100);
   }
 }

@@ -11,6 +11,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.key.RelativeKeys;
 import dev.stator.replication.Reading;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
 import dev.stator.storage.read.ReplicaEmptyException;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * Copies one chunk of a table on a partition's leader.
@@ -39,11 +39,9 @@ final class CopyChunkHandler implements DataTaskHandler<CopyChunk, CopyChunk.Cop
   private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
 
   private final Replicas replicas;
-  private final Supplier<CpuPacer.Work> pacer;
 
-  CopyChunkHandler(Replicas replicas, Supplier<CpuPacer.Work> pacer) {
+  CopyChunkHandler(Replicas replicas) {
     this.replicas = replicas;
-    this.pacer = pacer;
   }
 
   @Override
@@ -52,12 +50,16 @@ final class CopyChunkHandler implements DataTaskHandler<CopyChunk, CopyChunk.Cop
   }
 
   @Override
+  public BackgroundPacer.Work startWork(CopyChunk request, BackgroundPacer pacer) {
+    return BackupTasks.startWork(replicas.map(), pacer);
+  }
+
+  @Override
   public CopyChunk.Copied run(CopyChunk request, TaskContext context)
       throws IOException, InterruptedException {
     var partition = leader(request.partitionId());
     var key = context.keys().open(request.key());
-    var work = pacer.get();
-    var chunk = read(partition, request, work);
+    var chunk = read(partition, request, context.work());
     long itemBytes = 0;
     try (var file = new RowFileWriter(context.stores().archive(), request.namePrefix(), key)) {
       for (var stored : chunk.rows()) {
@@ -65,7 +67,6 @@ final class CopyChunkHandler implements DataTaskHandler<CopyChunk, CopyChunk.Cop
         file.add(RelativeKeys.of(Bytes.wrap(stored.key())), row.version(), row.item());
         itemBytes += row.size();
         context.advance(1, row.size());
-        work.pace();
       }
       return new CopyChunk.Copied(
           new Base.Chunk(chunk.range(), chunk.asOf(), file.finish()), itemBytes);
@@ -93,7 +94,7 @@ final class CopyChunkHandler implements DataTaskHandler<CopyChunk, CopyChunk.Cop
     }
   }
 
-  private static ChunkRows read(Partition partition, CopyChunk request, CpuPacer.Work work)
+  private static ChunkRows read(Partition partition, CopyChunk request, BackgroundPacer.Work work)
       throws IOException {
     var reader = partition.state().reader();
     try (var view = reader.store().view()) {

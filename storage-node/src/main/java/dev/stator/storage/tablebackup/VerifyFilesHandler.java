@@ -9,11 +9,12 @@ import dev.stator.archive.file.RowFileReader;
 import dev.stator.archive.tablebackup.VerifyFiles;
 import dev.stator.archive.task.TaskType;
 import dev.stator.model.Bytes;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
+import dev.stator.storage.replica.Replicas;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,20 +22,25 @@ import org.jspecify.annotations.Nullable;
  * keys.
  */
 final class VerifyFilesHandler implements DataTaskHandler<VerifyFiles, Long> {
-  private final Supplier<CpuPacer.Work> pacer;
+  private final Replicas replicas;
 
   /** Returns a file's next key, or null at its end. */
   private interface KeySource {
     @Nullable Bytes next() throws IOException;
   }
 
-  VerifyFilesHandler(Supplier<CpuPacer.Work> pacer) {
-    this.pacer = pacer;
+  VerifyFilesHandler(Replicas replicas) {
+    this.replicas = replicas;
   }
 
   @Override
   public TaskType<VerifyFiles, Long> type() {
     return VerifyFiles.TASK;
+  }
+
+  @Override
+  public BackgroundPacer.Work startWork(VerifyFiles request, BackgroundPacer pacer) {
+    return BackupTasks.startWork(replicas.map(), pacer);
   }
 
   @Override
@@ -66,7 +72,6 @@ final class VerifyFilesHandler implements DataTaskHandler<VerifyFiles, Long> {
   private void checkKeys(FileRef file, KeySource keys, boolean mayRepeat, TaskContext context)
       throws IOException, InterruptedException {
     String object = context.stores().archive().describe(file.name());
-    var work = pacer.get();
     Bytes previous = null;
     for (var key = keys.next(); key != null; key = keys.next()) {
       if (previous == null && !key.equals(file.firstKey())) {
@@ -77,7 +82,6 @@ final class VerifyFilesHandler implements DataTaskHandler<VerifyFiles, Long> {
       }
       previous = key;
       context.advance(1, 0);
-      work.pace();
     }
     if (previous != null && !previous.equals(file.lastKey())) {
       throw new CorruptObjectException(object, "its last key differs from the manifest");

@@ -52,7 +52,7 @@ public final class ImportTaskHandler implements DataTaskHandler<ImportTask, Impo
     var source = task.source();
     var bucket = context.stores().bucket(source.bucket(), source.owner());
     var errors = new Errors(task.target().name(), context.keys().encrypts());
-    try (var loader = BulkLoader.open(node, task.target())) {
+    try (var loader = BulkLoader.open(node, task.target(), context.work())) {
       for (String object : task.objects()) {
         try (var in = bucket.get(object);
             var rows = open(task, in)) {

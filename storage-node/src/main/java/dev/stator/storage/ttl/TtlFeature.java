@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class TtlFeature implements PartitionFeature {
 
   private final LongAdder deleted = new LongAdder();
+  private final LongAdder written = new LongAdder();
   private volatile NextExpiry nextExpiry = new NextExpiry();
   private TtlIndex index;
 
@@ -52,6 +53,9 @@ public final class TtlFeature implements PartitionFeature {
   @Override
   public void onMutation(Mutation mutation, MutationPlan plan, ApplyContext entry) {
     if (mutation.table().expiryAttribute() != null) {
+      if (mutation.after() != null) {
+        written.increment();
+      }
       plan.write(() ->
           index.update(
               mutation.table(), mutation.key(), mutation.before(), mutation.after(), entry));
@@ -100,6 +104,11 @@ public final class TtlFeature implements PartitionFeature {
    */
   long deletedItems() {
     return deleted.sum();
+  }
+
+  /** Returns how many items were written to tables with TTL. Callable from any thread. */
+  long writtenItems() {
+    return written.sum();
   }
 
   NextExpiry nextExpiry() {

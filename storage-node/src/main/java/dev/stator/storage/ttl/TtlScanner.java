@@ -1,8 +1,12 @@
 package dev.stator.storage.ttl;
 
+import dev.stator.model.Bytes;
+import dev.stator.model.capacity.Limits;
 import dev.stator.model.write.Expiry;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.partition.PartitionStateMachine;
+import dev.stator.storage.row.StoreException;
+import dev.stator.storage.store.PartitionStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * apply decides whether an item is deleted. Used by one thread.
  */
 public final class TtlScanner {
-  /** The limits of one command. They are small, so that other commands do not wait long for it. */
-  private static final int ITEMS_MAX = 64;
+  // These bound the size of one command, and the memory and time that apply needs for it.
+  private static final int KEY_BYTES_MAX = 128 << 10;
+  private static final int ITEM_BYTES_MAX = LogCommand.ENTRY_ITEM_BYTES_MAX;
+
+  private static final int DEFAULT_ITEMS = 64;
 
   private static final int BACKFILL_ROWS_MAX = 500;
   private static final int BACKFILL_BYTES_MAX = 1 << 20;
@@ -23,6 +30,7 @@ public final class TtlScanner {
   private final long clockMillis;
   private @Nullable StoredExpiry last;
   private long oldestSeconds;
+  private boolean exhausted;
 
   public TtlScanner(PartitionStateMachine state) {
     this.state = state;
@@ -33,6 +41,10 @@ public final class TtlScanner {
 
   /** Returns the next items that are due, or null if there are none. */
   public LogCommand.@Nullable Expire due() {
+    return due(DEFAULT_ITEMS);
+  }
+
+  LogCommand.@Nullable Expire due(int itemsMax) {
     // In this order, a bound is never set from a store that a snapshot has replaced.
     var nextExpiry = feature.nextExpiry();
     var store = state.store();
@@ -44,7 +56,16 @@ public final class TtlScanner {
         new ExpiryCursor(
             store, last, Expiry.oldestDue(clockMillis), Expiry.newestDue(clockMillis))) {
       cursor.postpone(sliceId -> !state.reader().canReadItems(state.reader().ownerId(sliceId)));
-      for (StoredExpiry next; items.size() < ITEMS_MAX && (next = cursor.next()) != null; ) {
+      long keyBytes = 0;
+      long itemBytes = 0;
+      while (items.size() < itemsMax && keyBytes < KEY_BYTES_MAX && itemBytes < ITEM_BYTES_MAX) {
+        var next = cursor.next();
+        exhausted = next == null;
+        if (next == null) {
+          break;
+        }
+        keyBytes += next.rowKey().length();
+        itemBytes += storedBytes(store, next.rowKey());
         oldestSeconds = Math.min(oldestSeconds, next.seconds());
         last = next;
         items.add(new LogCommand.Expiring(next.rowKey(), next.seconds()));
@@ -56,6 +77,20 @@ public final class TtlScanner {
     return items.isEmpty() ? null : new LogCommand.Expire(items);
   }
 
+  /** A damaged row must not end expiry unnoticed, so it is left for apply to report. */
+  private static int storedBytes(PartitionStore store, Bytes rowKey) {
+    try {
+      return store.pointReads().length(rowKey, false);
+    } catch (StoreException e) {
+      return Limits.ITEM_BYTES_MAX;
+    }
+  }
+
+  /** Whether the last command has the last items of this pass. */
+  boolean isExhausted() {
+    return exhausted;
+  }
+
   /** Returns how long the oldest item found so far had been due, or zero if there is none. */
   Duration lag() {
     return Duration.ofSeconds(last == null ? 0 : Math.max(0, clockMillis / 1_000 - oldestSeconds));
@@ -65,10 +100,14 @@ public final class TtlScanner {
    * Returns the next step of a backfill, to be proposed alone, or null if all items are indexed.
    */
   public LogCommand.@Nullable ListExpiries backfillStep() {
+    return backfillStep(BACKFILL_ROWS_MAX);
+  }
+
+  LogCommand.@Nullable ListExpiries backfillStep(int rows) {
     return TtlRows.backfills(state.store()).keySet().stream()
         .filter(state.reader()::canReadItems)
         .findFirst()
-        .map(tableId -> new LogCommand.ListExpiries(tableId, BACKFILL_ROWS_MAX, BACKFILL_BYTES_MAX))
+        .map(tableId -> new LogCommand.ListExpiries(tableId, rows, BACKFILL_BYTES_MAX))
         .orElse(null);
   }
 }

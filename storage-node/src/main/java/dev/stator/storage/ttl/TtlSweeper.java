@@ -27,18 +27,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Proposes the deletion of expired items in the partitions that this node leads. Apply checks each
  * item again, so commands from a deposed leader are harmless.
- *
- * <p>User requests have priority, so a sweep uses only a fraction of a partition's time, however
- * many items are due. The slower the partition responds, the longer the pauses are.
  */
 public final class TtlSweeper implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(TtlSweeper.class);
   private static final long PROPOSAL_MILLIS_MAX = 10_000;
-
-  /** The pause after each step, as a multiple of the step's duration. */
-  private static final int PAUSE_FACTOR = 3;
-
-  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final NodeContext node;
   private final Set<OpenReplica> running = ConcurrentHashMap.newKeySet();
@@ -91,15 +83,19 @@ public final class TtlSweeper implements FeatureService {
   private void sweep(OpenReplica replica) {
     try {
       var sweep = new TtlScanner(replica.state());
+      var pacer =
+          new ExpiryPacer(node.pacer().start(), TtlFeature.of(replica.state())::writtenItems);
       while (leads(replica)) {
-        var backfill = sweep.backfillStep();
+        int itemsMax = pacer.nextStepItems();
+        var backfill = sweep.backfillStep(itemsMax);
         boolean backfilled = backfill != null && step(replica, backfill);
-        var due = sweep.due();
+        var due = sweep.due(itemsMax);
         lags.put(replica, measured(sweep.lag()));
-        boolean removed = due != null && step(replica, due);
-        if (!backfilled && !removed) {
+        boolean moreDue = due != null && step(replica, due) && !sweep.isExhausted();
+        if (!backfilled && !moreDue) {
           return;
         }
+        pacer.pauseAfter(due == null ? itemsMax : due.items().size());
       }
       lags.remove(replica);
     } catch (StoreClosedException | ReplicaEmptyException e) {
@@ -122,9 +118,8 @@ public final class TtlSweeper implements FeatureService {
         && replica.partition().log().status().serving();
   }
 
-  /** Proposes a command and pauses. Returns whether the command was applied. */
+  /** Proposes a command. Returns whether the command was applied. */
   private boolean step(OpenReplica replica, LogCommand.Body body) throws InterruptedException {
-    long startNanos = System.nanoTime();
     var log = replica.partition().log();
     byte[] command = CommandCodec.encode(LogCommand.of(body)).toArray();
     boolean alone = body instanceof LogCommand.ListExpiries;
@@ -135,8 +130,6 @@ public final class TtlSweeper implements FeatureService {
               .writeGate()
               .pass(() -> alone ? log.proposeAlone(command) : log.propose(command))
               .get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
-      TimeUnit.NANOSECONDS.sleep(
-          Math.min(PAUSE_FACTOR * (System.nanoTime() - startNanos), PAUSE_NANOS_MAX));
       return proposal instanceof Proposal.Committed<Outcome>(_, var outcome)
           && outcome instanceof Outcome.Done;
     } catch (ExecutionException | TimeoutException e) {

@@ -130,7 +130,7 @@ final class GraphBuilder {
 
   private boolean merge(IndexFiles files) throws IOException {
     try {
-      boolean merged = files.merge(this::plan);
+      boolean merged = files.merge(this::plan, resources.pacer.startUrgent()::pace);
       if (reservedBytes > 0) {
         files.commit();
         logWiderSearches(files);

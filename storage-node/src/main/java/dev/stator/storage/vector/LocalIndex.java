@@ -289,7 +289,14 @@ final class LocalIndex {
 
   private void updateAndBuild() throws IOException {
     long startNanos = System.nanoTime();
-    nextUpdateNanos = startNanos + (updateOnce() ? 0 : UPDATE_PERIOD_NANOS);
+    var work = resources.pacer.startUrgent();
+    if (!updateOnce()) {
+      nextUpdateNanos = startNanos + UPDATE_PERIOD_NANOS;
+    } else if (backlog.hasKeyFrom(startNanos)) {
+      nextUpdateNanos = startNanos;
+    } else { // Only a backfill or a purge remains.
+      nextUpdateNanos = System.nanoTime() + Math.min(work.endStep(), UPDATE_PERIOD_NANOS);
+    }
     builder.schedule();
   }
 

@@ -1,6 +1,7 @@
 package dev.stator.storage.vector;
 
 import dev.stator.proto.item.StorageReply;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -46,6 +47,7 @@ final class VectorResources implements AutoCloseable {
   private static final int SEARCHES_QUEUED_MAX = 1024;
 
   final MemoryAccount memory;
+  final BackgroundPacer pacer;
   final Semaphore largeScans = new Semaphore(1);
   final LongAdder searches = new LongAdder();
   final LongAdder written = new LongAdder();
@@ -71,9 +73,13 @@ final class VectorResources implements AutoCloseable {
   private boolean closed;
 
   VectorResources(
-      MemoryAccount memory, LongSupplier spareDiskBytes, BooleanSupplier diskExhausted) {
+      MemoryAccount memory,
+      LongSupplier spareDiskBytes,
+      BooleanSupplier diskExhausted,
+      BackgroundPacer pacer) {
     int cores = Runtime.getRuntime().availableProcessors();
     this.memory = memory;
+    this.pacer = pacer;
     this.spareDiskBytes = spareDiskBytes;
     this.diskExhausted = diskExhausted;
     this.openIndexesMax =

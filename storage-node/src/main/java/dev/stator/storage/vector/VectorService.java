@@ -25,7 +25,8 @@ public final class VectorService implements FeatureService {
         new VectorResources(
             node.memory().account(MemoryUse.VECTOR_INDEXES),
             node.disk()::spareBytes,
-            node.disk()::isExhausted);
+            node.disk()::isExhausted,
+            node.pacer());
   }
 
   @Override

@@ -16,6 +16,7 @@ import dev.stator.model.table.VectorIndex;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Peer;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.PartitionHistory;
 import dev.stator.storage.fixture.TestKeys;
@@ -80,7 +81,7 @@ class ReencryptionTest {
   }
 
   private void runPass(TestReplica replica) throws InterruptedException {
-    new RewritePass(codec, replica.current()).run(_ -> {});
+    new RewritePass(codec, replica.current()).run(() -> {});
   }
 
   private KeyUsage usage(TestReplica replica) {
@@ -158,14 +159,14 @@ class ReencryptionTest {
       assertThrows(
           InterruptedException.class,
           () ->
-              interrupted.run(_ -> {
+              interrupted.run(() -> {
                 throw new InterruptedException();
               }));
       replica.reopen();
       assertEquals(old, usage(replica).neededKeyIds());
 
       var resumed = new RewritePass(codec, replica.current());
-      resumed.run(_ -> {});
+      resumed.run(() -> {});
       assertEquals(3 * ITEMS, interrupted.rewrittenRows() + resumed.rewrittenRows());
       assertEquals(KeyUsage.NONE, usage(replica));
       old.forEach(keys::withhold);
@@ -281,7 +282,7 @@ class ReencryptionTest {
       fill(replica);
       fill(other);
       keys.rotate(TABLE);
-      var reencryptor = new Reencryptor(codec, () -> false);
+      var reencryptor = new Reencryptor(codec, () -> false, BackgroundPacer.idle());
       var replicas = new TreeMap<>(Map.of(1L, replica.current(), 2L, other.current()));
       try (var _ = replica.store().view()) {
         reencryptor.runPasses(replicas);

@@ -6,6 +6,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.table.Derived;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.storage.feature.NodeContext;
 import dev.stator.storage.fixture.Commands;
@@ -46,7 +47,20 @@ class ExpiryTest extends StorageNodesFixture {
     var interval = Duration.ofMillis(200);
     var node =
         new NodeContext(
-            id, replicas, null, null, null, null, clock, null, null, null, interval, null, null);
+            id,
+            replicas,
+            null,
+            null,
+            null,
+            null,
+            clock,
+            null,
+            null,
+            null,
+            interval,
+            null,
+            null,
+            BackgroundPacer.idle());
     try (var sweeper = new TtlSweeper(node)) {
       sweeper.start();
       Await.until("the lag grows", () -> lagSeconds(sweeper, node) > 0);

@@ -9,6 +9,7 @@ import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.feature.NodeContext;
@@ -169,7 +170,8 @@ class SplitTest extends StorageNodesFixture {
             failpoints,
             null,
             null,
-            null));
+            null,
+            BackgroundPacer.idle()));
   }
 
   private void elect(String nodeId) {

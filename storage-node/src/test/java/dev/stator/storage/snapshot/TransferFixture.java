@@ -5,6 +5,7 @@ import dev.stator.proto.wire.NodeServiceGrpc;
 import dev.stator.proto.wire.SnapshotChunk;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.storage.failpoint.Failpoints;
@@ -65,7 +66,7 @@ final class TransferFixture implements AutoCloseable {
   }
 
   private SnapshotSender newSender() {
-    return new SnapshotSender(1L << 30, nanos::get);
+    return new SnapshotSender(1L << 30, BackgroundPacer.idle(), nanos::get);
   }
 
   private SnapshotFetcher newFetcher() {

@@ -11,6 +11,7 @@ import static dev.stator.storage.fixture.Sessions.row;
 import static dev.stator.storage.fixture.Sessions.set;
 import static dev.stator.storage.fixture.Sessions.sweep;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,11 +38,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which items expire and when, with a clock that the test sets. */
 @NullMarked
@@ -111,6 +115,22 @@ class ExpiryApplyTest {
     assertEquals(0, sweep(replica));
     replica.apply(expire(row("u", "a"), NOW));
     assertEquals(1, count());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 400000, 11", "2000, 1, 65"})
+  void aCommandIsBoundedInBytes(int keyLength, int valueLength, int itemsThatFit) {
+    for (int i = 0; i < itemsThatFit + 2; i++) {
+      var item = new ItemWriter().beginItem().name("user").string("u".repeat(keyLength));
+      item.name("id").string("i" + i).name("until").number("" + (NOW - 1));
+      replica.apply(put(item.name("v").string("x".repeat(valueLength)).endItem().take()));
+    }
+    assertEquals(itemsThatFit + 2, TtlFeature.of(replica.current()).writtenItems());
+    var scanner = new TtlScanner(replica.current());
+    assertEquals(itemsThatFit, Objects.requireNonNull(scanner.due(2_048)).items().size());
+    assertFalse(scanner.isExhausted());
+    assertEquals(2, Objects.requireNonNull(scanner.due(2_048)).items().size());
+    assertTrue(scanner.isExhausted());
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.stator.model.expression.AttributePath;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.Operand;
 import dev.stator.model.table.DistanceFunction;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.encryption.EncryptingCodec;
 import dev.stator.storage.fixture.TestKeys;
@@ -73,7 +74,8 @@ class GraphSearchTest {
                 () -> { // called after each batch of writes, and around each update
                   peakBytes.accumulateAndGet(memory.usedBytes(), Math::max);
                   return node.paused;
-                })) {
+                },
+                BackgroundPacer.idle())) {
       var replica = node.replica();
       node.awaitIndexed(replica);
       write(node, replica, 0, 8_000, 1, vectors::next);

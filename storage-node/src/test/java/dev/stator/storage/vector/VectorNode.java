@@ -27,6 +27,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.vector.VectorIndexStatus;
 import dev.stator.proto.vector.VectorMatches;
 import dev.stator.proto.vector.VectorSearch;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.Features;
 import dev.stator.storage.fixture.Commands;
@@ -100,7 +101,11 @@ final class VectorNode implements AutoCloseable {
     this.table = Commands.TABLE.changed(Derived.NOTHING.withVectorIndexes(List.of(definition)));
     this.stores = StoreResources.open(new StoreSizes(64 << 20, 32 << 20), codec);
     this.resources =
-        new VectorResources(new MemoryAccount(memoryBytes), () -> spareDiskBytes, this::isPaused);
+        new VectorResources(
+            new MemoryAccount(memoryBytes),
+            () -> spareDiskBytes,
+            this::isPaused,
+            BackgroundPacer.idle());
   }
 
   private boolean isPaused() {

@@ -395,7 +395,7 @@ final class FakeCluster implements PitrCluster {
     }
     var files = new ArrayList<FileRef>();
     for (var task : tasks) {
-      files.addAll(task.run(store, keys).files());
+      files.addAll(task.run(store, keys, () -> {}).files());
     }
     return files;
   }

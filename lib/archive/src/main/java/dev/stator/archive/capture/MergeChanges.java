@@ -55,8 +55,13 @@ public record MergeChanges(List<FileRef> files, ArchiveKey key, String prefix) {
     return tasks;
   }
 
-  /** Reads and verifies every file, and writes the new ones. */
-  public Merged run(ObjectStore store, ArchiveKeys keys) throws IOException, InterruptedException {
+  /**
+   * Reads and verifies every file, and writes the new ones.
+   *
+   * @param pace called after each change
+   */
+  public Merged run(ObjectStore store, ArchiveKeys keys, Runnable pace)
+      throws IOException, InterruptedException {
     var fileKey = keys.open(key);
     var merged = new ChangeFiles(store, prefix, fileKey);
     for (var file : files) {
@@ -66,6 +71,7 @@ public record MergeChanges(List<FileRef> files, ArchiveKey key, String prefix) {
       try (var reader = new ChangeFileReader(store, file, fileKey)) {
         for (var change = reader.next(); change != null; change = reader.next()) {
           merged.add(change.copy());
+          pace.run();
         }
       }
     }

@@ -8,10 +8,10 @@ public final class BackupSettings {
   public static final ClusterSetting<Long> CPU_PERCENT =
       ClusterSetting.number(
           "backup.cpu-percent",
-          5,
-          1,
+          0,
+          0,
           100,
-          "Share of a storage node's CPUs that may copy items for backups and point-in-time recovery.");
+          "Share of a storage node's CPUs that may copy items for backups and point-in-time recovery. 0 adapts it to the load.");
 
   public static final ClusterSetting<Duration> DISCOVERY_INTERVAL =
       ClusterSetting.duration(

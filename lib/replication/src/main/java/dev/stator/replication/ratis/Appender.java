@@ -646,7 +646,7 @@ final class Appender extends LogAppenderBase {
           .addCommitInfosBuilder()
           .setServer(getServer().getPeer().getRaftPeerProto())
           .setCommitIndex(getRaftLog().getLastCommittedIndex());
-      Thread.startVirtualThread(() -> sendInParallel(heartbeat.build()));
+      calls.parallelHeartbeats().execute(() -> sendInParallel(heartbeat.build()));
     }
   }
 

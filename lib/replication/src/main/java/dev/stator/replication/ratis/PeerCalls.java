@@ -14,6 +14,7 @@ import dev.stator.replication.transport.Lane;
 import dev.stator.replication.transport.LaneScheduler;
 import dev.stator.replication.transport.PeerClient;
 import dev.stator.replication.transport.PeerServer;
+import dev.stator.runtime.admission.ControlExecutor;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -71,6 +73,7 @@ final class PeerCalls implements RaftServerRpc {
   private final PeerClient client;
   private final HeartbeatSender heartbeats;
   private final Map<ByteString, String> addresses = new ConcurrentHashMap<>();
+  private final Executor parallelHeartbeats = new ControlExecutor("parallel-heartbeat");
   private final AtomicLong callIds = new AtomicLong();
   private volatile @Nullable PeerServer port;
 
@@ -87,6 +90,10 @@ final class PeerCalls implements RaftServerRpc {
 
   HeartbeatSender heartbeats() {
     return heartbeats;
+  }
+
+  Executor parallelHeartbeats() {
+    return parallelHeartbeats;
   }
 
   LaneScheduler scheduler() {

@@ -5,10 +5,11 @@ import dev.stator.proto.wire.DiagnosticsServiceGrpc;
 import dev.stator.proto.wire.RouterHeartbeatRequest;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -29,7 +30,7 @@ public final class RouterHeartbeats implements AutoCloseable {
   private final Supplier<List<String>> members;
   private final Function<String, Channel> channels;
   private final Supplier<ClusterImage> map;
-  private final BackgroundLoop loop = BackgroundLoop.virtual("router-heartbeat", this::runRound);
+  private final BackgroundLoop loop = new BackgroundLoop("router-heartbeat", this::runRound);
 
   public RouterHeartbeats(
       String apiAddress,
@@ -59,20 +60,26 @@ public final class RouterHeartbeats implements AutoCloseable {
     if (map.get().clusterVersion() < CLUSTER_VERSION_MIN) {
       return false;
     }
-    try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-      members.get().forEach(member -> executor.execute(() -> send(member, request)));
-    }
+    var calls = new LinkedHashMap<String, Future<?>>();
+    members.get().forEach(member -> calls.put(member, send(member, request)));
+    calls.forEach(RouterHeartbeats::await);
     return true;
   }
 
-  private void send(String member, RouterHeartbeatRequest request) {
+  private Future<?> send(String member, RouterHeartbeatRequest request) {
+    return DiagnosticsServiceGrpc.newFutureStub(channels.apply(member))
+        .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .routerHeartbeat(request);
+  }
+
+  private static void await(String member, Future<?> call) {
     try {
-      var _ =
-          DiagnosticsServiceGrpc.newBlockingStub(channels.apply(member))
-              .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-              .routerHeartbeat(request);
-    } catch (StatusRuntimeException e) {
-      LOG.debug("The heartbeat to {} failed: {}", member, e.toString());
+      call.get();
+    } catch (ExecutionException e) {
+      LOG.debug("The heartbeat to {} failed: {}", member, e.getMessage());
+    } catch (InterruptedException e) {
+      call.cancel(true);
+      Thread.currentThread().interrupt();
     }
   }
 

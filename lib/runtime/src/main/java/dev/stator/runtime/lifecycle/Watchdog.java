@@ -25,6 +25,7 @@ public final class Watchdog implements Thread.UncaughtExceptionHandler, AutoClos
 
   private final AtomicBoolean probeRan = new AtomicBoolean(true);
   private int missedProbes;
+  private CarrierCpu carriers = new CarrierCpu();
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private final BackgroundLoop loop = new BackgroundLoop("watchdog", this::checkDeadlocks);
   private long @Nullable [] previouslyDeadlocked;
@@ -82,11 +83,17 @@ public final class Watchdog implements Thread.UncaughtExceptionHandler, AutoClos
    * A virtual thread keeps its carrier while it initializes a class, or waits for that. If such
    * threads occupy all carriers and need a lock, its owner never runs again. The JVM reports no
    * cycle. Checks are counted instead of time, because the process may have been paused.
+   *
+   * <p>Busy carriers can also delay the probe indefinitely, but that ends with the load.
    */
   private void checkCarriers() {
     if (probeRan.getAndSet(false)) {
       missedProbes = 0;
+      carriers = new CarrierCpu();
       Thread.startVirtualThread(() -> probeRan.set(true));
+    } else if (carriers.hasAdvanced()) {
+      missedProbes = 0;
+      carriers = new CarrierCpu();
     } else if (++missedProbes == MISSED_PROBES_MAX) {
       failure.compareAndSet(null, "no virtual thread has started for a minute");
     }

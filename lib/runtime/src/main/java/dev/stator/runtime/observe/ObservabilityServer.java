@@ -2,6 +2,7 @@ package dev.stator.runtime.observe;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.stator.runtime.admission.ControlExecutor;
 import dev.stator.runtime.security.Security;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.hotspot.DefaultExports;
@@ -9,8 +10,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Serves /metrics (Prometheus text), /health and /ready (200, or 503 and the reasons, a line each).
@@ -20,11 +19,9 @@ public final class ObservabilityServer implements AutoCloseable {
   private static final int BACKLOG = 16;
 
   private final HttpServer server;
-  private final ExecutorService executor;
 
-  private ObservabilityServer(HttpServer server, ExecutorService executor) {
+  private ObservabilityServer(HttpServer server) {
     this.server = server;
-    this.executor = executor;
   }
 
   /** Starts it without TLS. */
@@ -63,10 +60,10 @@ public final class ObservabilityServer implements AutoCloseable {
     server.createContext("/health", exchange -> answer(exchange, health.notAliveBecause()));
     server.createContext("/ready", exchange -> answer(exchange, health.notReadyWithHint()));
     server.createContext("/", exchange -> answerRoot(exchange, health));
-    var executor = Executors.newVirtualThreadPerTaskExecutor();
+    var executor = new ControlExecutor("observability");
     server.setExecutor(tls == null ? executor : tls.limited(executor));
     server.start();
-    return new ObservabilityServer(server, executor);
+    return new ObservabilityServer(server);
   }
 
   private static void answerMetrics(HttpExchange exchange, MetricsPage page) throws IOException {
@@ -120,6 +117,5 @@ public final class ObservabilityServer implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
-    executor.shutdown();
   }
 }

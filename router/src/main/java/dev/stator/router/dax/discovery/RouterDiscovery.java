@@ -37,7 +37,7 @@ public final class RouterDiscovery implements AutoCloseable {
   private final Registry registry;
   private final BooleanSupplier ready;
   private final BackgroundLoop loop =
-      BackgroundLoop.virtual("dax-discovery", this::runRound).withoutRetries();
+      new BackgroundLoop("dax-discovery", this::runRound).withoutRetries();
   private Set<DaxRouter> routers = Set.of();
   private volatile List<DaxNode> others = List.of();
   private volatile List<DaxNode> advertisedNodes = List.of();

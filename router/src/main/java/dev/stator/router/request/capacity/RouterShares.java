@@ -54,7 +54,7 @@ public final class RouterShares implements AutoCloseable {
   private final ThrottledKeySampler throttledKeys = new ThrottledKeySampler();
   private final Set<ShareBucket> urgent = ConcurrentHashMap.newKeySet();
   private final BackgroundLoop loop =
-      BackgroundLoop.virtual("capacity-reports", this::runRound).withoutRetries();
+      new BackgroundLoop("capacity-reports", this::runRound).withoutRetries();
 
   /** Completes when the buckets that are urgent now have been reported. */
   private volatile CompletableFuture<Void> nextRound = new CompletableFuture<>();

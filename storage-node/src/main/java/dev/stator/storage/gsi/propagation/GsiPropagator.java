@@ -5,6 +5,7 @@ import dev.stator.proto.fault.StoredFaults;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Proposal;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.storage.gsi.GsiFeature;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Progress is recorded in the log once a second, or immediately if a merge is waiting for it,
  * which bounds what a new leader resends. The propagator also proposes the backfill of new indexes
- * ({@link LogCommand.Reindex}).
+ * ({@link LogCommand.Reindex}). A pause of the backfill never delays the changes of writes.
  */
 final class GsiPropagator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GsiPropagator.class);
@@ -73,6 +74,7 @@ final class GsiPropagator implements AutoCloseable {
   private final GsiTransport targets;
   private final GsiBatchMemory memory;
   private final Histogram.Child lag;
+  private final BackgroundPacer.Work backfillWork;
   private final GsiProgress progress;
   private final AtomicInteger wakeups = new AtomicInteger();
   private volatile boolean unrecorded;
@@ -91,7 +93,10 @@ final class GsiPropagator implements AutoCloseable {
   private volatile GsiQueueKey cursor = GsiQueueKey.NONE;
   private volatile GsiQueueKey recorded = GsiQueueKey.NONE;
   private CompletableFuture<?> recording = CompletableFuture.completedFuture(null);
-  private CompletableFuture<Boolean> reindexing = CompletableFuture.completedFuture(false);
+
+  /** The latest backfill step, until its rows have been sent. */
+  private @Nullable CompletableFuture<Boolean> reindexing;
+
   private long warnedNanos = System.nanoTime();
   private long recordedNanos = System.nanoTime() - RECORD_NANOS;
 
@@ -99,7 +104,12 @@ final class GsiPropagator implements AutoCloseable {
    * @param lag receives the propagation time of each change, in seconds
    */
   GsiPropagator(
-      OpenReplica replica, GsiTransport targets, GsiBatchMemory memory, Histogram.Child lag) {
+      OpenReplica replica,
+      GsiTransport targets,
+      GsiBatchMemory memory,
+      Histogram.Child lag,
+      BackgroundPacer pacer) {
+    this.backfillWork = pacer.start();
     this.replica = replica;
     this.targets = targets;
     this.memory = memory;
@@ -164,6 +174,7 @@ final class GsiPropagator implements AutoCloseable {
   private void propagate() throws InterruptedException {
     while (leads()) {
       long appended = progress.lastAppended();
+      boolean stepApplied = reindexing != null && reindexing.isDone();
       var batch = read();
       if (batch == null) {
         memory.await();
@@ -171,13 +182,15 @@ final class GsiPropagator implements AutoCloseable {
       }
       if (!batch.isEmpty()) {
         // Continuous writes must not starve the backfill.
-        if (!batch.isFull() || ++fullBatches % FULL_BATCHES_PER_REINDEX == 0) {
-          beginReindex();
+        if ((!batch.isFull() || ++fullBatches % FULL_BATCHES_PER_REINDEX == 0) && beginReindex()) {
+          stepApplied = false;
         }
         if (!propagate(batch)) {
           continue;
         }
+        endReindex(stepApplied);
       } else {
+        endReindex(stepApplied);
         progress.nothingPending();
         progress.propagated(appended);
         resentThroughStamp = 0;
@@ -417,26 +430,45 @@ final class GsiPropagator implements AutoCloseable {
     return replica.partition().writeGate();
   }
 
-  /** Proposes the next backfill step, unless there is none or one is in flight. */
-  private void beginReindex() {
+  /**
+   * Proposes the next backfill step if one is due, and returns whether it did. Only on an idle node
+   * does a step start while the rows of the previous one are sent.
+   */
+  private boolean beginReindex() {
     var backfill = openBackfill();
-    if (backfill != null
-        && reindexing.isDone()
-        && !writes().isShut()
-        && replica.partition().acceptsData()) {
-      var reindex = new LogCommand.Reindex(backfill.indexId(), REINDEX_ITEMS);
-      reindexing = writes().pass(() -> propose(reindex, true)).thenApply(GsiPropagator::isDone);
+    if (backfill == null
+        || (reindexing != null && (!reindexing.isDone() || backfillWork.yields()))
+        || !backfillWork.isDue()
+        || writes().isShut()
+        || !replica.partition().acceptsData()) {
+      return false;
+    }
+    backfillWork.beginStep();
+    var reindex =
+        new LogCommand.Reindex(backfill.indexId(), backfillWork.nextStepItems(REINDEX_ITEMS));
+    reindexing = writes().pass(() -> propose(reindex, true)).thenApply(GsiPropagator::isDone);
+    return true;
+  }
+
+  /** Starts the pause after a step, if the step was applied before the last batch was read. */
+  private void endReindex(boolean stepApplied) {
+    if (stepApplied) {
+      reindexing = null;
+      long pauseNanos = backfillWork.endStep();
+      if (pauseNanos > 0) {
+        CompletableFuture.delayedExecutor(pauseNanos, TimeUnit.NANOSECONDS, Runnable::run)
+            .execute(this::wake);
+      }
     }
   }
 
-  /** Waits for the next backfill step. Returns false if there is none, or if it failed. */
+  /** Waits for the next backfill step. Returns false if none is due, or if it failed. */
   private boolean awaitReindex() throws InterruptedException {
-    if (reindexing.isDone()) {
-      reindexing = CompletableFuture.completedFuture(false);
+    if (reindexing == null) {
       beginReindex();
     }
     try {
-      return reindexing.get();
+      return reindexing != null && reindexing.get();
     } catch (ExecutionException e) {
       return false;
     }

@@ -6,6 +6,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Shipment;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
@@ -46,6 +47,7 @@ public final class GsiScheduler implements FeatureService {
   private static final long REPLY_TIMEOUT_MILLIS = 10_000;
 
   private final Replicas replicas;
+  private final BackgroundPacer pacer;
   private final IndexLoad indexLoad;
   private final GsiTransport targets;
   private final MemoryAccount memory;
@@ -61,6 +63,7 @@ public final class GsiScheduler implements FeatureService {
   /** Uses a decorated transport. */
   public GsiScheduler(NodeContext node, UnaryOperator<GsiTransport> transport) {
     this.replicas = node.replicas();
+    this.pacer = node.pacer();
     this.indexLoad = node.indexLoad();
     this.targets =
         transport.apply(
@@ -151,7 +154,7 @@ public final class GsiScheduler implements FeatureService {
         (id, known) ->
             known != null && known.isOf(replica)
                 ? known
-                : new GsiPropagator(replica, targets, new GsiBatchMemory(memory), observed));
+                : new GsiPropagator(replica, targets, new GsiBatchMemory(memory), observed, pacer));
   }
 
   /** Wakes the partition's propagator if this node is its leader. Never blocks. */

@@ -10,6 +10,7 @@ import dev.stator.proto.node.OrderResult;
 import dev.stator.replication.Proposal;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeUnreachableException;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.failpoint.Failpoint;
@@ -88,6 +89,7 @@ public final class MergeCoordinator implements FeatureService {
 
   private final String nodeId;
   private final long bytesMax;
+  private final BackgroundPacer pacer;
   private final Replicas replicas;
   private final Function<String, Channel> channels;
   private final Failpoints failpoints;
@@ -102,6 +104,7 @@ public final class MergeCoordinator implements FeatureService {
     this.nodeId = node.nodeId();
     this.bytesMax = node.limits().mergeBytesMax();
     this.replicas = node.replicas();
+    this.pacer = node.pacer();
     this.channels = node.channels();
     this.failpoints = node.failpoints();
   }
@@ -218,7 +221,7 @@ public final class MergeCoordinator implements FeatureService {
               bytesMax,
               deadlines.computeIfAbsent(order.jobId(), job -> new MergeDeadlines()),
               work);
-      var result = run.run();
+      var result = run.run(pacer.startUrgent());
       deadlines.remove(order.jobId());
       return result;
     } catch (JobAttemptException e) {

@@ -2,6 +2,7 @@ package dev.stator.storage.merge.leader;
 
 import dev.stator.model.Bytes;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.merge.MergeFeature;
 import dev.stator.storage.merge.MergeSource;
 import dev.stator.storage.merge.StoredPart;
@@ -48,11 +49,15 @@ final class MergeCopier {
     return copies;
   }
 
-  /** Copies the missing parts, and then the changed ones until few are left. */
-  void copyWhileServing() throws JobAttemptException, InterruptedException {
+  /**
+   * Copies the missing parts, and then the changed ones until few are left. Only the first pass
+   * yields to requests, because a slow later pass leaves more for the freeze.
+   */
+  void copyWhileServing(BackgroundPacer.Work work)
+      throws JobAttemptException, InterruptedException {
     for (var part : parts()) {
       if (!part.copied()) {
-        copy(part);
+        copy(part, work::paceStep);
       }
     }
     for (int pass = 0; pass < PASSES_MAX && copyChanged() > FEW_PARTS; pass++) {
@@ -75,7 +80,8 @@ final class MergeCopier {
     }
   }
 
-  private void copy(StoredPart part) throws JobAttemptException, InterruptedException {
+  private void copy(StoredPart part, Runnable pace)
+      throws JobAttemptException, InterruptedException {
     var start = part.start();
     Bytes end;
     do {
@@ -84,6 +90,7 @@ final class MergeCopier {
       var from = start;
       var copied = neighbour.read(node -> node.copyPart(neighbourId, from, part.end())).content();
       proposer.propose(new LogCommand.MergeRows(jobId, copies++, copied));
+      pace.run();
       end = copied.end();
       start = end == null ? start : end;
     } while (!Objects.equals(end, part.end()));
@@ -105,7 +112,7 @@ final class MergeCopier {
       }
     }
     for (var part : changed) {
-      copy(part);
+      copy(part, () -> {});
     }
     return changed.size();
   }

@@ -8,6 +8,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.LogCommand.TableCount;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.recovery.CopyBack;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.text.Figures;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.merge.CopyKeys;
@@ -66,9 +67,9 @@ final class MergeRun {
   }
 
   /** Runs the remaining steps. A result of Impossible means that the merge has left no state. */
-  OrderResult run() throws JobAttemptException, InterruptedException {
+  OrderResult run(BackgroundPacer.Work work) throws JobAttemptException, InterruptedException {
     try {
-      return runSteps();
+      return runSteps(work);
     } catch (JobAttemptException e) {
       if (e.result() instanceof OrderResult.Working(var why)
           && KeyUnavailableException.isCauseOf(why)) {
@@ -92,13 +93,14 @@ final class MergeRun {
     }
   }
 
-  private OrderResult runSteps() throws JobAttemptException, InterruptedException {
+  private OrderResult runSteps(BackgroundPacer.Work work)
+      throws JobAttemptException, InterruptedException {
     if (proposer.stateOrNull() == null) {
       begin();
     }
     if (proposer.state().open()) {
       proposer.cancelIfRequested();
-      copyAndCommit();
+      copyAndCommit(work);
     }
     return proposer.settle();
   }
@@ -141,9 +143,10 @@ final class MergeRun {
     }
   }
 
-  private void copyAndCommit() throws JobAttemptException, InterruptedException {
+  private void copyAndCommit(BackgroundPacer.Work work)
+      throws JobAttemptException, InterruptedException {
     var copier = new MergeCopier(order, replica, neighbour, proposer, control);
-    copier.copyWhileServing();
+    copier.copyWhileServing(work);
     proposer.cancelIfRequested();
     control.reached(Failpoint.ROWS_COPIED);
     freeze();

@@ -25,14 +25,16 @@ final class ExplicitMerges extends MergePolicy {
   private final ReentrantLock requesting = new ReentrantLock();
 
   private Segment.Planner planner = _ -> null;
+  private Runnable pace = () -> {};
   private AtomicBoolean merged = new AtomicBoolean();
 
   /** Runs the merge that the planner chooses. Returns false if it chooses none. */
-  boolean run(IndexWriter writer, Segment.Planner chosen) throws IOException {
+  boolean run(IndexWriter writer, Segment.Planner chosen, Runnable chosenPace) throws IOException {
     var result = new AtomicBoolean();
     requesting.lock();
     try {
       planner = chosen;
+      pace = chosenPace;
       merged = result;
       writer.maybeMerge();
       return result.get();
@@ -88,9 +90,16 @@ final class ExplicitMerges extends MergePolicy {
     if (plan == null) {
       return null;
     }
+    var paceOfMerge = pace;
     var specification = new MergeSpecification();
     specification.add(
         new OneMerge(plan.segments().stream().map(idle::get).toList()) {
+          @Override
+          public void checkAborted() throws MergeAbortedException {
+            super.checkAborted();
+            paceOfMerge.run();
+          }
+
           @Override
           public void setMergeInfo(SegmentCommitInfo result) {
             if (plan.buildsGraph()) {

@@ -122,7 +122,12 @@ public final class IndexFiles implements AutoCloseable {
 
   /** Runs at most one merge on this thread, and returns whether it did. Closing aborts it. */
   public boolean merge(Segment.Planner planner) throws IOException {
-    boolean merged = merges.run(writer, planner);
+    return merge(planner, () -> {});
+  }
+
+  /** Like {@link #merge(Segment.Planner)}, and calls {@code pace} often during the merge. */
+  public boolean merge(Segment.Planner planner, Runnable pace) throws IOException {
+    boolean merged = merges.run(writer, planner, pace);
     if (merged) {
       refresh();
     }

@@ -29,6 +29,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient.Shipment;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.Features;
@@ -138,7 +139,8 @@ class GsiIsolationTest {
             new OpenReplica(partition, items.current(), items.folder()),
             new GsiLeaderTransport("n1", this::map, this::arrive, _ -> null, (_, _) -> {}),
             new GsiBatchMemory(memory),
-            Histogram.build("lag", "lag").create().labels());
+            Histogram.build("lag", "lag").create().labels(),
+            BackgroundPacer.idle());
     progress().onChange(propagator::wake);
   }
 

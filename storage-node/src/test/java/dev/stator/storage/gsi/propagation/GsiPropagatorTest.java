@@ -9,15 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.item.ItemWriter;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.replication.Proposal;
 import dev.stator.rpc.node.NodeClient.Shipment;
+import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.Features;
 import dev.stator.storage.fixture.GlobalSongs;
@@ -42,6 +45,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +71,8 @@ class GsiPropagatorTest {
   private final GlobalSongs songs = new GlobalSongs(new Random(Seeds.get()));
   private final List<LogCommand.IndexRows> arrived = new ArrayList<>();
   private final MemoryAccount memory = new MemoryAccount(64 << 20);
+  private final AtomicLong nanos = new AtomicLong();
+  private final BackgroundPacer pacer = new BackgroundPacer(2, () -> true, nanos::get, _ -> {});
   private TestReplica items;
   private TestReplica rows;
   private TestLog log;
@@ -99,7 +105,8 @@ class GsiPropagatorTest {
         new OpenReplica(partition, of.current(), of.folder()),
         new GsiLeaderTransport("n1", () -> map(), this::arrive, node -> null, (_, _) -> {}),
         new GsiBatchMemory(memory),
-        Histogram.build("lag", "lag").create().labels());
+        Histogram.build("lag", "lag").create().labels(),
+        pacer);
   }
 
   @AfterEach
@@ -294,6 +301,67 @@ class GsiPropagatorTest {
     Await.until("the backfill", () -> busy.get() >= 4 && !backfilling() && isShipped());
     assertTrue(waited.get() < ARRIVALS_MAX, "older items wait for ever");
     check();
+  }
+
+  @Test
+  void aBackfillPausesForRequestsWithoutDelayingTheirChanges() {
+    define(GlobalSongs.table(2, List.of(GlobalSongs.byGenre())));
+    items.current().meter().reportRequests(pacer::countRequests);
+    for (int i = 0; i < 200; i++) {
+      putSong("k" + i);
+    }
+    Await.until("the rows", this::isShipped);
+    onArrival = () -> nanos.addAndGet(1_000_000);
+    define(GlobalSongs.table(3, List.of(GlobalSongs.byGenre(), GlobalSongs.byYear(true))));
+    propagator.poll();
+    Await.until("the first step", () -> backfilledItems() > 0 && isShipped());
+    assertEquals(64, backfilledItems());
+
+    int before = arrivals();
+    putSong("new");
+    Await.until("the write's rows", () -> arrivals() > before && isShipped());
+    assertEquals(64, backfilledItems());
+
+    Await.until(
+        "the backfill under load",
+        () -> {
+          pacer.countRequests(3);
+          nanos.addAndGet(100_000_000);
+          propagator.poll();
+          return !backfilling() && isShipped();
+        });
+    check();
+  }
+
+  private void putSong(String key) {
+    var item =
+        new ItemWriter()
+            .beginItem()
+            .name("p")
+            .string(key)
+            .name("genre")
+            .string("g")
+            .name("year")
+            .number("1999")
+            .endItem()
+            .take();
+    var put = new ItemWrite.Operation.Put(item);
+    propose(
+        command(
+            new LogCommand.WriteItem(
+                new ItemWrite(
+                    table.tableId(),
+                    table.version(),
+                    Keyspace.baseRow(table, item),
+                    put,
+                    null,
+                    ItemWrite.Returns.NONE))));
+  }
+
+  private long backfilledItems() {
+    return GsiFeature.progress(items.current()).backfills().values().stream()
+        .mapToLong(backfill -> backfill.itemsOf(Long.MAX_VALUE))
+        .sum();
   }
 
   private boolean backfilling() {
