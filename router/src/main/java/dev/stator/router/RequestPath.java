@@ -27,6 +27,7 @@ import dev.stator.router.security.access.Authorizer;
 import dev.stator.router.security.identity.AdminBootstrap;
 import dev.stator.router.security.identity.IdentityDirectory;
 import dev.stator.router.security.identity.store.IdentityStore;
+import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.property.ControlPlaneProperties;
 import dev.stator.router.support.property.PropertyStore;
 import dev.stator.rpc.control.CapacityClient;
@@ -147,6 +148,7 @@ record RequestPath(
             capacity,
             cache,
             traffic,
+            RouterAdmission.ofProcess(),
             controlPlane::indexBuilds,
             registry);
     var globalTables =

@@ -56,6 +56,7 @@ public final class UsageCodec {
         .setIndexLag(throttles.indexLag())
         .setDiskFull(throttles.diskFull())
         .setRouterMemory(throttles.routerMemory())
+        .setRouterBusy(throttles.routerBusy())
         .build();
   }
 
@@ -113,7 +114,8 @@ public final class UsageCodec {
             message.getNodeBusy(),
             message.getIndexLag(),
             message.getDiskFull(),
-            message.getRouterMemory()));
+            message.getRouterMemory(),
+            message.getRouterBusy()));
   }
 
   static Usage decode(UsageCountsMessage message) {

@@ -170,7 +170,7 @@ public final class StorageReplyCodec {
 
   private static StorageReplyMessage.OverloadCause encodeCause(OverloadCause cause) {
     return switch (cause) {
-      case NODE_BUSY, ROUTER_MEMORY -> StorageReplyMessage.OverloadCause.NODE_BUSY;
+      case NODE_BUSY, ROUTER_MEMORY, ROUTER_BUSY -> StorageReplyMessage.OverloadCause.NODE_BUSY;
       case INDEX_LAG -> StorageReplyMessage.OverloadCause.INDEX_LAG;
       case DISK_FULL -> StorageReplyMessage.OverloadCause.DISK_FULL;
     };

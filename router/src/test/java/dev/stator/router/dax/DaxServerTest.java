@@ -9,6 +9,7 @@ import dev.stator.model.timing.SlowRequestQuery;
 import dev.stator.router.dax.method.DaxMethod;
 import dev.stator.router.request.http.ClientConnections;
 import dev.stator.router.request.http.HttpLimits;
+import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.testing.Await;
 import java.io.IOException;
@@ -30,7 +31,7 @@ class DaxServerTest {
   private final HttpLimits limits =
       new HttpLimits(2, Duration.ofMinutes(5), Duration.ofSeconds(20), 16 << 10, Duration.ZERO);
   private final ClientConnections connections =
-      new ClientConnections(limits, dax.memory, nanos::get);
+      new ClientConnections(limits, dax.memory, RouterAdmission.ofProcess(), nanos::get);
   @AutoClose private final DaxServer server = new DaxServer("127.0.0.1", 0, null, connections);
 
   DaxServerTest() throws IOException {

@@ -15,7 +15,7 @@ final class SlowRequestText {
   private static final Map<String, String> MEANINGS =
       Map.ofEntries(
           Map.entry("receive", "reading the body from the client"),
-          Map.entry("admission", "waiting for the router's memory"),
+          Map.entry("admission", "waiting for the router's CPU or memory"),
           Map.entry("router", "other work in the router, and control plane calls"),
           Map.entry("routing", "failed attempts, and pauses between them"),
           Map.entry("conflict", "pauses between the transaction's attempts"),
@@ -61,6 +61,7 @@ final class SlowRequestText {
             List.of("Index", request.index()),
             List.of("Caller", request.caller()),
             List.of("Source IP", request.sourceIp()),
+            List.of("Throttled by", request.throttleReason()),
             List.of("Error", request.error()),
             List.of("Started", Instant.ofEpochMilli(request.startMillis()).toString()),
             List.of("Total", Figures.latency(request.durationMicros())),

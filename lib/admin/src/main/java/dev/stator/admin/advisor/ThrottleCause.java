@@ -28,7 +28,10 @@ enum ThrottleCause {
       "Find the node with 'stator doctor'. Enlarge its disk, add a node, or delete data."),
   ROUTER_MEMORY(
       "a router's memory limit",
-      "Give the routers more memory, add routers, or send fewer large requests at a time.");
+      "Give the routers more memory, add routers, or send fewer large requests at a time."),
+  ROUTER_BUSY(
+      "an overloaded router",
+      "The cores of a router's machine were busy. Add routers or cores, or send fewer requests.");
 
   private final String description;
   private final String advice;
@@ -56,6 +59,7 @@ enum ThrottleCause {
       case INDEX_LAG -> throttles.indexLag();
       case DISK_FULL -> throttles.diskFull();
       case ROUTER_MEMORY -> throttles.routerMemory();
+      case ROUTER_BUSY -> throttles.routerBusy();
     };
   }
 

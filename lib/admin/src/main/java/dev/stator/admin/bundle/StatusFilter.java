@@ -97,6 +97,7 @@ final class StatusFilter {
         FreeText.filter(request.caller()), // A user or session can have the name of a person.
         request.sourceIp(),
         request.error(),
+        request.throttleReason(),
         request.traceId(),
         request.stageMicros(),
         request.callCount(),

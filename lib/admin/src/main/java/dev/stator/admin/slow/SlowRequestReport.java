@@ -147,6 +147,7 @@ public record SlowRequestReport(
     json.writeStringField("index", request.index());
     json.writeStringField("caller", request.caller());
     json.writeStringField("sourceIp", request.sourceIp());
+    json.writeStringField("throttleReason", request.throttleReason());
     json.writeStringField("error", request.error());
     json.writeStringField("traceId", request.traceId());
     json.writeObjectFieldStart("stageMicros");

@@ -184,7 +184,9 @@ class FindingsTest {
   void eachCauseOfThrottlingHasItsOwnFinding() {
     var table = cluster.table("Orders");
     cluster.recent(
-        table, "", gets(1_000).plus(throttled(new Throttles(7, 6, 5, 4, 3, 2, 1), Throttles.NONE)));
+        table,
+        "",
+        gets(1_000).plus(throttled(new Throttles(8, 7, 6, 5, 4, 3, 2, 1), Throttles.NONE)));
 
     var findings = cluster.findings();
     assertEquals(
@@ -195,7 +197,8 @@ class FindingsTest {
             "node-busy",
             "index-lag",
             "disk-full",
-            "router-memory"),
+            "router-memory",
+            "router-busy"),
         findings.stream().map(finding -> finding.text().cause()).toList());
     assertTrue(findings.stream().allMatch(finding -> finding.severity() == WARNING));
   }

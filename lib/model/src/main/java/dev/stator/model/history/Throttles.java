@@ -18,31 +18,33 @@ public record Throttles(
     long nodeBusy,
     long indexLag,
     long diskFull,
-    long routerMemory) {
-  public static final Throttles NONE = new Throttles(0, 0, 0, 0, 0, 0, 0);
+    long routerMemory,
+    long routerBusy) {
+  public static final Throttles NONE = new Throttles(0, 0, 0, 0, 0, 0, 0, 0);
 
   /** Returns one event. */
   public static Throttles of(ThrottlingReason.Limit limit) {
     return switch (limit) {
-      case PROVISIONED -> new Throttles(1, 0, 0, 0, 0, 0, 0);
-      case MAX_ON_DEMAND -> new Throttles(0, 1, 0, 0, 0, 0, 0);
-      case KEY_RANGE -> new Throttles(0, 0, 1, 0, 0, 0, 0);
+      case PROVISIONED -> new Throttles(1, 0, 0, 0, 0, 0, 0, 0);
+      case MAX_ON_DEMAND -> new Throttles(0, 1, 0, 0, 0, 0, 0, 0);
+      case KEY_RANGE -> new Throttles(0, 0, 1, 0, 0, 0, 0, 0);
     };
   }
 
   /** Returns one event. */
   public static Throttles of(OverloadCause cause) {
     return switch (cause) {
-      case NODE_BUSY -> new Throttles(0, 0, 0, 1, 0, 0, 0);
-      case INDEX_LAG -> new Throttles(0, 0, 0, 0, 1, 0, 0);
-      case DISK_FULL -> new Throttles(0, 0, 0, 0, 0, 1, 0);
-      case ROUTER_MEMORY -> new Throttles(0, 0, 0, 0, 0, 0, 1);
+      case NODE_BUSY -> new Throttles(0, 0, 0, 1, 0, 0, 0, 0);
+      case INDEX_LAG -> new Throttles(0, 0, 0, 0, 1, 0, 0, 0);
+      case DISK_FULL -> new Throttles(0, 0, 0, 0, 0, 1, 0, 0);
+      case ROUTER_MEMORY -> new Throttles(0, 0, 0, 0, 0, 0, 1, 0);
+      case ROUTER_BUSY -> new Throttles(0, 0, 0, 0, 0, 0, 0, 1);
     };
   }
 
   /** Returns the events that no capacity limit caused. */
   public long overload() {
-    return nodeBusy + indexLag + diskFull + routerMemory;
+    return nodeBusy + indexLag + diskFull + routerMemory + routerBusy;
   }
 
   public long total() {
@@ -59,6 +61,7 @@ public record Throttles(
             nodeBusy + other.nodeBusy,
             indexLag + other.indexLag,
             diskFull + other.diskFull,
-            routerMemory + other.routerMemory);
+            routerMemory + other.routerMemory,
+            routerBusy + other.routerBusy);
   }
 }

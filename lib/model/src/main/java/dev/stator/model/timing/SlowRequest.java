@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param caller the ARN of the user or role session; empty on an open cluster
  * @param sourceIp the client's address, or empty if it is unknown
  * @param error the type of the response's error, or empty
+ * @param throttleReason why the request or a part of it was throttled, or empty
  * @param traceId empty unless the request was traced
  * @param stageMicros by {@link Stage#label}, without zeros. They add up to the duration
  * @param callCount the calls to partitions, including concurrent ones
@@ -35,6 +36,7 @@ public record SlowRequest(
     String caller,
     String sourceIp,
     String error,
+    String throttleReason,
     String traceId,
     Map<String, Long> stageMicros,
     int callCount,

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum Stage {
   /** The router reads the request's body from the client. */
   RECEIVE,
-  /** The request waits for the router's memory. */
+  /** The request waits for the router's CPU or memory. */
   ADMISSION,
   /** Any other time in the router, including its calls to the control plane. */
   ROUTER,

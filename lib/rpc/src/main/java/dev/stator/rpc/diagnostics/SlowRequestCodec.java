@@ -52,6 +52,7 @@ final class SlowRequestCodec {
             .setCaller(request.caller())
             .setSourceIp(request.sourceIp())
             .setError(request.error())
+            .setThrottleReason(request.throttleReason())
             .setTraceId(request.traceId())
             .setCallCount(request.callCount())
             .setRetryCount(request.retryCount());
@@ -84,6 +85,7 @@ final class SlowRequestCodec {
         message.getCaller(),
         message.getSourceIp(),
         message.getError(),
+        message.getThrottleReason(),
         message.getTraceId(),
         stages,
         message.getCallCount(),

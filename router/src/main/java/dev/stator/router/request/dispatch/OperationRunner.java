@@ -21,6 +21,7 @@ import dev.stator.router.security.audit.RequestAuditor;
 import dev.stator.router.security.auth.AuthenticationException;
 import dev.stator.router.security.auth.Authenticator;
 import dev.stator.router.security.auth.Principal;
+import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.timing.RequestReporter;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -127,14 +128,14 @@ public final class OperationRunner {
       inFlight.decrement();
     }
     if (entry != null) {
-      var context = invocation.call == null ? null : invocation.call.context();
+      var context = invocation.context;
       services
           .pipeline()
           .finish(entry.metricName(), context, reply.error(), System.nanoTime() - startedNanos);
     }
     var principal = invocation.principal;
     if (entry != null && (principal != null || !authenticator.verifies())) {
-      describe(invocation.request, entry, principal, invocation.call, reply);
+      describe(invocation.request, entry, principal, invocation.context, reply);
     }
     if (auditor != null && entry != null && principal != null) {
       var error = reply.error();
@@ -152,10 +153,10 @@ public final class OperationRunner {
       ApiRequest request,
       Catalogue.Entry entry,
       @Nullable Principal principal,
-      @Nullable Call call,
+      @Nullable RequestContext context,
       Reply reply) {
     var timeline = request.memory().timeline();
-    String table = call == null ? "" : call.context().firstTableName();
+    String table = context == null ? "" : context.firstTableName();
     timeline.setCaller(principal == null ? "" : principal.arn(), () -> request.origin().sourceIp());
     reporter.describe(timeline, request.requestId(), entry.name(), table, reply.error());
     if (reporter.isTracing()) {
@@ -181,6 +182,10 @@ public final class OperationRunner {
   /** Whether the cluster was started with {@code --lab}. */
   public boolean allowsFaults() {
     return LabMode.isOn(services.properties().image());
+  }
+
+  public RouterAdmission admission() {
+    return services.pipeline().admission();
   }
 
   public Authenticator authenticator() {
@@ -233,6 +238,7 @@ public final class OperationRunner {
 
     private byte[] body = new byte[0];
     private @Nullable Principal principal;
+    private @Nullable RequestContext context;
     private @Nullable Call call;
 
     Invocation(ApiRequest request, Catalogue.@Nullable Entry entry, @Nullable Principal principal) {
@@ -279,8 +285,10 @@ public final class OperationRunner {
         if (e.code() == ErrorCode.REQUEST_TOO_LARGE) {
           return tooLarge();
         }
-        if (call != null) {
-          call.context().overloadCause(e.overloadCause());
+        if (context != null) {
+          context.overloadCause(e.overloadCause());
+        } else if (e.code() == ErrorCode.THROTTLING) {
+          request.memory().timeline().setThrottleReason(e.overloadCause().label());
         }
         return call == null && isNotJson(e.code())
             ? api.error(ErrorCode.SERIALIZATION, "")
@@ -321,14 +329,18 @@ public final class OperationRunner {
 
     private Call read(Catalogue.Entry entry) {
       var caller = principal != null ? principal : authenticate(entry);
-      var members = parse(entry.input());
-      var context =
+      var created =
           new RequestContext(
               caller,
               request.memory(),
               () -> RequestIds.of(caller, request::header, body, body.length));
-      context.setAbandonmentCheck(() -> abandoned.check(request));
-      return new Call(services, request, members, context);
+      context = created;
+      created.setAbandonmentCheck(() -> abandoned.check(request));
+      var table = admission().isContended() ? LargeWrites.tableName(entry.name(), body) : null;
+      if (table != null) {
+        services.pipeline().admitWrite(table, body.length, created);
+      }
+      return new Call(services, request, parse(entry.input()), created);
     }
 
     private Members parse(Shape.Structure input) {

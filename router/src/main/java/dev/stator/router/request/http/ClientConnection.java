@@ -1,12 +1,15 @@
 package dev.stator.router.request.http;
 
-import dev.stator.router.request.http.socket.SocketInput;
+import dev.stator.router.support.admission.RequestPermit;
+import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.timing.RequestTimeline;
 import dev.stator.runtime.memory.MemoryAccount;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +46,12 @@ public final class ClientConnection {
   private final MemoryAccount account;
   private final LongSupplier nanoClock;
   private final Semaphore slicePermits;
+  private final RouterAdmission admission;
   private final boolean excess;
 
   private volatile boolean keepAlive = true;
-  private volatile @Nullable SocketInput input;
+  private volatile BooleanSupplier closedByClient = () -> false;
+  private @Nullable RequestPermit permit;
   private Phase phase = Phase.IDLE;
   private long phaseStartNanos;
   private long progressNanos;
@@ -66,7 +71,9 @@ public final class ClientConnection {
       MemoryAccount account,
       LongSupplier nanoClock,
       Semaphore slicePermits,
+      RouterAdmission admission,
       boolean excess) {
+    this.admission = admission;
     this.slicePermits = slicePermits;
     this.closeSocket = closeSocket;
     this.limits = limits;
@@ -80,13 +87,18 @@ public final class ClientConnection {
     return excess;
   }
 
-  void setInput(SocketInput input) {
-    this.input = input;
+  /** Sets how to tell that the client has closed its side, while nothing else uses the socket. */
+  public void setCloseCheck(BooleanSupplier check) {
+    closedByClient = check;
+  }
+
+  /** See {@link RouterAdmission#awaitHandshake}. */
+  public void awaitHandshake() throws IOException {
+    admission.awaitHandshake(closedByClient);
   }
 
   boolean isClosedByClient() {
-    var current = input;
-    return current != null && current.hasEnded();
+    return closedByClient.getAsBoolean();
   }
 
   void disableKeepAlive() {
@@ -103,6 +115,11 @@ public final class ClientConnection {
   }
 
   public synchronized void enter(Phase next) {
+    var held = permit;
+    if (held != null && (next == Phase.RESPONSE || next == Phase.IDLE)) {
+      permit = null;
+      held.close();
+    }
     phase = next;
     phaseStartNanos = nanoClock.getAsLong();
     progressNanos = phaseStartNanos;
@@ -145,7 +162,8 @@ public final class ClientConnection {
   public synchronized RequestMemory beginRequest() {
     enter(Phase.PROCESSING);
     timeline = new RequestTimeline(phaseStartNanos);
-    var memory = new RequestMemory(account, limits.memoryWait(), timeline);
+    permit = new RequestPermit(admission, closedByClient, timeline);
+    var memory = new RequestMemory(account, limits.memoryWait(), timeline, permit);
     request = memory;
     clientWaitNanos = 0;
     bytesSincePause = 0;

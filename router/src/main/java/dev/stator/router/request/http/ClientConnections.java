@@ -1,5 +1,6 @@
 package dev.stator.router.request.http;
 
+import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.memory.MemoryAccount;
 import io.prometheus.client.Collector;
@@ -35,6 +36,7 @@ public final class ClientConnections extends Collector {
 
   private final HttpLimits configured;
   private final MemoryAccount account;
+  private final RouterAdmission admission;
   private final LongSupplier nanoClock;
   private final Set<ClientConnection> admitted = ConcurrentHashMap.newKeySet();
   private final Set<ClientConnection> excess = ConcurrentHashMap.newKeySet();
@@ -47,7 +49,9 @@ public final class ClientConnections extends Collector {
   private volatile HttpLimits limits;
   private volatile int excessMax = EXCESS_MAX;
 
-  public ClientConnections(HttpLimits limits, MemoryAccount account, LongSupplier nanoClock) {
+  public ClientConnections(
+      HttpLimits limits, MemoryAccount account, RouterAdmission admission, LongSupplier nanoClock) {
+    this.admission = admission;
     this.configured = limits;
     this.limits = limits;
     this.account = account;
@@ -83,7 +87,8 @@ public final class ClientConnections extends Collector {
   public synchronized ClientConnection opened(Runnable closeSocket) {
     boolean room = admitted.size() < limits.connectionsMax() || evictIdlest();
     var connection =
-        new ClientConnection(closeSocket, limits, account, nanoClock, slicePermits, !room);
+        new ClientConnection(
+            closeSocket, limits, account, nanoClock, slicePermits, admission, !room);
     (room ? admitted : excess).add(connection);
     if (!keepAlive) {
       connection.disableKeepAlive();

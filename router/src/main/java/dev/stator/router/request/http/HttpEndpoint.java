@@ -109,7 +109,8 @@ public final class HttpEndpoint implements AutoCloseable {
       MemoryAccount memory,
       CollectorRegistry registry)
       throws IOException {
-    var connections = new ClientConnections(limits, memory, System::nanoTime);
+    var connections =
+        new ClientConnections(limits, memory, operations.admission(), System::nanoTime);
     var handler = new RequestHandler(operations, pages, access);
     var server =
         WebServer.builder()

@@ -29,12 +29,23 @@ final class HttpsSocket implements HelidonSocket {
   private final HelidonSocket plain;
   private final ClientConnection client;
   private final TlsStream tls;
+  private boolean admitted;
   private boolean established;
 
   HttpsSocket(HelidonSocket plain, SocketInput input, SSLEngine engine, ClientConnection client) {
     this.plain = plain;
     this.client = client;
-    this.tls = new TlsStream(engine, new ChunkInputStream(input::next), new PlainOutput(plain));
+    this.tls =
+        new TlsStream(engine, new ChunkInputStream(() -> receive(input)), new PlainOutput(plain));
+  }
+
+  private byte @Nullable [] receive(SocketInput input) throws IOException {
+    byte[] bytes = input.next();
+    if (!admitted && bytes != null) {
+      admitted = true;
+      client.awaitHandshake();
+    }
+    return bytes;
   }
 
   @Override

@@ -4,8 +4,8 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.model.error.RequestException;
-import dev.stator.model.history.Throttles;
 import dev.stator.proto.cluster.IndexBuild;
+import dev.stator.proto.item.ChangePage;
 import dev.stator.router.request.cache.ReadCache;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.history.RequestKind;
@@ -30,6 +30,7 @@ import dev.stator.router.request.table.Tables;
 import dev.stator.router.security.access.Authorizer;
 import dev.stator.router.security.access.ItemAction;
 import dev.stator.router.security.access.PlanAuthorizer;
+import dev.stator.router.support.admission.RouterAdmission;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +62,10 @@ public final class Pipeline {
   private final VectorSearcher vectors;
   private final OperationMetrics metrics;
   private final TrafficRecorder traffic;
+  private final RouterAdmission admission;
+  private final PlanCosts costs = new PlanCosts();
+  private final PlanAdmission plans;
+  private final OverloadThrottles throttles;
 
   /**
    * @param indexBuilds returns the progress of all index backfills, within the given timeout
@@ -72,6 +77,7 @@ public final class Pipeline {
       CapacityLimiter capacity,
       ReadCache cache,
       TrafficRecorder traffic,
+      RouterAdmission admission,
       Function<Duration, List<IndexBuild>> indexBuilds,
       CollectorRegistry registry) {
     this.tables = tables;
@@ -79,7 +85,10 @@ public final class Pipeline {
     this.data = new DataAccess(storage, capacity, cache);
     this.faults = new InjectedFaults(storage, capacity);
     this.traffic = traffic;
-    this.transactions = new Transactions(storage, capacity, faults, traffic, registry);
+    this.admission = admission.register(registry);
+    this.plans = new PlanAdmission(tables, costs);
+    this.throttles = new OverloadThrottles(tables, traffic, admission).register(registry);
+    this.transactions = new Transactions(storage, capacity, faults, traffic, throttles, registry);
     this.streams = new StreamReads(storage, arn -> tables.stream(arn, authorizer.clock().millis()));
     this.stats = new TableStatsReader(storage, indexBuilds);
     this.vectors = new VectorSearcher(storage, tables);
@@ -107,6 +116,19 @@ public final class Pipeline {
     return table;
   }
 
+  public RouterAdmission admission() {
+    return admission;
+  }
+
+  /**
+   * Waits for the turn of a write that has not been parsed. Otherwise {@link #execute} waits.
+   *
+   * @throws RequestException a throttling error
+   */
+  public void admitWrite(String tableName, int bodyBytes, RequestContext request) {
+    plans.admitWrite(tableName, bodyBytes, request);
+  }
+
   /** Authorizes a plan that is only described to the caller, as by PartiQL's EXPLAIN. */
   public void authorize(DataPlan<?> plan, RequestContext request) {
     authorizer.authorize(plan, request.access());
@@ -126,6 +148,7 @@ public final class Pipeline {
     if (requestFaults != null) {
       requestFaults.begin(plan);
     }
+    plans.admit(plan, request);
     Object result =
         switch (plan) {
           case DataPlan<?> single -> {
@@ -163,14 +186,7 @@ public final class Pipeline {
           case TransactPlan.Invalid<?> invalid ->
               data.transact(invalid, () -> transactions.cancel(invalid, request));
           case IndependentBatchPlan batch -> executeIndependently(batch, deniedParts, request);
-          case StreamPlan.ReadRecords read -> {
-            if (tables.keys().anyRevoked()) {
-              tables.keys().requireAccessible(streams.find(read.stream()).table());
-            }
-            var page = streams.records(read, request);
-            request.usages().getFirst().returned(page.changes().size());
-            yield page;
-          }
+          case StreamPlan.ReadRecords read -> readRecords(read, request);
           case StreamPlan.ListShards(var stream, var asPrefix) ->
               asPrefix ? streams.shardPrefix(stream) : streams.shards(stream);
           case StreamPlan.FindShard(var stream, var id) -> {
@@ -205,15 +221,24 @@ public final class Pipeline {
         request.markThrottleCounted();
         if (e.throttlingReasons().isEmpty()) { // CapacityLimiter counts the other reasons.
           var index = plan instanceof RangePlan range ? range.order().index() : null;
-          traffic.throttled(
-              plan.table(),
-              index == null ? "" : index.name(),
-              write,
-              Throttles.of(e.overloadCause()));
+          throttles.record(
+              plan.table(), index == null ? "" : index.name(), write, e.overloadCause(), request);
+        } else {
+          request.memory().timeline().setThrottleReason("capacity_limit");
         }
       }
       throw e;
     }
+  }
+
+  private ChangePage readRecords(StreamPlan.ReadRecords read, RequestContext request) {
+    if (tables.keys().anyRevoked()) {
+      tables.keys().requireAccessible(streams.find(read.stream()).table());
+    }
+    var page = streams.records(read, request);
+    costs.observe(read, page);
+    request.usages().getFirst().returned(page.changes().size());
+    return page;
   }
 
   private static void nameIndex(Plan<?> plan, RequestContext request) {
@@ -232,6 +257,7 @@ public final class Pipeline {
       throw faults.throttled(plan);
     }
     var result = vectors.search(plan, request.memory());
+    costs.observe(plan, result);
     var usage = request.usage(plan.table());
     usage.returned(result.items().size());
     usage.searched(result.meteredBytes());
@@ -275,6 +301,7 @@ public final class Pipeline {
 
   private void account(DataPlan<?> plan, DataResult result, RequestContext request) {
     var usage = request.usage(plan.table());
+    costs.observe(plan, result);
     double units = result.units().total();
     switch (result) {
       case GetPlan.Result get -> {
@@ -307,8 +334,7 @@ public final class Pipeline {
     if (throttled && (request == null || !request.isThrottleCounted())) {
       // Only a lack of memory throttles a request before it is parsed.
       var cause = request == null ? OverloadCause.ROUTER_MEMORY : request.overloadCause();
-      traffic.throttled(
-          usages.getFirst().table(), "", kind == RequestKind.WRITE, Throttles.of(cause));
+      throttles.record(usages.getFirst().table(), "", kind == RequestKind.WRITE, cause, request);
     }
     for (var usage : usages) {
       metrics.record(operation, usage, error, nanos);

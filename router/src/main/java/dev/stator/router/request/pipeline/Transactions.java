@@ -1,6 +1,5 @@
 package dev.stator.router.request.pipeline;
 
-import dev.stator.model.history.Throttles;
 import dev.stator.model.write.SdkAttempt;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.history.RequestKind;
@@ -37,6 +36,7 @@ final class Transactions {
   private final TransactionClient client;
   private final TransactionReader reader;
   private final TrafficRecorder traffic;
+  private final OverloadThrottles throttles;
   private final Counter cancellations;
   private final Map<Protocol, Counter.Child> commits = new EnumMap<>(Protocol.class);
 
@@ -45,11 +45,13 @@ final class Transactions {
       CapacityLimiter limiter,
       InjectedFaults faults,
       TrafficRecorder traffic,
+      OverloadThrottles throttles,
       CollectorRegistry registry) {
     this.storage = storage;
     this.limiter = limiter;
     this.faults = faults;
     this.traffic = traffic;
+    this.throttles = throttles;
     this.client = new TransactionClient(storage);
     this.reader = new TransactionReader(client);
     this.cancellations =
@@ -116,7 +118,7 @@ final class Transactions {
             plan,
             request,
             () -> expected == null || expected.matches(reads.apply(expected.read())));
-    var result = capacity.charge(() -> writeAndCountOverload(plan, writer));
+    var result = capacity.charge(() -> writeAndCountOverload(plan, writer, request));
     if (result instanceof TransactResult.Completed<WriteResult.Applied>(_, var wrote) && wrote) {
       Objects.requireNonNull(commits.get(writer.protocol())).inc();
     }
@@ -126,14 +128,14 @@ final class Transactions {
 
   /** {@link CapacityLimiter} counts the writes that a capacity limit throttles. */
   private TransactResult<WriteResult.Applied> writeAndCountOverload(
-      TransactPlan.Write plan, TransactionWriter writer) {
+      TransactPlan.Write plan, TransactionWriter writer, RequestContext request) {
     var result = writer.write();
     var cause = writer.overloadCause();
     if (cause != null
         && result instanceof TransactResult.Cancelled<WriteResult.Applied>(var reasons)) {
       for (int i = 0; i < reasons.size(); i++) {
         if (reasons.get(i).isThrottling()) {
-          traffic.throttled(plan.parts().get(i).table(), "", true, Throttles.of(cause));
+          throttles.record(plan.parts().get(i).table(), "", true, cause, request);
         }
       }
     }

@@ -3,9 +3,11 @@ package dev.stator.router.support.memory;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.timing.Stage;
+import dev.stator.router.support.admission.RequestPermit;
 import dev.stator.router.support.timing.RequestTimeline;
 import dev.stator.runtime.memory.MemoryAccount;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of one request, from its first byte until its response is written. Thread-safe: the
@@ -20,9 +22,16 @@ public final class RequestMemory implements AutoCloseable {
   /** The smallest reservation. It covers a typical small request completely. */
   private static final long STEP_BYTES = 4 << 10;
 
+  /** Under overload, a full wait here and another for admission would outlast most clients. */
+  private static final Duration OVERLOAD_WAIT = Duration.ofMillis(250);
+
+  /** A larger reservation needs the full wait, because many others must finish first. */
+  private static final long OVERLOAD_WAIT_BYTES_MAX = 4 << 20;
+
   private final MemoryAccount account;
   private final Duration wait;
   private final RequestTimeline timeline;
+  private final @Nullable RequestPermit permit;
   private long reserved;
   private long used;
   private boolean closed;
@@ -33,6 +42,15 @@ public final class RequestMemory implements AutoCloseable {
   }
 
   public RequestMemory(MemoryAccount account, Duration wait, RequestTimeline timeline) {
+    this(account, wait, timeline, null);
+  }
+
+  public RequestMemory(
+      MemoryAccount account,
+      Duration wait,
+      RequestTimeline timeline,
+      @Nullable RequestPermit permit) {
+    this.permit = permit;
     this.timeline = timeline;
     this.account = account;
     this.wait = wait;
@@ -41,6 +59,23 @@ public final class RequestMemory implements AutoCloseable {
   /** Returns the request's timeline, which has the same lifetime and the same users. */
   public RequestTimeline timeline() {
     return timeline;
+  }
+
+  /** Returns the permit of a client's request, or null for the router's own work. */
+  public @Nullable RequestPermit permit() {
+    return permit;
+  }
+
+  /** See {@link RequestPermit#isAbandoned}. */
+  public boolean isAbandoned() {
+    return permit != null && permit.isAbandoned();
+  }
+
+  /** Lets another request start, because this one waits for something other than CPU. */
+  public void releaseAdmission() {
+    if (permit != null) {
+      permit.release();
+    }
   }
 
   /** For a caller that counts the memory in another account. */
@@ -106,7 +141,12 @@ public final class RequestMemory implements AutoCloseable {
       total = reserved + missing;
     }
     long startNanos = System.nanoTime();
-    boolean granted = account.reserve(missing, total, wait);
+    boolean shortened =
+        permit != null
+            && permit.isPendingUnderOverload()
+            && total <= OVERLOAD_WAIT_BYTES_MAX
+            && wait.compareTo(OVERLOAD_WAIT) > 0;
+    boolean granted = account.reserve(missing, total, shortened ? OVERLOAD_WAIT : wait);
     timeline.addWait(Stage.ADMISSION, startNanos);
     if (!granted || !keep(missing)) {
       throw throttled();

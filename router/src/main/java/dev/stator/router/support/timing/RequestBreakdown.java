@@ -206,6 +206,7 @@ public final class RequestBreakdown {
         timeline.caller,
         timeline.sourceIp(),
         timeline.error == null ? "" : timeline.error.wireName(),
+        timeline.throttleReason,
         traceId,
         stageMicros(),
         callCount,

@@ -54,6 +54,7 @@ public final class RequestTimeline {
   String table = "";
   String index = "";
   String caller = "";
+  String throttleReason = "";
   private @Nullable Supplier<@Nullable InetAddress> source;
   @Nullable ErrorCode error;
   RequestTracer.@Nullable Trace trace;
@@ -89,6 +90,13 @@ public final class RequestTimeline {
   public void setIndex(String name) {
     if (records) {
       index = name;
+    }
+  }
+
+  /** Says why the request was throttled. The parts of a batch may call this too. */
+  public void setThrottleReason(String reason) {
+    if (records) {
+      throttleReason = reason;
     }
   }
 

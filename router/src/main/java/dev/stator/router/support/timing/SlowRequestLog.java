@@ -117,6 +117,7 @@ public final class SlowRequestLog {
     field(line, "operation", request.operation());
     field(line, "table", request.table());
     field(line, "error", request.error());
+    field(line, "throttled", request.throttleReason());
     field(line, "total", SlowRequest.formatMicros(request.durationMicros()));
     request
         .stageMicros()

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.router.request.http.ClientConnection.Phase;
+import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.memory.MemoryAccount;
 import java.time.Duration;
@@ -21,6 +22,7 @@ class ClientConnectionsTest {
       new ClientConnections(
           new HttpLimits(2, Duration.ofSeconds(300), Duration.ofSeconds(20), 1_000, Duration.ZERO),
           account,
+          RouterAdmission.ofProcess(),
           () -> nowNanos);
 
   private ClientConnection open(String name) {
@@ -92,7 +94,11 @@ class ClientConnectionsTest {
   @Test
   void theLimitAllowsForTheFilesOfTheRestOfTheProcess() {
     var pool =
-        new ClientConnections(HttpLimits.forHeap(384 << 20), new MemoryAccount(1 << 20), () -> 0);
+        new ClientConnections(
+            HttpLimits.forHeap(384 << 20),
+            new MemoryAccount(1 << 20),
+            RouterAdmission.ofProcess(),
+            () -> 0);
     pool.fitTo(new MachineFacts("", 900, 1_024));
     for (int i = 1; i <= 62; i++) {
       assertFalse(pool.opened(() -> {}).isExcess());

@@ -31,6 +31,7 @@ import dev.stator.router.security.auth.Authenticator;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.security.auth.RequestOrigin;
 import dev.stator.router.security.auth.SignatureV4;
+import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.property.PropertyStore;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -81,6 +82,10 @@ public final class TestRouter {
   }
 
   public TestRouter(Authenticator authenticator) {
+    this(authenticator, RouterAdmission.ofProcess());
+  }
+
+  public TestRouter(Authenticator authenticator, RouterAdmission admission) {
     Supplier<ClusterImage> map = () -> cluster.image().withProperties(properties);
     var storage =
         new StorageClient(
@@ -113,6 +118,7 @@ public final class TestRouter {
             new CapacityLimiter(cluster::image, shares, traffic, registry),
             cache,
             traffic,
+            admission,
             timeout -> List.of(),
             registry);
     var properties =

@@ -26,7 +26,22 @@ class SlowRequestLogTest {
     var call = new SlowRequest.Call(7, "n2", SlowRequest.ANSWERED, 0, 150_250);
     var stages = Map.of("raft", 150_250L);
     return new SlowRequest(
-        id, 0, 150_250, "r", "PutItem", table, "", CALLER, "", "", "", stages, 1, 0, List.of(call));
+        id,
+        0,
+        150_250,
+        "r",
+        "PutItem",
+        table,
+        "",
+        CALLER,
+        "",
+        "",
+        "",
+        "",
+        stages,
+        1,
+        0,
+        List.of(call));
   }
 
   private long admitted(long durationMillis, long atMillis) {

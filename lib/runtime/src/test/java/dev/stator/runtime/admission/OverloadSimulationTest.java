@@ -1,0 +1,125 @@
+package dev.stator.runtime.admission;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.testing.Seeds;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@link AdmissionController} in simulated time. */
+class OverloadSimulationTest {
+  private static final long QUERY = 100 << 10;
+  private static final long SCAN = 1 << 20;
+  private static final int QUERIES_PER_SECOND = 500;
+
+  private final SimulatedServer server =
+      new SimulatedServer(Seeds.get(), (double) QUERY * QUERIES_PER_SECOND);
+
+  private static void assertAtLeast(double least, double actual) {
+    assertTrue(actual >= least, actual + " is less than " + least);
+  }
+
+  private static void assertAllWithin(long millis, SimulatedServer.Load load) {
+    assertTrue(load.slowestMillis <= millis, load.slowestMillis + " ms");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500, 2_000})
+  void goodputSurvivesABurstAndRecovers(int timeoutMillis) {
+    var load = server.add(QUERY, 3 * QUERIES_PER_SECOND);
+    load.timeoutMillis = timeoutMillis;
+    server.run(10);
+    assertAtLeast(0.9 * 10 * QUERIES_PER_SECOND, load.answered);
+    assertAllWithin(1_500, load);
+
+    load.perSecond = QUERIES_PER_SECOND / 2.0;
+    server.run(3);
+    server.run(2);
+    assertEquals(0, load.failed);
+    assertAllWithin(100, load);
+
+    load.perSecond = 0;
+    server.run(1);
+    assertEquals(0, server.controller.inFlightCost());
+    assertFalse(server.hasTimer());
+  }
+
+  @Test
+  void anOverloadedTableTakesOnlyWhatOthersLeave() {
+    var scans = server.add(SCAN, 200);
+    var queries = server.add(QUERY, QUERIES_PER_SECOND / 4.0);
+    var gets = server.add(Cost.CALL, 100);
+    server.run(2);
+    server.run(5);
+
+    assertEquals(0, queries.failed + gets.failed);
+    assertAllWithin(10, gets);
+    assertAtLeast(0.6 * 5 * server.costPerSecond / SCAN, scans.answered);
+  }
+
+  @Test
+  void theLimitGrowsUntilDistantNodesKeepTheCpuBusy() {
+    var scans = server.add(SCAN, 0);
+    scans.ioMillis = 300;
+    scans.timeoutMillis = 5_000;
+    scans.closedLoopClients = 50;
+    server.run(2);
+    server.run(10);
+
+    assertEquals(0, scans.failed);
+    assertAtLeast(0.85 * 10 * server.costPerSecond / SCAN, scans.answered);
+  }
+
+  @Test
+  void aStarvedMachineDoesNotThrottleAModestLoad() {
+    server.costPerSecond /= 50;
+    server.othersUseAllCpu = true;
+    var scans = server.add(SCAN / 2, 0);
+    scans.closedLoopClients = AdmissionController.MODEST_QUEUE_MAX;
+    scans.timeoutMillis = Long.MAX_VALUE;
+    server.run(30);
+
+    assertEquals(0, scans.failed);
+    assertAtLeast(1, scans.answered);
+  }
+
+  @Test
+  void requestsThatWaitForAnElectionDoNotBlockOthers() {
+    server.othersUseAllCpu = true;
+    var stuck = server.add(SCAN, 0);
+    stuck.closedLoopClients = 4;
+    stuck.ioMillis = 60_000;
+    var queries = server.add(QUERY, 50);
+    server.run(2);
+    server.run(2);
+
+    assertAtLeast(50, queries.answered);
+    assertAllWithin(100, queries);
+  }
+
+  @Test
+  void throttlingEndsAfterAStallAlthoughTheQueueNeverEmpties() {
+    var queries = server.add(QUERY, 0);
+    queries.closedLoopClients = 220;
+    server.costPerSecond /= 100;
+    server.run(2);
+    assertAtLeast(1, queries.failed);
+
+    server.costPerSecond *= 100;
+    server.run(3);
+    server.run(3);
+    assertEquals(0, queries.failed);
+  }
+
+  @Test
+  void aLightLoadNeedsNoMeasurement() {
+    var gets = server.add(Cost.CALL, 1_000);
+    server.run(2);
+
+    assertAtLeast(1_990, gets.answered);
+    assertEquals(0, server.cpuSamples);
+  }
+}

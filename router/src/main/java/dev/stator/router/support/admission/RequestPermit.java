@@ -1,0 +1,122 @@
+package dev.stator.router.support.admission;
+
+import dev.stator.model.error.OverloadCause;
+import dev.stator.model.error.RequestException;
+import dev.stator.model.timing.Stage;
+import dev.stator.router.support.timing.RequestTimeline;
+import dev.stator.runtime.admission.AdmissionController;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client request's use of the router's capacity, from before its first storage call until its
+ * response is rendered. Uploads and downloads hold none, so a slow client delays no other.
+ * Thread-safe.
+ */
+public final class RequestPermit implements AutoCloseable {
+  /** Looking at the socket takes system calls, so a fast request never does. */
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final RouterAdmission admission;
+  private final BooleanSupplier closedByClient;
+  private final RequestTimeline timeline;
+  private AdmissionController.@Nullable Ticket ticket;
+  private long checkedNanos;
+  private boolean abandoned;
+  private boolean closed;
+
+  /**
+   * @param closedByClient is not called after {@link #close}
+   */
+  public RequestPermit(
+      RouterAdmission admission, BooleanSupplier closedByClient, RequestTimeline timeline) {
+    this.admission = admission;
+    this.closedByClient = closedByClient;
+    this.timeline = timeline;
+    this.checkedNanos = admission.nanoClock.getAsLong();
+  }
+
+  /**
+   * Waits for the request's turn. Later calls only update the cost, so a request is never refused
+   * after it has had an effect.
+   *
+   * @throws RequestException a throttling error
+   */
+  public void acquire(int tableId, long cost) {
+    if (resize(cost)) {
+      return;
+    }
+    var submitted = admission.controller.submit(tableId, cost);
+    boolean waits = !submitted.isDecided();
+    long startNanos = waits ? System.nanoTime() : 0;
+    boolean admitted = submitted.await();
+    if (waits) {
+      timeline.addWait(Stage.ADMISSION, startNanos);
+    }
+    if (!admitted) {
+      throw throttled();
+    }
+    if (waits ? hasClientLeft() : isAbandoned()) {
+      submitted.abandon();
+      throw throttled();
+    }
+    keep(submitted);
+  }
+
+  private synchronized boolean resize(long cost) {
+    if (ticket != null) {
+      ticket.resize(cost);
+    }
+    return ticket != null;
+  }
+
+  private synchronized void keep(AdmissionController.Ticket admitted) {
+    release(); // The console can run several plans at once.
+    ticket = admitted;
+  }
+
+  /**
+   * Whether the client has left. A client can also close only its output and wait for the response,
+   * which looks the same. So this is false unless dropping the request would help others.
+   */
+  public boolean isAbandoned() {
+    return (admission.isContended() || admission.isOverloaded()) && hasClientLeft();
+  }
+
+  private synchronized boolean hasClientLeft() {
+    long nowNanos = admission.nanoClock.getAsLong();
+    if (!abandoned && !closed && nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS) {
+      checkedNanos = nowNanos;
+      abandoned = closedByClient.getAsBoolean();
+      if (abandoned) {
+        admission.abandoned.increment();
+      }
+    }
+    return abandoned;
+  }
+
+  /** Whether the request has yet to be admitted by a router that is throttling others. */
+  public synchronized boolean isPendingUnderOverload() {
+    return ticket == null && admission.isOverloaded();
+  }
+
+  /** Returns the capacity. The request may continue. */
+  public synchronized void release() {
+    if (ticket != null) {
+      ticket.close();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    release();
+  }
+
+  private static RequestException throttled() {
+    return RequestException.overloaded(
+        OverloadCause.ROUTER_BUSY,
+        "The router receives more requests than it can serve. Try again later.");
+  }
+}
