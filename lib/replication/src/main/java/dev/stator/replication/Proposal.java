@@ -10,7 +10,10 @@ public sealed interface Proposal<R> {
   /** Definitely not in the log. {@code leader} is the node to try, if known. */
   record NotLeader<R>(@Nullable String leader) implements Proposal<R> {}
 
-  /** Definitely not in the log, because the queue is full. */
+  /**
+   * Definitely not in the log, because the queue is full, or the command waited too long or was
+   * abandoned.
+   */
   record Overloaded<R>() implements Proposal<R> {}
 
   /** It may or may not be applied, now or later. */

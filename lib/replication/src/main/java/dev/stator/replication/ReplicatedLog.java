@@ -28,11 +28,15 @@ public interface ReplicatedLog<R> {
   CompletableFuture<Proposal<R>> propose(byte[] command);
 
   /**
-   * Like {@link #propose}, for a command that must be at the start of its entry. An entry has the
-   * commands of at most one such group, and then those of group 0. Each group therefore costs a
-   * Raft round. Commands keep their order only within a group.
+   * Like {@link #propose}, for a client's command. Such commands are ordered for fairness, not by
+   * arrival, and are refused if they wait too long.
+   *
+   * @param group 0, unless the command must be at the start of its entry. An entry has the commands
+   *     of at most one such group, and then those of group 0. Each group therefore costs a Raft
+   *     round
    */
-  default CompletableFuture<Proposal<R>> proposeInGroup(byte[] command, int group) {
+  default CompletableFuture<Proposal<R>> proposeInGroup(
+      byte[] command, int group, ProposalOptions options) {
     return propose(command);
   }
 
@@ -50,6 +54,11 @@ public interface ReplicatedLog<R> {
    * on any thread, and must use a single snapshot of the store.
    */
   <T> CompletableFuture<Reading<T>> read(Supplier<T> read);
+
+  /** Like {@link #read(Supplier)}, but {@code read} runs only on the calling thread. */
+  default <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
+    return read(read);
+  }
 
   GroupStatus status();
 

@@ -3,6 +3,7 @@ package dev.stator.proto.item;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.Projection;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,14 @@ public record RangeRead(
         countOnly,
         0,
         false);
+  }
+
+  /** Whether the range is within the rows of one partition key, as far as their token shows. */
+  public boolean isQuery() {
+    var end = range.end();
+    return end != null
+        && end.length() >= Keyspace.FIXED_PREFIX
+        && range.start().startsWith(end.slice(0, Keyspace.FIXED_PREFIX));
   }
 
   /** Returns the same read with strong consistency. */

@@ -19,6 +19,20 @@ public sealed interface StorageCall {
         || (this instanceof Limited(var call) && call.readsItems());
   }
 
+  /**
+   * Returns what shares a stream fairly with others: the table, or the partition if the call would
+   * have to be decoded to find its table.
+   */
+  default long tenant() {
+    return switch (this) {
+      case Get get -> get.tableId;
+      case Range range -> range.read.tableId();
+      case SearchVectors call -> call.search.tableId();
+      case Limited limited -> limited.call.tenant();
+      default -> partitionId();
+    };
+  }
+
   /** Proposes a command, encoded as the log will store it. */
   record Write(long partitionId, Bytes command) implements StorageCall {}
 

@@ -14,9 +14,17 @@ public final class StorageCallCodec {
   private StorageCallCodec() {}
 
   public static StorageCallMessage toMessage(long number, StorageCall call) {
+    return toMessage(new NumberedCall(number, call));
+  }
+
+  static StorageCallMessage toMessage(NumberedCall numbered) {
     var message =
-        StorageCallMessage.newBuilder().setCall(number).setPartitionId(call.partitionId());
-    setBody(message, call);
+        StorageCallMessage.newBuilder()
+            .setCall(numbered.number())
+            .setPartitionId(numbered.call().partitionId())
+            .setTimeoutMillis(numbered.timeoutMillis())
+            .setUrgent(numbered.urgent());
+    setBody(message, numbered.call());
     return message.build();
   }
 

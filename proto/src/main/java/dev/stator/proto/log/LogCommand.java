@@ -109,6 +109,11 @@ public record LogCommand(
       return false;
     }
 
+    /** Whether the command frees a transaction's locks or token. Load never causes its refusal. */
+    default boolean completesTransaction() {
+      return false;
+    }
+
     /** Whether a node with a nearly full disk refuses the command when a router sends it. */
     default boolean addsData() {
       return true;

@@ -28,6 +28,14 @@ public sealed interface TransactionCommand extends LogCommand.Body {
     return this instanceof Prepare || this instanceof Execute;
   }
 
+  @Override
+  default boolean completesTransaction() {
+    return this instanceof Decide
+        || this instanceof Finish
+        || this instanceof Complete
+        || this instanceof Release;
+  }
+
   /**
    * Decides each write and locks its item. The outcome is Each, with Applied for a lock; its
    * version is that of the lock.

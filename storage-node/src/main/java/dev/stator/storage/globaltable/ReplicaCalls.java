@@ -2,8 +2,10 @@ package dev.stator.storage.globaltable;
 
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.serving.CallHandler;
 import dev.stator.storage.serving.Partition;
+import dev.stator.storage.serving.ReadPool;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,13 +20,12 @@ public final class ReplicaCalls implements CallHandler {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     if (!(call instanceof StorageCall.ReplicaScan scan)) {
-      return next.call(call);
+      return next.call(call, context);
     }
-    var reads = partition.reads();
-    return reads.continueAsScan(
-        0, () -> reads.consistentRead(() -> reads.guarded(() -> scan(scan))));
+    var source = new ReadPool.Source(scan.tableId(), ReadPool.Kind.BACKGROUND, context);
+    return partition.reads().continueAsScan(source, 0, true, () -> scan(scan));
   }
 
   private StorageReply scan(StorageCall.ReplicaScan scan) {

@@ -8,6 +8,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.read.PartitionReader;
 import dev.stator.storage.serving.CallHandler;
 import dev.stator.storage.serving.Partition;
@@ -54,13 +55,13 @@ final class HeatCalls implements CallHandler {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     if (call instanceof StorageCall.Limited(var inner)) {
-      return limited(inner);
+      return limited(inner, context);
     }
     return measures.getAsBoolean()
-        ? next.call(call).thenApply(reply -> measure(call, reply))
-        : next.call(call);
+        ? next.call(call, context).thenApply(reply -> measure(call, reply))
+        : next.call(call, context);
   }
 
   private StorageReply measure(StorageCall call, StorageReply reply) {
@@ -117,10 +118,10 @@ final class HeatCalls implements CallHandler {
     return CallCost.isInsert(reply, access) ? Sample.Kind.INSERT : Sample.Kind.WRITE;
   }
 
-  private CompletableFuture<StorageReply> limited(StorageCall call) {
+  private CompletableFuture<StorageReply> limited(StorageCall call, CallContext context) {
     var accesses = Access.of(call, reader);
     if (accesses.isEmpty()) {
-      return next.call(call);
+      return next.call(call, context);
     }
     boolean write = call instanceof StorageCall.Write;
     for (var access : accesses) {
@@ -132,7 +133,7 @@ final class HeatCalls implements CallHandler {
     // Debit an estimate now, or all concurrent calls would be admitted on the same balance.
     double estimate = CallCost.estimate(call, accesses);
     accesses.forEach(access -> limits.debit(access.id(), write, estimate));
-    return next.call(call).thenApply(reply -> settle(call, accesses, estimate, reply));
+    return next.call(call, context).thenApply(reply -> settle(call, accesses, estimate, reply));
   }
 
   private StorageReply.@Nullable Throttled throttle(

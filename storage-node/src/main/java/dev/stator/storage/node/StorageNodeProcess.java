@@ -20,6 +20,7 @@ import dev.stator.rpc.directory.NodeCounterEndpoint;
 import dev.stator.rpc.keys.NodeKeys;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapFindings;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.rpc.relay.RelayEndpoint;
@@ -430,6 +431,11 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
 
   @Override
   public CompletableFuture<StorageReply> call(StorageCall call) {
+    return call(call, CallContext.NONE);
+  }
+
+  @Override
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     var node = serving;
     if (node == null) {
       return CompletableFuture.completedFuture(new StorageReply.NoPartition());
@@ -439,7 +445,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     }
     var refusal = node.recovery().refusal(call);
     return refusal == null
-        ? node.replicas().call(call)
+        ? node.replicas().call(call, context)
         : CompletableFuture.completedFuture(refusal);
   }
 

@@ -44,6 +44,10 @@ public final class RangeReader {
     /** For the scan threads. */
     public static final StepLimits LONG =
         new StepLimits(Integer.MAX_VALUE, 4 << 20, TimeUnit.MILLISECONDS.toNanos(20), false);
+
+    /** For the scan threads, while the caller's replies are queued. */
+    public static final StepLimits CONGESTED =
+        new StepLimits(LONG.rowsMax, 32 << 10, LONG.nanosMax, false);
   }
 
   /**

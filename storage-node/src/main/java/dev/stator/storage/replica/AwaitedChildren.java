@@ -25,7 +25,7 @@ public final class AwaitedChildren {
   /** Shorter than a router's timeout for a silent node. */
   private static final long AWAITED_MILLIS_MAX = 1_000;
 
-  /** Bounded because a router's stream is not read while too many of its calls are unanswered. */
+  /** Further calls are rejected immediately. */
   private static final int DELAYED_CALLS_MAX = 1_024;
 
   private record Child(long childId, long parentId, CompletableFuture<Void> over) {}

@@ -13,6 +13,7 @@ import dev.stator.replication.Peer;
 import dev.stator.replication.RatisReplication;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ratis.disk.LogMarker;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.file.DurableFile;
@@ -117,14 +118,19 @@ public final class Replicas implements ItemExchange, AutoCloseable {
 
   @Override
   public CompletableFuture<StorageReply> call(StorageCall call) {
-    return awaited.call(call, this::callReplica);
+    return call(call, CallContext.NONE);
   }
 
-  private CompletableFuture<StorageReply> callReplica(StorageCall call) {
+  @Override
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
+    return awaited.call(call, each -> callReplica(each, context));
+  }
+
+  private CompletableFuture<StorageReply> callReplica(StorageCall call, CallContext context) {
     var replica = open.get(call.partitionId());
     return replica == null
         ? CompletableFuture.completedFuture(new StorageReply.NoPartition())
-        : replica.partition().call(call);
+        : replica.partition().call(call, context);
   }
 
   public @Nullable OpenReplica get(long partitionId) {

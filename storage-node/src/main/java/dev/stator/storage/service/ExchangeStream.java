@@ -7,24 +7,33 @@ import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.ReplyBatchCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.UnreadableMessageException;
 import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.ReplyBatch;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.rpc.node.NodeTimer;
+import dev.stator.runtime.admission.AdmissionQueue;
+import dev.stator.runtime.admission.Priority;
+import dev.stator.runtime.admission.SendQueue;
 import dev.stator.runtime.concurrent.FlushScope;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.memory.MemoryAccount;
-import dev.stator.runtime.memory.SmallFirstQueue;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,46 +51,97 @@ import org.slf4j.LoggerFactory;
  * which batches those that are queued when it runs.
  *
  * <p>Calls count against the node's memory until they are answered, and replies until they are
- * sent. A call or a read's reply that does not fit becomes Overloaded. A write's reply is always
- * sent; admission has already bounded its size. A stream with too many unanswered calls is not
- * read.
+ * sent. A call or a read's reply that does not fit becomes Overloaded, unless the call completes a
+ * transaction. A write's reply is always sent; admission has already bounded its size. The stream
+ * stops being read only if the router does not read its replies, so calls do not queue in it.
+ *
+ * <p>A call is abandoned when its timeout passes, the router cancels it or the stream breaks. The
+ * queue in which it waits then refuses it.
  */
 final class ExchangeStream implements StreamObserver<CallBatch> {
   private static final Logger LOG = LoggerFactory.getLogger(ExchangeStream.class);
-  private static final int UNANSWERED_MAX = 4_096;
 
-  /** Messages up to this size are bounded by {@link #UNANSWERED_MAX} and are not counted. */
+  /** Up to this many small calls, and as many small replies, are not counted against memory. */
+  private static final int UNCOUNTED_MESSAGES_MAX = 4_096;
+
   private static final long UNCOUNTED_BYTES_MAX = 256;
+
+  /** About the size of the objects that track one call. */
+  private static final long CALL_BYTES_MIN = 512;
 
   /** Messages that gRPC may deliver before it is asked for more. */
   private static final int READ_AHEAD = 16;
 
   private static final int READ_AHEAD_AFTER_LARGE_MESSAGE = 4;
-  private static final int BATCH_REPLIES_MAX = 512;
-  private static final int BATCH_BYTES_MAX = 1 << 20;
-  private static final long READY_POLL_NANOS = 200_000;
 
-  /** A call, and the bytes that are reserved for it. */
-  private record Admitted(long number, StorageCall call, long bytes, long receivedNanos) {}
+  /** A call until it is answered. */
+  private final class Admitted implements CallContext {
+    final long number;
+    final StorageCall call;
+    final long bytes;
+    final long receivedNanos;
+    private final long timeoutNanos;
+    private final boolean urgent;
+    volatile boolean cancelled;
 
-  private record Queued(NumberedReply reply, long bytes) {}
+    Admitted(NumberedCall numbered, long bytes, long receivedNanos) {
+      this.number = numbered.number();
+      this.call = numbered.call();
+      this.bytes = bytes;
+      this.receivedNanos = receivedNanos;
+      this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(numbered.timeoutMillis());
+      this.urgent = numbered.urgent();
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return cancelled
+          || broken
+          || (timeoutNanos > 0 && System.nanoTime() - receivedNanos >= timeoutNanos);
+    }
+
+    @Override
+    public boolean isUrgent() {
+      return urgent;
+    }
+
+    @Override
+    public boolean hasRoomForLargeReply() {
+      return queuedBytes.get() <= memory.limitBytes() / 6;
+    }
+  }
+
+  /** A reply is finished work, so it has the priority that is never refused for waiting. */
+  private static final class Queued extends AdmissionQueue.Entry {
+    final NumberedReply reply;
+    final long bytes;
+
+    Queued(StorageCall call, NumberedReply reply, long bytes) {
+      super(call.tenant(), Priority.BACKGROUND, bytes);
+      this.reply = reply;
+      this.bytes = bytes;
+    }
+  }
 
   private final ItemExchange node;
   private final MemoryAccount memory;
   private final ServerCallStreamObserver<ReplyBatch> replies;
-  private final SmallFirstQueue<Queued> queue = new SmallFirstQueue<>();
+  private final SendQueue<Queued> queue = new SendQueue<>(_ -> {});
+  private final Map<Long, Admitted> cancellable = new ConcurrentHashMap<>();
   private final AtomicBoolean sending = new AtomicBoolean();
 
   /** One object, so that {@link FlushScope} runs it once. */
   private final Runnable deferredFlush = this::flushHere;
 
   private final AtomicLong queuedBytes = new AtomicLong();
+  private final AtomicInteger queuedReplies = new AtomicInteger();
   private final AtomicInteger unanswered = new AtomicInteger();
   private final AtomicInteger requested = new AtomicInteger();
   private final AtomicBoolean completed = new AtomicBoolean();
   private volatile int readAhead = READ_AHEAD;
   private volatile boolean callerIsDone;
-  private volatile boolean sendFailed;
+  private volatile boolean broken;
+  private volatile @Nullable Thread sender;
 
   private ExchangeStream(
       ItemExchange node, MemoryAccount memory, ServerCallStreamObserver<ReplyBatch> replies) {
@@ -94,13 +154,21 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
       ItemExchange node, MemoryAccount memory, ServerCallStreamObserver<ReplyBatch> replies) {
     var stream = new ExchangeStream(node, memory, replies);
     replies.disableAutoRequest();
-    replies.setOnCancelHandler(() -> {}); // makes onNext discard replies instead of throwing
+    replies.setOnCancelHandler(stream::markBroken); // also keeps onNext from throwing
+    replies.setOnCloseHandler(stream::markBroken);
+    replies.setOnReadyHandler(stream::wakeSender);
     stream.requestMore();
     return stream;
   }
 
   @Override
   public void onNext(CallBatch batch) {
+    for (int i = 0; i < batch.getCancelledCount(); i++) {
+      var admitted = cancellable.get(batch.getCancelled(i));
+      if (admitted != null) {
+        admitted.cancelled = true;
+      }
+    }
     var calls = CallBatchCodec.fromMessage(batch);
     unanswered.addAndGet(calls.size());
     FlushScope.run(() -> dispatch(calls), this::flushWithoutBlocking);
@@ -114,12 +182,19 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     long messageBytes = 0;
     for (var each : calls) {
       var call = each.call();
+      long bytes = MessageSizes.of(call);
       var admitted =
-          new Admitted(each.number(), call, counted(MessageSizes.of(call)), receivedNanos);
+          new Admitted(
+              each,
+              unanswered.get() > UNCOUNTED_MESSAGES_MAX
+                  ? Math.max(bytes, CALL_BYTES_MIN)
+                  : counted(bytes),
+              receivedNanos);
       messageBytes += admitted.bytes;
-      if (admitted.bytes > 0 && !memory.tryReserve(admitted.bytes)) {
-        enqueue(each.number(), new StorageReply.Overloaded(), receivedNanos);
-      } else if (isRead(call) && hasFewQueuedBytes()) { // large items would occupy the event loop
+      if (admitted.bytes > 0 && !reserve(admitted)) {
+        enqueue(admitted, new StorageReply.Overloaded());
+      } else if (call.readsItems()
+          && hasFewQueuedBytes()) { // large items would occupy the event loop
         start(admitted);
       } else {
         byPartition.computeIfAbsent(call.partitionId(), _ -> new ArrayList<>()).add(admitted);
@@ -132,12 +207,28 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
         messageBytes > MemoryAccount.SMALL_BYTES_MAX ? READ_AHEAD_AFTER_LARGE_MESSAGE : READ_AHEAD;
   }
 
-  private static boolean isRead(StorageCall call) {
-    return switch (call) {
-      case StorageCall.Get _, StorageCall.Range _, StorageCall.Observe _ -> true;
-      case StorageCall.Limited(var inner) -> isRead(inner);
-      default -> false;
-    };
+  private boolean reserve(Admitted admitted) {
+    if (memory.tryReserve(admitted.bytes)) {
+      return true;
+    }
+    boolean required = completesTransaction(admitted.call);
+    if (required) {
+      memory.charge(admitted.bytes);
+    }
+    return required;
+  }
+
+  private static boolean completesTransaction(StorageCall call) {
+    try {
+      return switch (call) {
+        case StorageCall.Write(_, var command) ->
+            CommandCodec.decode(command).body().completesTransaction();
+        case StorageCall.Limited(var inner) -> completesTransaction(inner);
+        default -> false;
+      };
+    } catch (UnreadableMessageException e) {
+      return false;
+    }
   }
 
   /** A read can renew a lease, which appends to a log. */
@@ -150,39 +241,54 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   }
 
   private void start(Admitted admitted) {
+    if (queuedBytes.get() > memory.limitBytes() / 2 && admitted.call.readsItems()) {
+      finish(admitted, new StorageReply.Overloaded()); // its reply would be dropped
+      return;
+    }
     CompletableFuture<StorageReply> answer;
     try {
-      answer = node.call(admitted.call);
+      answer = node.call(admitted.call, admitted);
     } catch (RuntimeException | Error e) {
       LOG.error("A call to partition {} failed", admitted.call.partitionId(), e);
       answer = CompletableFuture.failedFuture(e);
     }
-    long number = admitted.number;
-    long bytes = admitted.bytes;
-    long receivedNanos = admitted.receivedNanos;
+    boolean waits = !answer.isDone();
+    if (waits) {
+      cancellable.put(admitted.number, admitted);
+    }
     answer.whenComplete((reply, failure) -> {
       if (failure != null) {
         UnexpectedExceptions.check("partition-call", failure);
       }
-      if (bytes > 0) {
-        memory.release(bytes);
+      if (waits) {
+        cancellable.remove(admitted.number);
       }
-      enqueue(number, reply != null ? reply : new StorageReply.Unknown(null), receivedNanos);
+      finish(admitted, reply != null ? reply : new StorageReply.Unknown(null));
     });
+  }
+
+  private void finish(Admitted admitted, StorageReply reply) {
+    if (admitted.bytes > 0) {
+      memory.release(admitted.bytes);
+    }
+    enqueue(
+        admitted,
+        admitted.cancelled && admitted.call.readsItems() ? new StorageReply.Overloaded() : reply);
   }
 
   private static long counted(long bytes) {
     return bytes > UNCOUNTED_BYTES_MAX ? bytes : 0;
   }
 
-  private void enqueue(long number, StorageReply reply, long receivedNanos) {
+  private void enqueue(Admitted admitted, StorageReply reply) {
     long bytes = counted(MessageSizes.of(reply));
     if (bytes > 0 && !admit(reply, bytes)) {
-      enqueue(number, new StorageReply.Overloaded(), receivedNanos);
+      enqueue(admitted, new StorageReply.Overloaded());
       return;
     }
-    var times = NodeTimer.measure(receivedNanos, System.nanoTime(), reply);
-    queue.add(new Queued(new NumberedReply(number, reply, times), bytes), bytes);
+    var times = NodeTimer.measure(admitted.receivedNanos, System.nanoTime(), reply);
+    queuedReplies.incrementAndGet();
+    queue.add(new Queued(admitted.call, new NumberedReply(admitted.number, reply, times), bytes));
     if (!FlushScope.defer(deferredFlush)) {
       flush(unanswered.get() == 1);
     }
@@ -240,20 +346,30 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   /** Runs on one thread at a time, until the queue is empty. */
   private void sendQueued() {
     do {
+      sender = Thread.currentThread();
       while (!replies.isReady() && isOpen()) {
-        LockSupport.parkNanos(READY_POLL_NANOS);
+        LockSupport.park(this);
       }
       sendBatch();
     } while (continueSending());
   }
 
+  private void wakeSender() {
+    var thread = sender;
+    if (thread != null) {
+      LockSupport.unpark(thread);
+    }
+  }
+
+  private void markBroken() {
+    broken = true;
+    wakeSender();
+  }
+
   private void sendBatch() {
     var batch = new ArrayList<NumberedReply>();
     long bytes = 0;
-    Queued next;
-    while (batch.size() < BATCH_REPLIES_MAX
-        && bytes < BATCH_BYTES_MAX
-        && (next = queue.poll()) != null) {
+    for (var next : queue.nextBatch()) {
       batch.add(next.reply);
       bytes += next.bytes;
     }
@@ -266,19 +382,20 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     } catch (Error e) {
       // For example, direct memory is exhausted. gRPC has ended the call, so the router retries.
       // This can be a partition's apply thread, where the error would stop the replica.
-      sendFailed = true;
+      broken = true;
       UnexpectedExceptions.check("partition-reply", e);
       LOG.error("A router's stream was closed because replies could not be sent", e);
     }
     queuedBytes.addAndGet(-bytes);
     memory.release(bytes);
+    queuedReplies.addAndGet(-batch.size());
     unanswered.addAndGet(-batch.size());
     requestMore();
     completeWhenDone();
   }
 
   private boolean isOpen() {
-    return !sendFailed && !replies.isCancelled();
+    return !broken && !replies.isCancelled();
   }
 
   private void completeWhenDone() {
@@ -290,7 +407,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   private void requestMore() {
     int target = readAhead;
     int now;
-    while ((now = requested.get()) <= target / 2 && unanswered.get() < UNANSWERED_MAX) {
+    while ((now = requested.get()) <= target / 2 && queuedReplies.get() < UNCOUNTED_MESSAGES_MAX) {
       if (requested.compareAndSet(now, target)) {
         replies.request(target - now);
       }
@@ -299,7 +416,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
 
   @Override
   public void onError(Throwable failure) {
-    // The router is gone. Its writes continue, and their replies are discarded.
+    markBroken();
   }
 
   @Override

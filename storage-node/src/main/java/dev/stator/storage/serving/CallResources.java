@@ -5,9 +5,6 @@ import java.util.concurrent.Executor;
 
 /** The memory and threads that all partitions of a node share for serving calls. */
 public final class CallResources implements AutoCloseable {
-  private static final int DISK_READS_QUEUED_MAX = 8_192;
-  private static final int SCANS_QUEUED_MAX = 256;
-
   final MemoryAccount memory;
 
   /** For short reads that may wait for the disk, so it has more threads than there are cores. */
@@ -32,8 +29,8 @@ public final class CallResources implements AutoCloseable {
     return new CallResources(
         memory,
         true,
-        ReadPool.start("read-", Math.clamp(4L * cores, 8, 128), DISK_READS_QUEUED_MAX),
-        ReadPool.start("scan-", Math.max(2, cores), SCANS_QUEUED_MAX));
+        ReadPool.start("read-", Math.clamp(4L * cores, 8, 128)),
+        ReadPool.start("scan-", Math.max(2, cores)));
   }
 
   /** Runs all reads on {@code executor}, for tests. */
@@ -41,15 +38,15 @@ public final class CallResources implements AutoCloseable {
     return new CallResources(
         memory,
         true,
-        new ReadPool(executor, DISK_READS_QUEUED_MAX),
-        new ReadPool(executor, SCANS_QUEUED_MAX));
+        new ReadPool(executor, 1, System::nanoTime),
+        new ReadPool(executor, 1, System::nanoTime));
   }
 
   /**
    * Runs each read once on its caller's thread, so that a simulation does not depend on the cache.
    */
   public static CallResources forSimulation(MemoryAccount memory) {
-    var inline = new ReadPool(Runnable::run, DISK_READS_QUEUED_MAX);
+    var inline = new ReadPool(Runnable::run, Integer.MAX_VALUE, () -> 0);
     return new CallResources(memory, false, inline, inline);
   }
 

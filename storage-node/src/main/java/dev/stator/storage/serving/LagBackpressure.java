@@ -3,6 +3,7 @@ package dev.stator.storage.serving;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.runtime.memory.MemoryAccount;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,7 @@ public final class LagBackpressure {
   public static final long LAG_THRESHOLD_MILLIS = 1_000;
   public static final long LAG_MAX_MILLIS = 10_000;
   private static final long WAIT_MILLIS_MAX = 1_000;
-  private static final long COMMANDS_WAITING_MAX = 2_048;
+  private static final long COMMAND_BYTES_MIN = 8 << 10;
   private static final long BYTES_WAITING_MAX = 16L << 20;
 
   /**
@@ -32,8 +33,7 @@ public final class LagBackpressure {
 
   private final StorageReply rejection;
   private final LongFunction<Executor> afterMillis;
-  private final WriteAdmission waiting =
-      new WriteAdmission(COMMANDS_WAITING_MAX, BYTES_WAITING_MAX);
+  private final MemoryAccount waiting = new MemoryAccount(BYTES_WAITING_MAX);
 
   /**
    * @param reason the message of a rejection. If it is empty, routers retry before they throttle
@@ -80,13 +80,13 @@ public final class LagBackpressure {
     if (!delaysWrites(lagMillis)) {
       return write.get();
     }
-    int bytes = command.length();
-    if (lagMillis > LAG_MAX_MILLIS || !waiting.enter(bytes)) {
+    long bytes = Math.max(COMMAND_BYTES_MIN, command.length());
+    if (lagMillis > LAG_MAX_MILLIS || !waiting.tryReserve(bytes)) {
       return CompletableFuture.completedFuture(rejection);
     }
     long millis = waitMillis(lagMillis);
     var later = afterMillis.apply(Math.max(0, millis - WAITED_MILLIS.orElse(0L)));
-    return CompletableFuture.runAsync(() -> waiting.leave(bytes), later)
+    return CompletableFuture.runAsync(() -> waiting.release(bytes), later)
         .thenCompose(_ -> ScopedValue.where(WAITED_MILLIS, millis).call(write::get));
   }
 }

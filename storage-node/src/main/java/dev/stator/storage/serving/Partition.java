@@ -5,6 +5,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.partition.PartitionStateMachine;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -37,21 +38,21 @@ public final class Partition implements CallHandler {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     if (state.digests().isDisputed()) { // INV-7
       return CompletableFuture.completedFuture(
           new StorageReply.Unavailable(
               "the replicas of the partition differ, and no majority has confirmed this one yet"));
     }
-    return handler.call(call);
+    return handler.call(call, context);
   }
 
-  private CompletableFuture<StorageReply> callCore(StorageCall call) {
+  private CompletableFuture<StorageReply> callCore(StorageCall call, CallContext context) {
     return switch (call) {
-      case StorageCall.Write write -> writes.write(write.command());
-      case StorageCall.Get get -> reads.get(get);
-      case StorageCall.Range range -> reads.range(range.read());
-      case StorageCall.Count count -> reads.count(count);
+      case StorageCall.Write write -> writes.write(write.command(), context);
+      case StorageCall.Get get -> reads.get(get, context);
+      case StorageCall.Range range -> reads.range(range.read(), context);
+      case StorageCall.Count count -> reads.count(count, context);
       default ->
           throw new IllegalStateException("No feature answers " + call.getClass().getSimpleName());
     };

@@ -7,8 +7,10 @@ import dev.stator.proto.item.RangePage;
 import dev.stator.proto.item.RangeRead;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.replication.DeferredRead;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.RangeReader;
@@ -36,6 +38,9 @@ public final class PartitionReads {
    */
   private static final long UNAPPLIED_ENTRIES_MAX = 512;
 
+  /** The scan threads have a backlog if each has this many reads of one tenant and kind. */
+  private static final int BACKLOG_READS_PER_THREAD = 16;
+
   private static final StorageReply CACHE_MISS = new StorageReply.Unavailable("not in memory");
 
   private final ReplicatedLog<Outcome> log;
@@ -54,26 +59,78 @@ public final class PartitionReads {
     return readsServed.sum();
   }
 
-  CompletableFuture<StorageReply> get(StorageCall.Get get) {
-    var cached = read(() -> localRead(get, resources.triesCacheFirst), get.consistent());
+  CompletableFuture<StorageReply> get(StorageCall.Get get, CallContext context) {
+    var source = new ReadPool.Source(get.tableId(), ReadPool.Kind.ITEM, context);
+    var cached =
+        readHere(source, get.consistent(), () -> localRead(get, resources.triesCacheFirst));
     return cached.thenCompose(reply ->
         reply.equals(CACHE_MISS)
-            ? resources.diskReads.submit(() -> read(() -> localRead(get, false), get.consistent()))
+            ? submit(resources.diskReads, source, get.consistent(), () -> localRead(get, false))
             : cached);
   }
 
-  CompletableFuture<StorageReply> count(StorageCall.Count count) {
-    return consistentDiskRead(() -> counted(count.tableId(), count.from()));
+  CompletableFuture<StorageReply> count(StorageCall.Count count, CallContext context) {
+    return consistentDiskRead(
+        new ReadPool.Source(count.tableId(), ReadPool.Kind.ITEM, context),
+        () -> counted(count.tableId(), count.from()));
   }
 
-  /** Runs {@code local} on the calling thread, if this replica may answer such a read. */
-  public CompletableFuture<StorageReply> read(Supplier<StorageReply> local, boolean consistent) {
-    return consistent ? consistentRead(local) : eventualRead(local);
+  /** Returns the source of a point read whose call names no table. */
+  public ReadPool.Source sourceOf(Bytes rowKey, CallContext context) {
+    var table = state.reader().tableOf(rowKey);
+    return new ReadPool.Source(table == null ? 0 : table.tableId(), ReadPool.Kind.ITEM, context);
+  }
+
+  /**
+   * Runs {@code local} on the calling thread, if this replica may answer such a read. After a wait
+   * for the lease, it is queued like a disk read.
+   */
+  public CompletableFuture<StorageReply> readHere(
+      ReadPool.Source source, boolean consistent, Supplier<StorageReply> local) {
+    return new LocalRead(resources.diskReads, source, local).run(consistent);
   }
 
   /** Runs a strongly consistent read on a thread that may wait for the disk. */
-  public CompletableFuture<StorageReply> consistentDiskRead(Supplier<StorageReply> local) {
-    return resources.diskReads.submit(() -> consistentRead(() -> guarded(local)));
+  public CompletableFuture<StorageReply> consistentDiskRead(
+      ReadPool.Source source, Supplier<StorageReply> local) {
+    return submit(resources.diskReads, source, true, local);
+  }
+
+  private CompletableFuture<StorageReply> submit(
+      ReadPool pool, ReadPool.Source source, boolean consistent, Supplier<StorageReply> local) {
+    return pool.submit(source, () -> new LocalRead(pool, source, local).run(consistent));
+  }
+
+  /** A read of the store, and the pool in which it continues after a wait for the lease. */
+  private final class LocalRead implements Supplier<StorageReply>, DeferredRead<StorageReply> {
+    private final ReadPool pool;
+    private final ReadPool.Source source;
+    private final Supplier<StorageReply> local;
+
+    LocalRead(ReadPool pool, ReadPool.Source source, Supplier<StorageReply> local) {
+      this.pool = pool;
+      this.source = source;
+      this.local = local;
+    }
+
+    CompletableFuture<StorageReply> run(boolean consistent) {
+      return consistent ? consistentRead(this) : eventualRead(this);
+    }
+
+    @Override
+    public StorageReply get() {
+      return guarded(local);
+    }
+
+    @Override
+    public CompletableFuture<StorageReply> start() {
+      return pool.submit(source, () -> CompletableFuture.completedFuture(get()));
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return source.context().isAbandoned();
+    }
   }
 
   /** Counts a read that a feature has served. */
@@ -81,10 +138,8 @@ public final class PartitionReads {
     readsServed.increment();
   }
 
-  /** Runs {@code local} on the calling thread, and returns its result only if the lease holds. */
-  public CompletableFuture<StorageReply> consistentRead(Supplier<StorageReply> local) {
-
-    return log.read(local)
+  private CompletableFuture<StorageReply> consistentRead(LocalRead read) {
+    return log.read(read, read)
         .handle((reading, failure) ->
             switch (reading) {
               case Reading.Value<StorageReply>(var reply) -> reply;
@@ -116,14 +171,26 @@ public final class PartitionReads {
         });
   }
 
-  /** Reads the first rows like a single row. A read that needs more continues as a scan. */
-  CompletableFuture<StorageReply> range(RangeRead read) {
+  CompletableFuture<StorageReply> range(RangeRead read, CallContext context) {
+    var kind = read.isQuery() ? ReadPool.Kind.QUERY : ReadPool.Kind.SCAN;
+    var source = new ReadPool.Source(read.tableId(), kind, context);
+    return resources.diskReads.submit(source, () -> startRange(source, read));
+  }
+
+  /**
+   * Reads the first rows like a single row. A read that needs more continues as a scan. While
+   * similar reads queue there, it queues before it reads anything, so that a refusal wastes no
+   * work.
+   */
+  private CompletableFuture<StorageReply> startRange(ReadPool.Source source, RangeRead read) {
+    if (read.itemsMax() > 1 && resources.scans.readsPerThread(source) >= BACKLOG_READS_PER_THREAD) {
+      return continueAsScan(source, 0, read.consistent(), () -> scanStep(source, read));
+    }
     var first =
-        resources.diskReads.submit(
-            () -> read(() -> localRange(read, RangeReader.StepLimits.BRIEF), read.consistent()));
+        readHere(source, read.consistent(), () -> localRange(read, RangeReader.StepLimits.BRIEF));
     return first.thenCompose(reply ->
         reply instanceof StorageReply.Ranged(var page) && continuesHere(read.behind(page))
-            ? continueRange(page, Objects.requireNonNull(read.behind(page)))
+            ? continueRange(source, page, Objects.requireNonNull(read.behind(page)))
             : first);
   }
 
@@ -132,16 +199,25 @@ public final class PartitionReads {
     return rest != null && range != null && range.reach(rest.range(), rest.backwards()) != null;
   }
 
-  private CompletableFuture<StorageReply> continueRange(RangePage first, RangeRead rest) {
+  /** If the rest is refused, this returns the first part, and the router continues after it. */
+  private CompletableFuture<StorageReply> continueRange(
+      ReadPool.Source source, RangePage first, RangeRead rest) {
     return continueAsScan(
-            first.itemBytes(),
-            () -> read(() -> localRange(rest, RangeReader.StepLimits.LONG), rest.consistent()))
+            source, first.itemBytes(), rest.consistent(), () -> scanStep(source, rest))
         .thenApply(reply ->
-            switch (reply) {
-              case StorageReply.Ranged(var next) -> new StorageReply.Ranged(first.and(next));
-              case StorageReply.Overloaded _ -> reply;
-              default -> new StorageReply.Ranged(first);
-            });
+            new StorageReply.Ranged(
+                reply instanceof StorageReply.Ranged(var next) ? first.and(next) : first));
+  }
+
+  /**
+   * Reads little while the caller's stream is congested, because a large reply could be dropped.
+   */
+  private StorageReply scanStep(ReadPool.Source source, RangeRead read) {
+    return localRange(
+        read,
+        source.context().hasRoomForLargeReply()
+            ? RangeReader.StepLimits.LONG
+            : RangeReader.StepLimits.CONGESTED);
   }
 
   private StorageReply counted(int tableId, Bytes from) {
@@ -153,15 +229,13 @@ public final class PartitionReads {
   }
 
   private StorageReply localRange(RangeRead read, RangeReader.StepLimits limits) {
-    return guarded(() -> {
-      try (var rows = state.reader().open(read, limits.brief())) {
-        if (rows == null) {
-          return moved();
-        }
-        readsServed.increment();
-        return new StorageReply.Ranged(new RangeReader(read, rows, limits).page());
+    try (var rows = state.reader().open(read, limits.brief())) {
+      if (rows == null) {
+        return moved();
       }
-    });
+      readsServed.increment();
+      return new StorageReply.Ranged(new RangeReader(read, rows, limits).page());
+    }
   }
 
   /** Turns the failures of a read into replies, and stops the replica if its store is damaged. */
@@ -189,13 +263,14 @@ public final class PartitionReads {
 
   /** Queues the rest of a read, and counts the first part while that waits. */
   public CompletableFuture<StorageReply> continueAsScan(
-      long firstPartBytes, Supplier<CompletableFuture<StorageReply>> rest) {
+      ReadPool.Source source,
+      long firstPartBytes,
+      boolean consistent,
+      Supplier<StorageReply> rest) {
     if (!resources.memory.tryReserve(firstPartBytes)) {
       return CompletableFuture.completedFuture(new StorageReply.Overloaded());
     }
-    return resources
-        .scans
-        .submit(rest)
+    return submit(resources.scans, source, consistent, rest)
         .whenComplete((_, _) -> resources.memory.release(firstPartBytes));
   }
 

@@ -12,10 +12,15 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.PutItems;
+import dev.stator.proto.log.RepairIndex;
 import dev.stator.proto.log.ReplicaCommand;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.replication.Proposal;
+import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.rpc.node.CallContext;
+import dev.stator.runtime.admission.Cost;
+import dev.stator.runtime.admission.Priority;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.ReplicaEmptyException;
@@ -35,11 +40,8 @@ import org.jspecify.annotations.Nullable;
  * never blocks.
  */
 final class PartitionWrites {
-  private static final long COMMANDS_WAITING_MAX = 8_192;
-  private static final long BYTES_WAITING_MAX = 32L << 20;
-
-  /** A write of more weight counts as this much, so that an idle partition always admits it. */
-  private static final long WEIGHT_MAX = BYTES_WAITING_MAX / 2;
+  /** The tenant of commands that name no table. */
+  private static final int NO_TABLE = 0;
 
   /** How far a deadline may be ahead of the partition clock. Its outcome is stored until then. */
   private static final long DEADLINE_AHEAD_MILLIS_MAX = 60_000;
@@ -54,7 +56,7 @@ final class PartitionWrites {
       new StorageReply.Written(
           new Outcome.Stale("An encrypted partition executes transactions of one table only."));
 
-  final WriteAdmission admission = new WriteAdmission(COMMANDS_WAITING_MAX, BYTES_WAITING_MAX);
+  final WriteAdmission admission;
   final WriteGate gate;
 
   private final ReplicatedLog<Outcome> log;
@@ -65,6 +67,8 @@ final class PartitionWrites {
   private final WriteWeights weights;
   private final LockAdmission locks;
 
+  private record Write(Bytes command, LogCommand.Body body, int tableId, CallContext context) {}
+
   PartitionWrites(
       ReplicatedLog<Outcome> log,
       PartitionStateMachine state,
@@ -74,14 +78,14 @@ final class PartitionWrites {
     this.state = state;
     this.resources = resources;
     this.refusal = refusal;
-
+    this.admission = new WriteAdmission(resources.memory);
     this.gate = new WriteGate(state);
 
     this.weights = new WriteWeights(state.reader(), state.features());
     this.locks = new LockAdmission(log, state.features());
   }
 
-  CompletableFuture<StorageReply> write(Bytes command) {
+  CompletableFuture<StorageReply> write(Bytes command, CallContext context) {
     var decoded = CommandCodec.decode(command);
     var rejection = rejectDistantDeadline(storedDeadlineMillis(decoded));
     if (rejection != null) {
@@ -97,28 +101,28 @@ final class PartitionWrites {
       return CompletableFuture.completedFuture(NEEDS_TWO_PHASE_COMMIT);
     }
     if (body.background()) {
-      return derived(command);
+      return proposeBackground(command, body.completesTransaction());
     }
     var held = refusal.replyToCommand(body);
     if (held != null) {
       return CompletableFuture.completedFuture(refusedByLeader(held));
     }
-    if (body instanceof LoadRows load) {
-      return propose(weights.of(load), Kind.LOAD, () -> throughGate(command, body));
-    }
-    if (body instanceof ReplicaCommand.Replicate || body instanceof PutItems) {
-      return propose(
-          weights.ofRows(body, command.length()), Kind.DATA, () -> throughGate(command, body));
-    }
-    if (body instanceof LogCommand.WriteItem item) {
-      return writeItem(command, item, true);
-    }
     if (body instanceof ReplicaCommand.RaiseBounds raise && hasOutdatedFloor(raise)) {
-      return write(CommandCodec.encode(LogCommand.of(raise.withoutFloor())));
+      return write(CommandCodec.encode(LogCommand.of(raise.withoutFloor())), context);
     }
-    return body instanceof TransactionCommand.Prepare prepare
-        ? locks.admit(prepare, () -> proposeOther(command, body))
-        : proposeOther(command, body);
+    int tableId =
+        body instanceof LogCommand.WriteItem item
+            ? item.write().tableId()
+            : tablesOf(body).findFirst().orElse(NO_TABLE);
+    var write = new Write(command, body, tableId, context);
+    return switch (body) {
+      case LogCommand.WriteItem item -> writeItem(write, item.write(), true);
+      case LoadRows load -> propose(write, weights.of(load), Kind.LOAD);
+      case ReplicaCommand.Replicate _, PutItems _ ->
+          propose(write, weights.ofRows(body, command.length()), Kind.DATA);
+      case TransactionCommand.Prepare prepare -> locks.admit(prepare, () -> proposeOther(write));
+      default -> proposeOther(write);
+    };
   }
 
   /**
@@ -134,11 +138,11 @@ final class PartitionWrites {
             .hasRecordedSince(raise.tableId(), raise.floor());
   }
 
-  private CompletableFuture<StorageReply> proposeOther(Bytes command, LogCommand.Body body) {
+  private CompletableFuture<StorageReply> proposeOther(Write write) {
     return propose(
-        command.length() + weights.ofReturnedItems(body.writes()),
-        body.addsData() ? Kind.DATA : Kind.DERIVED,
-        () -> throughGate(command, body));
+        write,
+        write.command.length() + weights.ofReturnedItems(write.body.writes()),
+        write.body.addsData() ? Kind.DATA : Kind.DERIVED);
   }
 
   /**
@@ -197,63 +201,106 @@ final class PartitionWrites {
   }
 
   private CompletableFuture<StorageReply> writeItem(
-      Bytes command, LogCommand.WriteItem body, boolean cachedOnly) {
-    var write = body.write();
-    int bytes = command.length();
+      Write write, ItemWrite item, boolean cachedOnly) {
+    int bytes = write.command.length();
     long weight;
     try {
-      weight = weights.of(write, bytes, cachedOnly);
+      weight = weights.of(item, bytes, cachedOnly);
     } catch (CacheMissException e) {
-      return resources.diskReads.submit(() -> writeItem(command, body, false));
+      return resources.diskReads.submit(
+          new ReadPool.Source(write.tableId, ReadPool.Kind.ITEM, write.context),
+          () -> writeItem(write, item, false));
     } catch (StoreClosedException | ReplicaEmptyException | StoreException e) {
       weight = Limits.ITEM_BYTES_MAX; // the log refuses the write, or apply reports the failure
     }
-    var rowKey = write.rowKey();
-    return propose(
+    var rowKey = item.rowKey();
+    var options = optionsOf(write, weight);
+    return admit(
+        write.tableId,
         weight,
-        write.operation() instanceof ItemWrite.Operation.Delete ? Kind.DELETION : Kind.DATA,
+        item.operation() instanceof ItemWrite.Operation.Delete ? Kind.DELETION : Kind.DATA,
+        false,
         () -> {
-          var proposal = throughGate(command, body);
+          var proposal = throughGate(write, options);
           weights.proposed(rowKey, bytes);
           return proposal.whenComplete((_, _) -> weights.settled(rowKey, bytes));
         });
   }
 
-  private CompletableFuture<Proposal<Outcome>> throughGate(Bytes command, LogCommand.Body body) {
+  private CompletableFuture<StorageReply> propose(Write write, long weight, Kind kind) {
+    var options =
+        optionsOf(write, weight + Cost.CALL * Math.max(0, write.body.writes().size() - 1));
+    return admit(
+        write.tableId,
+        weight,
+        kind,
+        write.body.completesTransaction(),
+        () -> throughGate(write, options));
+  }
+
+  private static ProposalOptions optionsOf(Write write, long bytes) {
+    var priority =
+        switch (write.body) {
+          case LogCommand.WriteItem _,
+              TransactionCommand.Prepare _,
+              TransactionCommand.Execute _,
+              ReplicaCommand.Replicate _ ->
+              write.context.isUrgent() ? Priority.CONTROL : Priority.REQUEST;
+          case LoadRows _, PutItems _, RepairIndex _ -> Priority.BACKGROUND;
+          default -> Priority.CONTROL;
+        };
+    return new ProposalOptions(write.tableId, priority, bytes, write.context::isAbandoned);
+  }
+
+  private CompletableFuture<Proposal<Outcome>> throughGate(Write write, ProposalOptions options) {
+    var command = write.command;
+    int retryGroup = write.tableId == NO_TABLE ? Keyspace.TABLE_ID_MIN : write.tableId;
     return gate.pass(() ->
         DeferredWrites.propose(
-            group -> log.proposeInGroup(command.toArray(), group),
-            () -> tablesOf(body).findFirst().orElse(Keyspace.TABLE_ID_MIN)));
+            group -> log.proposeInGroup(command.toArray(), group, options), () -> retryGroup));
   }
 
   CompletableFuture<StorageReply> derived(Bytes command) {
-    return propose(command.length(), Kind.DERIVED, () -> log.proposeBackground(command.toArray()));
+    return proposeBackground(command, false);
+  }
+
+  private CompletableFuture<StorageReply> proposeBackground(Bytes command, boolean ignoresLoad) {
+    return admit(
+        NO_TABLE,
+        command.length(),
+        Kind.DERIVED,
+        ignoresLoad,
+        () -> log.proposeBackground(command.toArray()));
   }
 
   boolean acceptsData() {
     return refusal.replyTo(Kind.DATA) == null;
   }
 
-  private CompletableFuture<StorageReply> propose(
-      long weight, Kind kind, Supplier<CompletableFuture<Proposal<Outcome>>> proposal) {
+  private CompletableFuture<StorageReply> admit(
+      int tableId,
+      long weight,
+      Kind kind,
+      boolean ignoresLoad,
+      Supplier<CompletableFuture<Proposal<Outcome>>> proposal) {
     var refused = refusal.replyTo(kind);
     if (refused != null) {
       return CompletableFuture.completedFuture(refusedByLeader(refused));
     }
-    long bytes = Math.min(weight, Math.min(WEIGHT_MAX, resources.memory.largeLimitBytes() / 2));
-    if (!enter(bytes)) {
-      return CompletableFuture.completedFuture(new StorageReply.Overloaded());
+    long bytes = admission.bytesOf(weight);
+    if (!admission.enter(tableId, bytes, ignoresLoad)) {
+      return CompletableFuture.completedFuture(refusedByLeader(new StorageReply.Overloaded()));
     }
 
     try {
       return proposal
           .get()
           .handle((proposed, failure) -> {
-            leave(bytes);
+            admission.leave(tableId, bytes);
             return proposed == null ? new StorageReply.Unknown(null) : reply(proposed);
           });
     } catch (RuntimeException e) {
-      leave(bytes);
+      admission.leave(tableId, bytes);
       throw e;
     }
   }
@@ -264,22 +311,6 @@ final class PartitionWrites {
     return refused instanceof StorageReply.Overloaded && !status.role().equals("LEADER")
         ? new StorageReply.NotLeader(status.leader())
         : refused;
-  }
-
-  private boolean enter(long bytes) {
-    if (!admission.enter(bytes)) {
-      return false;
-    }
-    if (!resources.memory.tryReserve(bytes)) {
-      admission.leave(bytes);
-      return false;
-    }
-    return true;
-  }
-
-  private void leave(long bytes) {
-    resources.memory.release(bytes);
-    admission.leave(bytes);
   }
 
   private StorageReply reply(Proposal<Outcome> proposal) {

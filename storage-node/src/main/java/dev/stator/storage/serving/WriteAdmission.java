@@ -1,42 +1,69 @@
 package dev.stator.storage.serving;
 
 import dev.stator.runtime.memory.MemoryAccount;
-import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
- * Bounds the number and the bytes of waiting commands. What does not fit is refused. Thread-safe.
+ * Bounds the memory of a partition's unapplied commands, in its own and in the node's budget. A
+ * table is one holder of each {@link MemoryAccount}, so a table with a long queue cannot take the
+ * share that is kept for small holders. Thread-safe.
  */
 public final class WriteAdmission {
-  private final long commandsMax;
-  private final AtomicLong commands = new AtomicLong();
-  private final MemoryAccount bytes;
+  private static final long BYTES_MAX = 32L << 20;
 
-  public WriteAdmission(long commandsMax, long bytesMax) {
-    this.commandsMax = commandsMax;
-    this.bytes = new MemoryAccount(bytesMax);
+  /** About the size of the objects that track one command. */
+  private static final long COMMAND_BYTES_MIN = 1 << 10;
+
+  private final MemoryAccount partition = new MemoryAccount(BYTES_MAX);
+  private final MemoryAccount node;
+  private final Map<Integer, Long> bytesByTable = new HashMap<>();
+  private long commands;
+
+  WriteAdmission(MemoryAccount node) {
+    this.node = node;
+  }
+
+  /** Returns the bytes to reserve for a command. An idle partition admits any weight. */
+  long bytesOf(long weight) {
+    return Math.max(
+        COMMAND_BYTES_MIN, Math.min(weight, Math.min(BYTES_MAX, node.largeLimitBytes()) / 2));
   }
 
   /**
-   * Admits a command of that size, which must {@link #leave}. Returns false if there is no room.
+   * Admits a command, which must {@link #leave}. Returns false if there is no room.
+   *
+   * @param always whether to admit it even beyond the limits
    */
-  public boolean enter(long commandBytes) {
-    if (commands.incrementAndGet() > commandsMax || !bytes.tryReserve(commandBytes)) {
-      commands.decrementAndGet();
+  synchronized boolean enter(int tableId, long bytes, boolean always) {
+    long tableBytes = bytesByTable.getOrDefault(tableId, 0L) + bytes;
+    if (always) {
+      partition.charge(bytes);
+      node.charge(bytes);
+    } else if (!partition.tryReserve(bytes, tableBytes)) {
+      return false;
+    } else if (!node.reserve(bytes, tableBytes, Duration.ZERO)) {
+      partition.release(bytes);
       return false;
     }
+    bytesByTable.put(tableId, tableBytes);
+    commands++;
     return true;
   }
 
-  public void leave(long commandBytes) {
-    commands.decrementAndGet();
-    bytes.release(commandBytes);
+  synchronized void leave(int tableId, long bytes) {
+    commands--;
+    bytesByTable.computeIfPresent(tableId, (_, held) -> held == bytes ? null : held - bytes);
+    partition.release(bytes);
+    node.release(bytes);
   }
 
-  public long commandsWaiting() {
-    return commands.get();
+  public synchronized long commandsWaiting() {
+    return commands;
   }
 
   public long bytesWaiting() {
-    return bytes.usedBytes();
+    return partition.usedBytes();
   }
 }

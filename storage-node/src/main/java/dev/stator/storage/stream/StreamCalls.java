@@ -10,10 +10,12 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.serving.CallHandler;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.serving.PartitionReads;
+import dev.stator.storage.serving.ReadPool;
 import dev.stator.storage.store.PartitionStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,27 +41,29 @@ public final class StreamCalls implements CallHandler {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     return switch (call) {
-      case StorageCall.Shards shards -> shards(shards);
-      case StorageCall.Changes changes -> changes(changes);
-      default -> next.call(call);
+      case StorageCall.Shards shards -> shards(shards, context);
+      case StorageCall.Changes changes -> changes(changes, context);
+      default -> next.call(call, context);
     };
   }
 
   /** Lists the shards. If the floor is too low, it is raised and they are listed again. */
-  private CompletableFuture<StorageReply> shards(StorageCall.Shards call) {
-    var first = readShards(call);
-    return first.thenCompose(reply -> isFloorTooLow(reply, call) ? raiseFloorAndRead(call) : first);
+  private CompletableFuture<StorageReply> shards(StorageCall.Shards call, CallContext context) {
+    var first = readShards(call, context);
+    return first.thenCompose(
+        reply -> isFloorTooLow(reply, call) ? raiseFloorAndRead(call, context) : first);
   }
 
   /** The second read shows whether the command took effect. If not, the router repeats the call. */
-  private CompletableFuture<StorageReply> raiseFloorAndRead(StorageCall.Shards call) {
+  private CompletableFuture<StorageReply> raiseFloorAndRead(
+      StorageCall.Shards call, CallContext context) {
     var raise = new LogCommand.RaiseShardFloor(call.tableId(), call.label(), call.floorMin());
     return partition
         .log()
         .propose(CommandCodec.encode(LogCommand.of(raise)).toArray())
-        .thenCompose(_ -> readShards(call))
+        .thenCompose(_ -> readShards(call, context))
         .thenApply(reply ->
             isFloorTooLow(reply, call)
                 ? new StorageReply.Unavailable(
@@ -71,11 +75,13 @@ public final class StreamCalls implements CallHandler {
     return reply instanceof StorageReply.Shards shards && shards.hasFloorBelow(call.floorMin());
   }
 
-  private CompletableFuture<StorageReply> readShards(StorageCall.Shards call) {
-    return reads.consistentDiskRead(() -> {
-      var shards = shards(state, call.tableId(), call.label(), call.from());
-      return shards == null ? reads.moved() : shards;
-    });
+  private CompletableFuture<StorageReply> readShards(StorageCall.Shards call, CallContext context) {
+    return reads.consistentDiskRead(
+        new ReadPool.Source(call.tableId(), ReadPool.Kind.QUERY, context),
+        () -> {
+          var shards = shards(state, call.tableId(), call.label(), call.from());
+          return shards == null ? reads.moved() : shards;
+        });
   }
 
   /**
@@ -132,18 +138,19 @@ public final class StreamCalls implements CallHandler {
   }
 
   /** Reads the first records like a single row. A read that needs more continues as a scan. */
-  private CompletableFuture<StorageReply> changes(StorageCall.Changes call) {
+  private CompletableFuture<StorageReply> changes(StorageCall.Changes call, CallContext context) {
+    var source = new ReadPool.Source(call.shard(), ReadPool.Kind.SCAN, context);
     int briefChanges = Math.min(call.changesMax(), ShardReader.BRIEF_CHANGES);
     long briefBytes = Math.min(call.bytesMax(), ShardReader.BRIEF_BYTES);
     var first =
         reads.consistentDiskRead(
-            () -> localChanges(call.shard(), call.from(), briefChanges, briefBytes));
+            source, () -> localChanges(call.shard(), call.from(), briefChanges, briefBytes));
     return first.thenCompose(reply -> {
       if (reply instanceof StorageReply.Changes(var page) && page.more()) {
         int rest = call.changesMax() - page.changes().size();
         long restBytes = call.bytesMax() - page.sizes();
         if (rest > 0 && restBytes > 0) {
-          return continueAfter(page, call.shard(), rest, restBytes);
+          return continueAfter(source, page, call.shard(), rest, restBytes);
         }
       }
       return first;
@@ -151,11 +158,10 @@ public final class StreamCalls implements CallHandler {
   }
 
   private CompletableFuture<StorageReply> continueAfter(
-      ChangePage first, ShardId shard, int changesMax, long bytesMax) {
-    Supplier<StorageReply> rest =
-        () -> reads.guarded(() -> localChanges(shard, first.next(), changesMax, bytesMax));
+      ReadPool.Source source, ChangePage first, ShardId shard, int changesMax, long bytesMax) {
+    Supplier<StorageReply> rest = () -> localChanges(shard, first.next(), changesMax, bytesMax);
     return reads
-        .continueAsScan(first.bytes(), () -> reads.consistentRead(rest))
+        .continueAsScan(source, first.bytes(), true, rest)
         .thenApply(reply ->
             reply instanceof StorageReply.Changes(var more)
                     && more.follows(first)

@@ -4,6 +4,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.transaction.Observation;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.read.RowResult;
@@ -23,10 +24,13 @@ public final class TransactionCalls implements CallHandler {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     return call instanceof StorageCall.Observe observe
-        ? partition.reads().consistentDiskRead(() -> observe(observe))
-        : next.call(call);
+        ? partition
+            .reads()
+            .consistentDiskRead(
+                partition.reads().sourceOf(observe.rowKey(), context), () -> observe(observe))
+        : next.call(call, context);
   }
 
   private StorageReply observe(StorageCall.Observe call) {

@@ -12,11 +12,13 @@ import dev.stator.proto.log.RepairIndex;
 import dev.stator.proto.vector.VectorIndexStatus;
 import dev.stator.proto.vector.VectorMatches;
 import dev.stator.proto.vector.VectorSearch;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.serving.CallHandler;
 import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.Partition;
+import dev.stator.storage.serving.ReadPool;
 import dev.stator.storage.store.StoreClosedException;
 import java.io.IOException;
 import java.util.List;
@@ -51,13 +53,20 @@ public final class VectorCalls implements CallHandler {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     return switch (call) {
       case StorageCall.SearchVectors(_, var search) ->
-          read(() -> search(search), search.consistent());
-      case StorageCall.VectorStatus status -> read(() -> status(status), false);
-      case StorageCall.Write write when mayLag() -> write(write);
-      default -> next.call(call);
+          read(
+              new ReadPool.Source(search.tableId(), ReadPool.Kind.SCAN, context),
+              () -> search(search),
+              search.consistent());
+      case StorageCall.VectorStatus status ->
+          read(
+              new ReadPool.Source(status.tableId(), ReadPool.Kind.ITEM, context),
+              () -> status(status),
+              false);
+      case StorageCall.Write write when mayLag() -> write(write, context);
+      default -> next.call(call, context);
     };
   }
 
@@ -71,10 +80,10 @@ public final class VectorCalls implements CallHandler {
    * Restores, imports and refills are exempt: their index cannot be searched anyway, and the table
    * should be available early. The commands that end a transaction name no tables.
    */
-  private CompletableFuture<StorageReply> write(StorageCall.Write call) {
+  private CompletableFuture<StorageReply> write(StorageCall.Write call, CallContext context) {
     var body = CommandCodec.decode(call.command()).body();
     if (body instanceof LoadRows || body instanceof RepairIndex) {
-      return next.call(call);
+      return next.call(call, context);
     }
     long lagMillis =
         feature.backpressureMillis(tableId -> body.writtenTables().anyMatch(id -> id == tableId));
@@ -82,27 +91,28 @@ public final class VectorCalls implements CallHandler {
       resources().slowedWrites.increment();
     }
     return backpressure.admit(
-        lagMillis, body instanceof PutItems, call.command(), () -> next.call(call));
+        lagMillis, body instanceof PutItems, call.command(), () -> next.call(call, context));
   }
 
   /**
    * A consistent search starts after an empty consistent read, which proves that the replica has
-   * every acknowledged write. As part of that read, it could run on a virtual thread of the log,
-   * and would be repeated whenever it outlasted the lease.
+   * every acknowledged write. As part of that read, it would be repeated whenever it outlasted the
+   * lease.
    */
-  private CompletableFuture<StorageReply> read(Supplier<StorageReply> local, boolean consistent) {
-    var resources = feature.resources();
+  private CompletableFuture<StorageReply> read(
+      ReadPool.Source source, Supplier<StorageReply> local, boolean consistent) {
     var reads = partition.reads();
-    if (resources == null) {
+    if (feature.resources() == null) {
       return CompletableFuture.completedFuture(INCOMPLETE);
     }
+    var searches = resources().searchers;
     if (!consistent) {
-      return resources.search(() -> reads.read(() -> reads.guarded(local), false));
+      return searches.submit(source, () -> reads.readHere(source, false, local));
     }
-    var confirmation = reads.consistentRead(() -> LEADER_CONFIRMED);
+    var confirmation = reads.readHere(source, true, () -> LEADER_CONFIRMED);
     return confirmation.thenCompose(reply ->
         reply.equals(LEADER_CONFIRMED)
-            ? resources.search(() -> CompletableFuture.completedFuture(reads.guarded(local)))
+            ? searches.submit(source, () -> CompletableFuture.completedFuture(reads.guarded(local)))
             : confirmation);
   }
 

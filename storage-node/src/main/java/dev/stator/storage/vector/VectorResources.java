@@ -1,20 +1,16 @@
 package dev.stator.storage.vector;
 
-import dev.stator.proto.item.StorageReply;
 import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.storage.serving.ReadPool;
 import dev.stator.storage.vector.index.BlockCache;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,7 +19,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,10 +39,9 @@ final class VectorResources implements AutoCloseable {
   /** Each open index maps about 30 files, and Linux allows a process 65,530 mappings. */
   private static final int OPEN_INDEXES_MAX = 512;
 
-  private static final int SEARCHES_QUEUED_MAX = 1024;
-
   final MemoryAccount memory;
   final BackgroundPacer pacer;
+  final ReadPool searchers;
   final Semaphore largeScans = new Semaphore(1);
   final LongAdder searches = new LongAdder();
   final LongAdder written = new LongAdder();
@@ -64,8 +58,6 @@ final class VectorResources implements AutoCloseable {
   private final ScheduledThreadPoolExecutor openers;
   private final ScheduledThreadPoolExecutor updaters;
   private final ScheduledThreadPoolExecutor builders;
-  private final ExecutorService searchers;
-  private final Semaphore searchRoom = new Semaphore(SEARCHES_QUEUED_MAX);
   private final BackgroundLoop maintenance =
       new BackgroundLoop("vector-maintenance", this::maintain);
   private @Nullable BlockCache blocks;
@@ -87,9 +79,7 @@ final class VectorResources implements AutoCloseable {
     this.openers = pool("vector-open-", Math.clamp(cores / 4, 2, 8));
     this.updaters = pool("vector-update-", Math.clamp(cores / 4, 2, 8));
     this.builders = pool("vector-build-", Math.clamp(cores / 2, 1, 16));
-    this.searchers =
-        Executors.newFixedThreadPool(
-            Math.max(2, cores), Thread.ofPlatform().name("vector-search-", 0).daemon().factory());
+    this.searchers = ReadPool.start("vector-search-", Math.max(2, cores));
   }
 
   private static ScheduledThreadPoolExecutor pool(String name, int threads) {
@@ -144,20 +134,6 @@ final class VectorResources implements AutoCloseable {
         LOG.error("A task of a vector index has failed", e);
       }
     };
-  }
-
-  /** Runs a call on a search thread, or replies Overloaded if too many are waiting. */
-  CompletableFuture<StorageReply> search(Supplier<CompletableFuture<StorageReply>> call) {
-    if (!searchRoom.tryAcquire()) {
-      return CompletableFuture.completedFuture(new StorageReply.Overloaded());
-    }
-    try {
-      return CompletableFuture.supplyAsync(call, searchers)
-          .whenComplete((_, _) -> searchRoom.release())
-          .thenCompose(reply -> reply);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.completedFuture(new StorageReply.Unavailable("the node is closing"));
-    }
   }
 
   synchronized BlockCache blocks() {
@@ -223,7 +199,7 @@ final class VectorResources implements AutoCloseable {
     openers.shutdown();
     updaters.shutdown();
     builders.shutdown();
-    searchers.shutdown();
+    searchers.close();
     synchronized (this) {
       if (blocks != null) {
         blocks = null;

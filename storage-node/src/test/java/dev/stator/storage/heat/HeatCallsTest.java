@@ -248,7 +248,7 @@ class HeatCallsTest {
     var searches =
         new HeatCalls(
             partition,
-            _ -> CompletableFuture.completedFuture(found),
+            (_, _) -> CompletableFuture.completedFuture(found),
             sampler,
             limits,
             backpressure,

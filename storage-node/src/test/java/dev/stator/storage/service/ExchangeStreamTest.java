@@ -2,8 +2,11 @@ package dev.stator.storage.service;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.transaction.LockRef;
+import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.CallBatchCodec;
 import dev.stator.proto.item.NumberedCall;
@@ -11,8 +14,12 @@ import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.ReplyBatchCodec;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.TransactionCommand;
 import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.ReplyBatch;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.concurrent.FlushScope;
 import dev.stator.runtime.grpc.GrpcChannels;
@@ -215,6 +222,52 @@ class ExchangeStreamTest {
   }
 
   @Test
+  void aCallIsAbandonedByItsTimeoutItsCancellationOrTheEndOfItsStream() {
+    var contexts = new ArrayList<CallContext>();
+    var node =
+        new ItemExchange() {
+          @Override
+          public CompletableFuture<StorageReply> call(StorageCall call) {
+            return new CompletableFuture<>();
+          }
+
+          @Override
+          public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
+            contexts.add(context);
+            return call(call);
+          }
+        };
+    var stream = ExchangeStream.open(node, memory, new OutOfDirectMemory());
+    var get = new StorageCall.Get(1, 1, Bytes.EMPTY, true);
+    stream.onNext(
+        CallBatchCodec.toMessage(
+            List.of(
+                new NumberedCall(0, get, 1, false),
+                new NumberedCall(1, get),
+                new NumberedCall(2, get, 0, true))));
+    Await.until("the timeout passes", contexts.getFirst()::isAbandoned);
+    stream.onNext(CallBatchCodec.toMessage(List.of(), List.of(1L, 99L)));
+    assertEquals(
+        List.of(true, true, false), contexts.stream().map(CallContext::isAbandoned).toList());
+    assertTrue(contexts.getLast().isUrgent());
+    stream.onError(new IOException("reset"));
+    assertTrue(contexts.getLast().isAbandoned());
+  }
+
+  @Test
+  void withoutMemoryOnlyTheCompletionOfATransactionIsStarted() throws Exception {
+    memory.charge(memory.limitBytes());
+    var id = new TransactionId(TransactionId.ledgerKey("a", "r", "token"), 1);
+    var finish = new TransactionCommand.Finish(id, List.of(LockRef.discard(ITEM.slice(0, 1_000))));
+    var calls =
+        List.<StorageCall>of(
+            new StorageCall.Write(1, ITEM),
+            new StorageCall.Write(1, CommandCodec.encode(LogCommand.of(finish))));
+    assertEquals(List.of(new StorageReply.Overloaded(), DONE), exchange(calls, _ -> DONE));
+    assertEquals(memory.limitBytes(), memory.usedBytes());
+  }
+
+  @Test
   void anErrorWhileSendingDoesNotReachTheApplyThread() {
     var first = new CompletableFuture<StorageReply>();
     var second = new CompletableFuture<StorageReply>();
@@ -263,6 +316,9 @@ class ExchangeStreamTest {
 
     @Override
     public void setOnCancelHandler(Runnable handler) {}
+
+    @Override
+    public void setOnCloseHandler(Runnable handler) {}
 
     @Override
     public void setOnReadyHandler(Runnable handler) {}

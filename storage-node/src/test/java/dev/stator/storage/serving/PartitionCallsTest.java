@@ -1,6 +1,7 @@
 package dev.stator.storage.serving;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,12 +12,14 @@ import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.expression.UpdateExpression.Action;
 import dev.stator.model.expression.UpdateExpression.Value;
 import dev.stator.model.item.ItemWriter;
+import dev.stator.model.key.Keyspace;
 import dev.stator.model.transaction.LockRef;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.model.write.ItemWrite.Operation;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.RangeRead;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
@@ -25,6 +28,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.Features;
 import dev.stator.storage.fixture.Commands;
@@ -41,7 +45,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,6 +171,64 @@ class PartitionCallsTest {
     for (int i = 0; i < ids.size(); i++) {
       assertEquals(ownBlockItem(ids.get(i)), itemOf(cold.get(i)));
     }
+  }
+
+  private CompletableFuture<StorageReply> scan(CallContext context) {
+    int tableId = Commands.TABLE.tableId();
+    var read =
+        new RangeRead(
+            tableId, Keyspace.sliceRange(tableId), false, 1_000, 1 << 20, true, null, null, false);
+    return partition.call(new StorageCall.Range(TestReplica.ID, read), context);
+  }
+
+  @Test
+  void aScanKeepsItsFirstStepIfTheRestIsRefused() {
+    memory.charge(memory.limitBytes() + 1);
+    var reply = scan(CallContext.NONE);
+    pool.remove().run();
+    assertTrue(assertInstanceOf(StorageReply.Ranged.class, reply.getNow(null)).page().more());
+  }
+
+  @Test
+  void scansBehindABacklogReadNothingBeforeTheirTurnOrAfterTheirCallerHasLeft() {
+    var left = new AtomicBoolean();
+    var context =
+        new CallContext() {
+          @Override
+          public boolean isAbandoned() {
+            return left.get();
+          }
+        };
+    var replies = Stream.generate(() -> scan(context)).limit(100).toList();
+    pool.remove().run();
+    left.set(true);
+    pool.remove().run();
+    assertEquals(16, partition.readsServed());
+    assertEquals(new StorageReply.Overloaded(), replies.getLast().getNow(null));
+    assertEquals(0, memory.usedBytes());
+  }
+
+  @Test
+  void aTableThatFillsTheMemoryLeavesRoomForAnother() {
+    int bulkTable = Commands.TABLE.tableId() + 1;
+    assertFalse(
+        IntStream.range(0, 100_000)
+            .allMatch(_ -> partition.admission().enter(bulkTable, 1_024, false)));
+    assertInstanceOf(StorageReply.Written.class, write(Commands.put("a", 1)));
+  }
+
+  @Test
+  void aTransactionIsFinishedWithoutMemory() {
+    replica.apply(Commands.command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
+    memory.charge(memory.limitBytes());
+    var id = new TransactionId(TransactionId.ledgerKey("a", "r", "token"), 1);
+    var finish =
+        new TransactionCommand.Finish(
+            id, List.of(LockRef.discard(Commands.row(Commands.TABLE, "a"))));
+    var call = new StorageCall.Write(TestReplica.ID, CommandCodec.encode(LogCommand.of(finish)));
+    assertInstanceOf(StorageReply.Written.class, partition.call(call).join());
+    assertEquals(new StorageReply.Overloaded(), write(Commands.put("a", 1)));
+    assertEquals(memory.limitBytes(), memory.usedBytes());
   }
 
   @Test

@@ -21,12 +21,12 @@ final class ServingBugs {
     return intercept(
         features,
         (partition, next) ->
-            call ->
+            (call, context) ->
                 call instanceof StorageCall.Get get
                         && get.consistent()
                         && partition.log().status().role().equals("LEADER")
                     ? CompletableFuture.completedFuture(partition.reads().localRead(get, false))
-                    : next.call(call));
+                    : next.call(call, context));
   }
 
   static Features dropAcknowledgedWrites(Features features) {
@@ -35,10 +35,10 @@ final class ServingBugs {
     return intercept(
         features,
         (_, next) ->
-            call ->
+            (call, context) ->
                 call instanceof StorageCall.Write && writes.incrementAndGet() % WRITES_PER_DROP == 0
                     ? CompletableFuture.completedFuture(written)
-                    : next.call(call));
+                    : next.call(call, context));
   }
 
   /** The first module's handler is the one next to the core. */

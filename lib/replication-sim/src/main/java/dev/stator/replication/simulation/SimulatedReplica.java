@@ -4,6 +4,7 @@ import dev.stator.replication.GroupStatus;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
+import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicatedState;
@@ -279,6 +280,12 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   @Override
   public CompletableFuture<Proposal<R>> propose(byte[] command) {
     return whileAlive(replica.propose(command));
+  }
+
+  @Override
+  public CompletableFuture<Proposal<R>> proposeInGroup(
+      byte[] command, int group, ProposalOptions options) {
+    return whileAlive(replica.proposeInGroup(command, group, options));
   }
 
   @Override

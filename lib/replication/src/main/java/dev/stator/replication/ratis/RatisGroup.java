@@ -1,10 +1,12 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.DeferredRead;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.Faults;
 import dev.stator.replication.GroupStatus;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
+import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ratis.message.RatisCalls;
@@ -89,8 +91,9 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
-  public CompletableFuture<Proposal<R>> proposeInGroup(byte[] command, int group) {
-    return replica.proposeInGroup(command, group);
+  public CompletableFuture<Proposal<R>> proposeInGroup(
+      byte[] command, int group, ProposalOptions options) {
+    return replica.proposeInGroup(command, group, options);
   }
 
   @Override
@@ -106,6 +109,11 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   @Override
   public <T> CompletableFuture<Reading<T>> read(Supplier<T> read) {
     return replica.read(read);
+  }
+
+  @Override
+  public <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
+    return replica.read(read, deferred);
   }
 
   @Override

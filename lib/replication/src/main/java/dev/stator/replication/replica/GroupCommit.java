@@ -1,9 +1,9 @@
 package dev.stator.replication.replica;
 
 import dev.stator.replication.Proposal;
+import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.replica.EntryLog.Role;
 import dev.stator.runtime.concurrent.FlushScope;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A Raft round costs about the same whatever it carries, so the goal is few rounds. Commands
  * queue while entries are in flight. When an entry is applied, all queued commands (up to the entry
  * limits) form the next one. A single command on an idle log is sent immediately. Only one thread
- * at a time appends entries, so that queue order is log order; other threads enqueue their command
- * and return.
+ * at a time appends entries, so that they keep their order; other threads enqueue their command and
+ * return.
  *
  * <p><b>Linger.</b> Clients that were answered together send their next commands at nearly the same
  * time. Without a linger, the first would take a whole round and the others would wait for it. So
@@ -48,8 +48,9 @@ import org.jspecify.annotations.Nullable;
  * before the queued commands, so that its proposer knows which entries precede it. Like all
  * commands, it is held back during a lease release.
  *
- * <p><b>Groups.</b> Nearly all commands are in group 0. An entry starts with the commands of the
- * first other group in the queue. The remaining groups stay at the head of the queue.
+ * <p><b>Overload.</b> {@link CommandQueue} chooses an entry's commands, and refuses those that wait
+ * too long. If no entry was applied during that wait, the log is stalled rather than busy. The
+ * proposer is then told to look for another leader, so that a failover throttles no client.
  *
  * <p><b>Memory.</b> Large commands wait while the log has no memory for their entry. Empty entries
  * are still sent, so that the lease is renewed.
@@ -57,34 +58,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A follower rejects commands. A leader that is elected but not yet ready queues them.
  */
 final class GroupCommit<R> {
-  private static final class Waiting<R> {
-    final byte[] command;
-    final boolean background;
-    final int group;
-    final CompletableFuture<Proposal<R>> future = new CompletableFuture<>();
-
-    Waiting(byte[] command, boolean background, int group) {
-      this.group = group;
-      this.command = command;
-      this.background = background;
-    }
-  }
-
   private final EntryLog log;
   private final Timers timers;
   private final SharedLinger sharedLinger;
   private final SharedLinger.Turn turn;
   private final LongSupplier nanoClock;
   private final Consumer<Batch<R>> sender;
-  private final ArrayDeque<Waiting<R>> queue = new ArrayDeque<>();
+  private final CommandQueue<R> queue;
   private final Map<Long, Batch<R>> inFlight = new HashMap<>();
-  private final ArrayDeque<Waiting<R>> alone = new ArrayDeque<>();
   private final Runnable deferredPump = this::pump;
   private @Nullable Batch<R> release;
-  private int queuedBytes;
-
-  /** The number of background commands in the queue. */
-  private int backgroundQueued;
 
   /** Whether an entry with background commands was sent within the last interval. */
   private boolean backgroundSentRecently;
@@ -125,39 +108,40 @@ final class GroupCommit<R> {
     this.turn = sharedLinger.newTurn(this::takeTurn);
     this.nanoClock = nanoClock;
     this.sender = sender;
+    this.queue = new CommandQueue<>(nanoClock);
   }
 
   CompletableFuture<Proposal<R>> propose(byte[] command) {
-    return proposeInGroup(command, 0);
+    return await(QueuedCommand.internal(command, false), false);
   }
 
-  CompletableFuture<Proposal<R>> proposeInGroup(byte[] command, int group) {
-    return await(new Waiting<>(command, false, group), queue);
+  CompletableFuture<Proposal<R>> proposeInGroup(
+      byte[] command, int group, ProposalOptions options) {
+    return await(QueuedCommand.ofClient(command, group, options), false);
   }
 
   /** Proposes a command that may wait for others to share its entry. */
   CompletableFuture<Proposal<R>> proposeBackground(byte[] command) {
-    return await(new Waiting<>(command, true, 0), queue);
+    return await(QueuedCommand.internal(command, true), false);
   }
 
   /** Proposes a command in its own entry, after those in flight and before queued commands. */
   CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
-    return await(new Waiting<>(command, false, 0), alone);
+    return await(QueuedCommand.internal(command, false), true);
   }
 
-  private CompletableFuture<Proposal<R>> await(Waiting<R> waiting, ArrayDeque<Waiting<R>> where) {
+  private CompletableFuture<Proposal<R>> await(QueuedCommand<R> waiting, boolean alone) {
     byte[] command = waiting.command;
     if (command.length > ReplicaLimits.COMMAND_BYTES_MAX) {
       throw new IllegalArgumentException("the command is too large: " + command.length + " bytes");
     }
     synchronized (this) {
-      var refusal = refusal(command);
+      var refusal = refusal(waiting);
       if (refusal != null) {
         return CompletableFuture.completedFuture(refusal);
       }
-      where.add(waiting);
-      queuedBytes += command.length;
-      backgroundQueued += waiting.background ? 1 : 0;
+      waiting.round = round;
+      queue.add(waiting, alone);
     }
     pumpAfterCalls();
     return waiting.future;
@@ -173,14 +157,11 @@ final class GroupCommit<R> {
   }
 
   /** Returns the reason to reject a command, or null if it can be queued. */
-  private @Nullable Proposal<R> refusal(byte[] command) {
+  private @Nullable Proposal<R> refusal(QueuedCommand<R> command) {
     if (closed || log.role() == Role.FOLLOWING) {
       return new Proposal.NotLeader<>(closed ? null : log.leader());
     }
-    boolean full =
-        queue.size() + alone.size() >= ReplicaLimits.QUEUED_COMMANDS_MAX
-            || queuedBytes + command.length > ReplicaLimits.QUEUED_BYTES_MAX;
-    return full ? new Proposal.Overloaded<>() : null;
+    return queue.hasRoomFor(command) ? null : new Proposal.Overloaded<>();
   }
 
   /** Ensures that an entry is sent after this call, an empty one if nothing is queued. */
@@ -231,9 +212,23 @@ final class GroupCommit<R> {
    * relevant state change.
    */
   void pump() {
+    sendDue();
+    List<QueuedCommand<R>> refused;
+    long lastRound;
+    synchronized (this) {
+      refused = queue.takeRefused();
+      lastRound = round;
+    }
+    for (var each : refused) {
+      boolean stalled = each.round == lastRound && !each.isAbandoned();
+      each.future.complete(stalled ? new Proposal.NotLeader<>(null) : new Proposal.Overloaded<>());
+    }
+  }
+
+  private void sendDue() {
     while (true) {
       Batch<R> batch;
-      List<Waiting<R>> dropped;
+      List<QueuedCommand<R>> dropped;
       synchronized (this) {
         if (sending) {
           return;
@@ -272,15 +267,14 @@ final class GroupCommit<R> {
     if (held) {
       return null;
     }
-    if (!alone.isEmpty()) {
-      var batch = batchOf(alone, 1);
-      batch.alone = true;
-      return batch;
+    var alone = queue.nextAlone();
+    if (alone != null) {
+      return alone;
     }
-    if (!emptyWanted && (queue.isEmpty() || waitsForMore() || smallBatchShouldWait())) {
+    if (!emptyWanted && (queue.size() == 0 || waitsForMore() || smallBatchShouldWait())) {
       return null;
     }
-    boolean lacksMemory = queuedBytes > ReplicaLimits.SMALL_ENTRY_BYTES_MAX && !log.hasMemory();
+    boolean lacksMemory = queue.bytes() > ReplicaLimits.SMALL_ENTRY_BYTES_MAX && !log.hasMemory();
     if (lacksMemory) {
       awaitMemory();
       if (!emptyWanted) {
@@ -292,7 +286,11 @@ final class GroupCommit<R> {
     }
     emptyWanted = false;
     lingerCommands = 0;
-    return batchOf(queue, lacksMemory ? 0 : ReplicaLimits.ENTRY_COMMANDS_MAX);
+    var batch = lacksMemory ? new Batch<R>(0) : queue.nextBatch(shortOfCpu);
+    if (batch.background > 0) {
+      startBackgroundInterval();
+    }
+    return batch;
   }
 
   private void takeTurn() {
@@ -318,33 +316,10 @@ final class GroupCommit<R> {
     pump();
   }
 
-  private Batch<R> batchOf(ArrayDeque<Waiting<R>> waiting, int commandsMax) {
-    var batch = new Batch<R>(0);
-    var skipped = new ArrayList<Waiting<R>>(0);
-    for (var next = waiting.peek();
-        next != null && batch.hasRoomFor(next.command) && batch.commands().size() < commandsMax;
-        next = waiting.peek()) {
-      waiting.remove();
-      if (!batch.accepts(next.group)) {
-        skipped.add(next);
-        continue;
-      }
-      queuedBytes -= next.command.length;
-      batch.add(next.command, next.group, next.future);
-      if (next.background) {
-        backgroundQueued--;
-        batch.background++;
-        startBackgroundInterval();
-      }
-    }
-    skipped.reversed().forEach(waiting::addFirst);
-    return batch;
-  }
-
   private boolean smallBatchShouldWait() {
     return queue.size() < ReplicaLimits.EFFICIENT_BATCH_COMMANDS
-        && queuedBytes < ReplicaLimits.EFFICIENT_BATCH_BYTES
-        && (congested || (backgroundSentRecently && backgroundQueued == queue.size()));
+        && queue.bytes() < ReplicaLimits.EFFICIENT_BATCH_BYTES
+        && (congested || (backgroundSentRecently && queue.backgroundCommands() == queue.size()));
   }
 
   private void startBackgroundInterval() {
@@ -363,7 +338,7 @@ final class GroupCommit<R> {
 
   private boolean isFull() {
     return queue.size() >= ReplicaLimits.ENTRY_COMMANDS_MAX
-        || queuedBytes >= ReplicaLimits.ENTRY_BYTES_MAX;
+        || queue.bytes() >= ReplicaLimits.ENTRY_BYTES_MAX;
   }
 
   private boolean waitsForMore() {
@@ -382,7 +357,7 @@ final class GroupCommit<R> {
     long roundNanos = nanoClock.getAsLong() - batch.sentNanos;
     int commands = batch.commands().size();
     int answered = commands - batch.background;
-    int clients = answered + queue.size() - backgroundQueued;
+    int clients = answered + queue.size() - queue.backgroundCommands();
     long lingerNanos;
     if (shortOfCpu) {
       lingerCommands = answered > 1 ? clients : 0;
@@ -420,13 +395,8 @@ final class GroupCommit<R> {
     pump();
   }
 
-  private List<Waiting<R>> drain() {
-    var dropped = new ArrayList<>(alone);
-    dropped.addAll(queue);
-    alone.clear();
-    queue.clear();
-    queuedBytes = 0;
-    backgroundQueued = 0;
+  private List<QueuedCommand<R>> drain() {
+    var dropped = queue.drain();
     emptyWanted = false;
     if (release != null) {
       release.applied.complete(false);
@@ -484,7 +454,7 @@ final class GroupCommit<R> {
    */
   void resigned() {
     List<Batch<R>> open;
-    List<Waiting<R>> dropped;
+    List<QueuedCommand<R>> dropped;
     synchronized (this) {
       if (log.role() != Role.FOLLOWING) {
         return; // elected again, so the log has already reported the earlier entries as lost

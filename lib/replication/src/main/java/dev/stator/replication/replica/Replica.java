@@ -1,9 +1,11 @@
 package dev.stator.replication.replica;
 
+import dev.stator.replication.DeferredRead;
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
+import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedState;
 import dev.stator.replication.lease.Lease;
@@ -89,8 +91,9 @@ public final class Replica<R> {
   }
 
   /** See {@link dev.stator.replication.ReplicatedLog#proposeInGroup}. */
-  public CompletableFuture<Proposal<R>> proposeInGroup(byte[] command, int group) {
-    return commit.proposeInGroup(command, group);
+  public CompletableFuture<Proposal<R>> proposeInGroup(
+      byte[] command, int group, ProposalOptions options) {
+    return commit.proposeInGroup(command, group, options);
   }
 
   /** See {@link dev.stator.replication.ReplicatedLog#proposeBackground}. */
@@ -109,7 +112,11 @@ public final class Replica<R> {
   }
 
   public <T> CompletableFuture<Reading<T>> read(Supplier<T> read) {
-    return reads.read(read);
+    return read(read, () -> CompletableFuture.supplyAsync(read, context.readers()));
+  }
+
+  public <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
+    return reads.read(read, deferred);
   }
 
   /** Returns the age of the oldest entry in flight, or 0. */
@@ -339,7 +346,7 @@ public final class Replica<R> {
     commit.resigned();
   }
 
-  /** Ends the reads that have passed their deadline. Call about once a second. */
+  /** Ends the reads that are abandoned or past their deadline. Call about once a second. */
   public void expireReads() {
     reads.expire();
   }

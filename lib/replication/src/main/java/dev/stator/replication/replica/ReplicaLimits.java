@@ -48,7 +48,9 @@ public final class ReplicaLimits {
   /** How often commands that wait for memory check for it. */
   public static final long MEMORY_RETRY_NANOS = 10_000_000;
 
+  /** This and the next limit the queue of internal commands; see {@link CommandQueue}. */
   public static final int QUEUED_COMMANDS_MAX = 8192;
+
   public static final int QUEUED_BYTES_MAX = 16 << 20;
 
   /** The largest frame: one command with its headers. The state's stamp is at most 4 KB. */

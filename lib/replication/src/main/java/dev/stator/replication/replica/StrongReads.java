@@ -1,5 +1,6 @@
 package dev.stator.replication.replica;
 
+import dev.stator.replication.DeferredRead;
 import dev.stator.replication.Reading;
 import dev.stator.replication.lease.LeaseRule;
 import dev.stator.replication.replica.EntryLog.Role;
@@ -38,7 +39,8 @@ final class StrongReads {
    * @param deadline in monotonic time
    * @param woken completes with true when that is applied, or false if leadership may be lost
    */
-  private record Waiter(long sequence, long deadline, CompletableFuture<Boolean> woken) {}
+  private record Waiter(
+      DeferredRead<?> read, long sequence, long deadline, CompletableFuture<Boolean> woken) {}
 
   private record Found<T>(T value) {}
 
@@ -49,7 +51,7 @@ final class StrongReads {
     this.commit = commit;
   }
 
-  <T> CompletableFuture<Reading<T>> read(Supplier<T> read) {
+  <T> CompletableFuture<Reading<T>> read(Supplier<T> read, DeferredRead<T> deferred) {
     long arrived = rule.nextSequence();
     if (!context.times().quorumReads()) {
       try {
@@ -63,7 +65,7 @@ final class StrongReads {
     }
     long deadline = now() + context.times().startWaitNanos() + WAIT_NANOS_MAX;
     var answer = new CompletableFuture<Reading<T>>();
-    waitAndRead(read, arrived, deadline, answer);
+    waitAndRead(deferred, arrived, deadline, answer);
     return answer;
   }
 
@@ -82,8 +84,8 @@ final class StrongReads {
   }
 
   private <T> void waitAndRead(
-      Supplier<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
-    if (closed || now() >= deadline) {
+      DeferredRead<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
+    if (closed || now() >= deadline || read.isAbandoned()) {
       answer.complete(new Reading.NotLeader<>(null));
       return;
     }
@@ -100,7 +102,7 @@ final class StrongReads {
               () -> context.executor().execute(() -> tryAgain(read, arrived, deadline, answer)));
       return;
     }
-    awaitEntry(arrived, deadline)
+    awaitEntry(read, arrived, deadline)
         .thenAcceptAsync(
             applied -> {
               if (applied) {
@@ -113,10 +115,9 @@ final class StrongReads {
   }
 
   private <T> void tryAgain(
-      Supplier<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
+      DeferredRead<T> read, long arrived, long deadline, CompletableFuture<Reading<T>> answer) {
     try {
-      var found =
-          attempt(() -> CompletableFuture.supplyAsync(read, context.readers()).join(), arrived);
+      var found = attempt(() -> read.start().join(), arrived);
       if (found != null) {
         answer.complete(new Reading.Value<>(found.value()));
       } else {
@@ -145,11 +146,11 @@ final class StrongReads {
     return context.clock().get().monotonic();
   }
 
-  private CompletableFuture<Boolean> awaitEntry(long arrived, long deadline) {
+  private CompletableFuture<Boolean> awaitEntry(DeferredRead<?> read, long arrived, long deadline) {
     boolean quorum = context.times().quorumReads();
     var woken = new CompletableFuture<Boolean>();
     synchronized (lock) {
-      waiters.add(new Waiter(quorum ? arrived : 0, deadline, woken));
+      waiters.add(new Waiter(read, quorum ? arrived : 0, deadline, woken));
     }
     if (quorum) {
       commit.sendEntry();
@@ -167,10 +168,10 @@ final class StrongReads {
     wake(waiter -> waiter.sequence() <= sequence, true);
   }
 
-  /** Ends the reads that have passed their deadline. */
+  /** Ends the reads that are abandoned or past their deadline. */
   void expire() {
     long now = now();
-    wake(waiter -> now >= waiter.deadline(), false);
+    wake(waiter -> now >= waiter.deadline() || waiter.read().isAbandoned(), false);
   }
 
   private void wake(Predicate<Waiter> due, boolean applied) {

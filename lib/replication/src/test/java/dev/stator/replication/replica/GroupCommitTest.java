@@ -5,13 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
+import dev.stator.replication.ProposalOptions;
+import dev.stator.runtime.admission.AdmissionQueue;
+import dev.stator.runtime.admission.Priority;
 import dev.stator.runtime.concurrent.FlushScope;
 import dev.stator.runtime.observe.EntryTimes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +74,10 @@ class GroupCommitTest {
     return commit.propose(text.getBytes(StandardCharsets.UTF_8));
   }
 
+  private static ProposalOptions options(String table, long bytes) {
+    return new ProposalOptions(table, Priority.REQUEST, bytes, () -> false);
+  }
+
   private void proposeBackground(String text) {
     commit.proposeBackground(text.getBytes(StandardCharsets.UTF_8));
   }
@@ -88,14 +97,85 @@ class GroupCommitTest {
     commit.pump();
   }
 
+  private CompletableFuture<Proposal<String>> write(String text, ProposalOptions options) {
+    return commit.proposeInGroup(text.getBytes(StandardCharsets.UTF_8), 0, options);
+  }
+
+  /** Holds back all entries, and queues 1,000 writes of one table. */
+  private List<CompletableFuture<Proposal<String>>> backlog(long bytes) {
+    commit.hold(true);
+    return Stream.generate(() -> write("bulk", options("bulk", bytes))).limit(1_000).toList();
+  }
+
+  @Test
+  void aBacklogDelaysNeitherAnotherTableNorCompletionNorInternalCommands() {
+    backlog(100);
+    write("other", options("other", 100));
+    write("finish", new ProposalOptions("bulk", Priority.CONTROL, 100, () -> true));
+    propose("internal");
+    commit.hold(false);
+    assertEquals(List.of("finish", "internal", "bulk", "other"), entries.getFirst().subList(0, 4));
+  }
+
+  @Test
+  void aBacklogOfInternalCommandsLeavesHalfOfAnEntryToClients() {
+    backlog(100);
+    Collections.nCopies(1_000, "rows").forEach(this::proposeBackground);
+    commit.hold(false);
+    assertEquals(
+        ReplicaLimits.ENTRY_COMMANDS_MAX / 2, Collections.frequency(entries.getFirst(), "bulk"));
+  }
+
+  @Test
+  void entriesAreShortOnlyWhileAnotherTableSendsSmallCommands() {
+    shortOfCpu = true;
+    round(1);
+    backlog(20_000);
+    write("small", options("other", 100));
+    commit.hold(false);
+    assertEquals(List.of("small", "bulk", "bulk", "bulk"), entries.get(1));
+    nowNanos += AdmissionQueue.WAIT_NANOS_MAX / 2;
+    applied(1);
+    assertEquals(ReplicaLimits.ENTRY_COMMANDS_MAX, entries.getLast().size());
+  }
+
+  @Test
+  void aCommandThatWaitsTooLongIsRefusedAndNeverSent() {
+    propose("first");
+    var writes = backlog(100);
+    nowNanos += AdmissionQueue.SHORT_QUEUE_WAIT_NANOS_MAX;
+    applied(0);
+    commit.hold(false);
+    writes.forEach(each -> assertEquals(new Proposal.Overloaded<String>(), each.getNow(null)));
+    assertEquals(List.of(List.of("first")), entries);
+  }
+
+  @Test
+  void aStalledLogRedirectsInsteadOfThrottling() {
+    var writes = backlog(100);
+    nowNanos += AdmissionQueue.WAIT_NANOS_MAX;
+    commit.pump();
+    assertEquals(new Proposal.NotLeader<String>(null), writes.getFirst().getNow(null));
+  }
+
+  @Test
+  void anAbandonedCommandIsNotSent() {
+    commit.hold(true);
+    var abandoned = write("abandoned", new ProposalOptions("t", Priority.REQUEST, 1, () -> true));
+    write("wanted", options("t", 1));
+    commit.hold(false);
+    assertEquals(new Proposal.Overloaded<String>(), abandoned.getNow(null));
+    assertEquals(List.of(List.of("wanted")), entries);
+  }
+
   @Test
   void anEntryStartsWithTheCommandsOfOneGroup() {
     propose("first");
-    commit.proposeInGroup("x1".getBytes(StandardCharsets.UTF_8), 7);
-    var y1 = commit.proposeInGroup("y1".getBytes(StandardCharsets.UTF_8), 8);
+    commit.proposeInGroup("x1".getBytes(StandardCharsets.UTF_8), 7, options("x", 2));
+    var y1 = commit.proposeInGroup("y1".getBytes(StandardCharsets.UTF_8), 8, options("y", 2));
     propose("a");
-    commit.proposeInGroup("x2".getBytes(StandardCharsets.UTF_8), 7);
-    commit.proposeInGroup("y2".getBytes(StandardCharsets.UTF_8), 8);
+    commit.proposeInGroup("x2".getBytes(StandardCharsets.UTF_8), 7, options("x", 2));
+    commit.proposeInGroup("y2".getBytes(StandardCharsets.UTF_8), 8, options("y", 2));
     propose("b");
     for (int sequence = 0; sequence < entries.size(); sequence++) {
       var batch = settle(sequence);

@@ -1,6 +1,5 @@
 package dev.stator.rpc.node;
 
-import dev.stator.proto.item.NodeTimes;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +15,8 @@ public interface ItemExchange {
    */
   CompletableFuture<StorageReply> call(StorageCall call);
 
-  /** Like {@link #call(StorageCall)}, and first passes on the times that a remote node reports. */
-  default CompletableFuture<StorageReply> call(StorageCall call, NodeTimes.Listener times) {
+  /** Like {@link #call(StorageCall)}, for a caller that has a deadline or can cancel. */
+  default CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     return call(call);
   }
 

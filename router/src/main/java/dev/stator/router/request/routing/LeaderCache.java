@@ -4,6 +4,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The last known leader of each partition. It is only a hint. Thread-safe. */
 final class LeaderCache {
@@ -13,13 +14,22 @@ final class LeaderCache {
    * The node to try first.
    *
    * @param answered whether any node has answered as the partition's leader
+   * @param confirmed whether this node has, and no call to it has failed since
    */
-  private record Leader(String nodeId, boolean answered) {}
+  private record Leader(String nodeId, boolean answered, boolean confirmed) {}
 
   /** The node to ask first. */
   String of(PartitionRecord partition) {
     var leader = leaders.get(partition.partitionId());
     return leader != null ? leader.nodeId : partition.firstLeader();
+  }
+
+  /**
+   * Returns the node that answered last as the leader, or null if a call to it has failed since.
+   */
+  @Nullable String confirmed(PartitionRecord partition) {
+    var leader = leaders.get(partition.partitionId());
+    return leader != null && leader.confirmed ? leader.nodeId : null;
   }
 
   /** Whether no node has answered as the leader yet, as for a new partition. */
@@ -31,8 +41,8 @@ final class LeaderCache {
   /** {@code nodeId} answered as the leader. */
   void learn(long partitionId, String nodeId) {
     var known = leaders.get(partitionId);
-    if (known == null || !known.answered || !nodeId.equals(known.nodeId)) {
-      leaders.put(partitionId, new Leader(nodeId, true));
+    if (known == null || !known.confirmed || !nodeId.equals(known.nodeId)) {
+      leaders.put(partitionId, new Leader(nodeId, true, true));
     }
   }
 
@@ -46,9 +56,9 @@ final class LeaderCache {
           partition.partitionId(),
           (id, known) -> {
             if (known == null) {
-              return new Leader(next, false);
+              return new Leader(next, false, false);
             }
-            return nodeId.equals(known.nodeId) ? new Leader(next, known.answered) : known;
+            return nodeId.equals(known.nodeId) ? new Leader(next, known.answered, false) : known;
           });
     }
   }

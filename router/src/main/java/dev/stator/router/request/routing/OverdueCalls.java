@@ -51,6 +51,15 @@ final class OverdueCalls {
     return silent.contains(node);
   }
 
+  boolean hasSilentNodes() {
+    return !silent.isEmpty();
+  }
+
+  /** Whether {@link #drainLateReplies} would end the silence of a node. */
+  boolean hasLateReply() {
+    return silent.stream().map(byNode::get).anyMatch(call -> call != null && call.isDone());
+  }
+
   /** If all replicas are silent, makes each of them eligible again. */
   void resetIfAllSilent(List<String> replicas) {
     if (silent.containsAll(replicas)) {

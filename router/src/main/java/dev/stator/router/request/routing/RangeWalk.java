@@ -33,19 +33,20 @@ final class RangeWalk {
     if (read.range().isEmpty()) {
       return RangePage.EMPTY;
     }
-    var all = ask(read);
+    var all = ask(read, RetryLoop.Purpose.REQUEST);
     var rest = read.behind(all);
     while (rest != null) {
-      var next = ask(rest);
+      var next = ask(rest, RetryLoop.Purpose.CONTINUATION);
       all = all.and(next);
       rest = rest.behind(next);
     }
     return all;
   }
 
-  private RangePage ask(RangeRead read) {
+  private RangePage ask(RangeRead read, RetryLoop.Purpose purpose) {
     var attempts =
-        new RetryLoop(client, image -> firstOf(image, read), false, deadlineNanos, memory);
+        new RetryLoop(client, image -> firstOf(image, read), false, deadlineNanos, memory)
+            .withPurpose(purpose);
     var reply = attempts.run(partitionId -> new StorageCall.Range(partitionId, read), leader);
     if (reply instanceof StorageReply.Ranged(var page)) {
       return page;

@@ -1,12 +1,16 @@
 package dev.stator.router.request.routing;
 
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +20,15 @@ import org.jspecify.annotations.Nullable;
  * fire, yet cost a tenth of a read's CPU in the router. Instead, one thread ticks twice per timeout
  * and ends the waits that it saw at the previous tick. A wait therefore times out after between
  * half and all of the timeout.
+ *
+ * <p>The same thread checks the conditions of longer waits, four times per timeout. Their threads
+ * stay parked, however many there are.
  */
 final class RequestTimeouts implements AutoCloseable {
   private final long tickNanos;
   private final Thread timer;
   private volatile Queue<Wait> arrivals = new ConcurrentLinkedQueue<>();
+  private final Queue<LongWait> longWaits = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
   RequestTimeouts(long timeoutMillis) {
@@ -69,6 +77,61 @@ final class RequestTimeouts implements AutoCloseable {
     return future.isDone();
   }
 
+  /** The lock keeps the condition from running after its thread has continued. */
+  private static final class LongWait {
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private @Nullable BooleanSupplier condition;
+
+    LongWait(BooleanSupplier condition) {
+      this.condition = condition;
+    }
+
+    /** Returns whether the wait has ended. */
+    synchronized boolean check() {
+      try {
+        if (condition == null || (!ended.isDone() && condition.getAsBoolean())) {
+          ended.complete(null);
+        }
+      } catch (RuntimeException e) {
+        UnexpectedExceptions.check("request-timeouts", e);
+        ended.completeExceptionally(e);
+      }
+      return ended.isDone();
+    }
+
+    synchronized void leave() {
+      condition = null;
+    }
+  }
+
+  /**
+   * Blocks until a condition holds or an event occurs.
+   *
+   * @param condition must not block, and must hold eventually. It may use the waiting thread's
+   *     state
+   * @param events receives an action that ends the wait
+   */
+  void awaitCondition(BooleanSupplier condition, Consumer<Runnable> events) {
+    if (condition.getAsBoolean()) {
+      return;
+    }
+    var wait = new LongWait(condition);
+    events.accept(() -> wait.ended.complete(null));
+    longWaits.add(wait);
+    try {
+      if (closed) {
+        throw RetryBackoff.shuttingDown();
+      }
+      wait.ended.get();
+    } catch (InterruptedException e) {
+      throw RetryBackoff.interrupted();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    } finally {
+      wait.leave();
+    }
+  }
+
   /**
    * Repeats if the timer swapped the queue meanwhile, because it may already have processed the old
    * one.
@@ -85,13 +148,18 @@ final class RequestTimeouts implements AutoCloseable {
   private void tick() {
     Queue<Wait> seen = new ConcurrentLinkedQueue<>();
     while (!closed) {
-      LockSupport.parkNanos(this, tickNanos);
+      int checks = longWaits.isEmpty() ? 1 : 2;
+      for (int i = 0; i < checks; i++) {
+        LockSupport.parkNanos(this, tickNanos / checks);
+        longWaits.removeIf(LongWait::check);
+      }
       seen.forEach(Wait::end);
       seen = arrivals;
       arrivals = new ConcurrentLinkedQueue<>();
     }
     seen.forEach(Wait::end);
     arrivals.forEach(Wait::end);
+    longWaits.forEach(wait -> wait.ended.completeExceptionally(RetryBackoff.shuttingDown()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.stator.router.request.routing;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.runtime.admission.AdmissionQueue;
 import dev.stator.runtime.retry.Backoff;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,12 @@ final class RetryBackoff {
    * split takes longer only if something is broken.
    */
   private static final long FAST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** A leadership transfer usually ends within this many pauses. */
+  private static final int SHORT_PAUSES = 3;
+
+  /** Without a budget, retries are this many times fewer, and their pauses as much longer. */
+  private static final int OVER_BUDGET_FACTOR = 4;
 
   private final RoutingLimits limits;
   private final long deadlineNanos;
@@ -63,15 +70,31 @@ final class RetryBackoff {
     return sleep(between(millis / 2, millis));
   }
 
+  boolean hasPaused() {
+    return firstPauseNanos != 0;
+  }
+
+  boolean hasPausedLong() {
+    return retries > SHORT_PAUSES;
+  }
+
   /** Whether less than half of a request's time is left until the deadline. */
   boolean isInSecondHalf() {
     long halfNanos = TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()) / 2;
     return deadlineNanos - System.nanoTime() < halfNanos;
   }
 
-  /** Counts an overloaded reply, and returns whether the caller should now be throttled. */
-  boolean countOverload() {
-    return ++overloaded >= limits.overloadedAttemptsMax();
+  /**
+   * Counts an overloaded reply, and returns whether the caller should now be throttled. A node
+   * without memory refuses at once, also in a short burst. So even without a budget, a call is
+   * repeated a few times until it has waited as long as it could in a queue.
+   *
+   * @param waitedNanos since the first attempt
+   */
+  boolean countOverload(boolean withinBudget, long waitedNanos) {
+    overloaded += withinBudget ? 1 : OVER_BUDGET_FACTOR;
+    return overloaded >= limits.overloadedAttemptsMax()
+        || (!withinBudget && waitedNanos >= AdmissionQueue.WAIT_NANOS_MAX);
   }
 
   /**
@@ -79,9 +102,13 @@ final class RetryBackoff {
    *
    * @return false, without pausing, if the pause would pass the deadline
    */
-  boolean pauseAfterOverload() {
+  boolean pauseAfterOverload(boolean withinBudget) {
+    long longMillis = OVER_BUDGET_FACTOR * limits.pauseMaxMillis();
     return sleep(
-        Backoff.delay(limits.firstPauseMillis(), limits.pauseMaxMillis(), Math.min(overloaded, 6)));
+        withinBudget
+            ? Backoff.delay(
+                limits.firstPauseMillis(), limits.pauseMaxMillis(), Math.min(overloaded, 6))
+            : between(longMillis / 2, longMillis * 3 / 2));
   }
 
   private static long between(long min, long max) {
@@ -107,6 +134,10 @@ final class RetryBackoff {
 
   static RequestException interrupted() {
     Thread.currentThread().interrupt();
+    return shuttingDown();
+  }
+
+  static RequestException shuttingDown() {
     return new RequestException(ErrorCode.SERVICE_UNAVAILABLE, "The router is shutting down.");
   }
 }

@@ -14,10 +14,9 @@ import dev.stator.router.request.routing.replica.ReplicaRead;
 import dev.stator.router.request.routing.replica.ReplicaSelector;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.timing.Attempt;
-import dev.stator.router.support.timing.RequestTimeline;
 import dev.stator.rpc.node.ItemExchange;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -29,7 +28,13 @@ import org.jspecify.annotations.Nullable;
  * StorageClient} explains the approach. Belongs to the request's thread.
  */
 final class RetryLoop {
-  private static final long POLL_MILLIS = 25;
+  enum Purpose {
+    REQUEST,
+    /** A later step of a read. Giving it up wastes the earlier steps, so it needs no budget. */
+    CONTINUATION,
+    /** Ends a transaction, even if its client has left. */
+    COMPLETION
+  }
 
   private final StorageClient client;
   private final RoutingLimits limits;
@@ -38,7 +43,12 @@ final class RetryLoop {
   private final long deadlineNanos;
   private final RetryBackoff backoff;
   private final ReplyMeter replies;
-  private final RequestTimeline timeline;
+  private final RequestMemory memory;
+  private final long startNanos = System.nanoTime();
+  private Purpose purpose = Purpose.REQUEST;
+  private boolean needsLeader;
+  private boolean abandoned;
+  private @Nullable SentAttempt lastSent;
   private @Nullable Attempt lastAttempt;
 
   private final OverdueCalls overdue = new OverdueCalls();
@@ -92,7 +102,7 @@ final class RetryLoop {
       long deadlineNanos,
       RequestMemory memory) {
     this.replies = new ReplyMeter(memory);
-    this.timeline = memory.timeline();
+    this.memory = memory;
     this.client = client;
     this.limits = client.limits;
     this.capacityErrors = client.capacityErrors;
@@ -100,6 +110,11 @@ final class RetryLoop {
     this.write = write;
     this.deadlineNanos = deadlineNanos;
     this.backoff = new RetryBackoff(client.limits, deadlineNanos);
+  }
+
+  RetryLoop withPurpose(Purpose other) {
+    purpose = other;
+    return this;
   }
 
   /** Lets the selector choose the replicas, whatever {@link #run} is told. Call it first. */
@@ -151,24 +166,29 @@ final class RetryLoop {
     if (!leader && capacityErrors == null) {
       useAnyReplica(client.itemReplicas);
     }
+    needsLeader = leader && anyReplica == null;
     try {
-      return retry(call, leader);
+      return retry(call);
     } finally {
+      cancelAttempts();
       if (lastAttempt != null) {
-        timeline.addCall(lastAttempt);
+        memory.timeline().addCall(lastAttempt);
         lastAttempt = null;
       }
     }
   }
 
-  private StorageReply retry(LongFunction<StorageCall> call, boolean leader) {
+  private StorageReply retry(LongFunction<StorageCall> call) {
+    if (purpose == Purpose.CONTINUATION) {
+      stopIfAbandoned();
+    }
     String node = null;
     long askedPartition = -1;
     if (started != null) {
       node = started.node;
       askedPartition = started.partition.partitionId();
       if (isAnswered()) {
-        answered(started.partition, node, leader);
+        answered(started.partition, node);
         return started.reply.resultNow();
       }
     }
@@ -177,6 +197,7 @@ final class RetryLoop {
       if (partition == null) {
         recordUnsent(0, "", "no partition");
         pause(false);
+        stopIfAbandoned();
         continue;
       }
       if (node == null || partition.partitionId() != askedPartition) {
@@ -186,16 +207,24 @@ final class RetryLoop {
       }
       var reply = ask(partition, node, call.apply(askedPartition));
       if (reply != null && isAnswer(reply)) {
-        answered(partition, node, leader);
+        answered(partition, node);
         return reply;
       }
       var late = lateAnswer();
       if (late != null) {
         return late;
       }
+      if (!write) {
+        stopIfAbandoned();
+      }
       node = next(partition, node, reply);
+      late = lateAnswer();
+      if (late != null) {
+        return late;
+      }
       overdue.drainLateReplies(this::recordLateRejection);
       throttleLateWrite();
+      stopIfAbandoned();
     }
   }
 
@@ -215,10 +244,14 @@ final class RetryLoop {
     return anyReplica == null ? client.leaders.of(partition) : anyReplica.first(partition);
   }
 
-  private void answered(PartitionRecord partition, String node, boolean leader) {
+  private void answered(PartitionRecord partition, String node) {
+    client.budget.afterOverload.answered();
+    if (!needsLeader && backoff.hasPaused()) {
+      client.budget.rounds(partition).replicaAnswered();
+    }
     if (anyReplica != null) {
       anyReplica.finish(partition);
-    } else if (leader) {
+    } else if (needsLeader) {
       client.leaders.learn(partition.partitionId(), node);
     }
   }
@@ -240,9 +273,15 @@ final class RetryLoop {
    * Handles a rejection, pauses after a full round of replicas, and returns the next node to try.
    */
   private String next(PartitionRecord partition, String asked, @Nullable StorageReply rejection) {
-    if (anyReplica != null && isBusy(rejection) && ++busyReplicas < partition.replicas().size()) {
+    if (anyReplica != null
+        && isBusy(rejection)
+        && ++busyReplicas < partition.replicas().size()
+        && mayRetryOverload()) {
       lastOverload = OverloadCause.NODE_BUSY;
       return anyReplica.next(partition, asked, overdue::isSilent);
+    }
+    if (needsLeader && rejection instanceof StorageReply.Overloaded && backoff.hasPaused()) {
+      client.leaders.learn(partition.partitionId(), asked); // other requests may wait for a leader
     }
     String named = recordRejection(rejection, asked);
     if (isElsewhere(partition)) {
@@ -270,6 +309,8 @@ final class RetryLoop {
     String next = choose(partition, asked, named);
     if (++failedSincePause >= partition.replicas().size()) {
       pause(electing);
+      awaitRound(partition);
+      return Objects.requireNonNullElse(responsiveLeader(partition), next);
     }
     return next;
   }
@@ -390,8 +431,21 @@ final class RetryLoop {
 
   private CompletableFuture<StorageReply> send(
       ItemExchange exchange, String node, StorageCall call) {
+    // A node's refusal must arrive before the deadline, or a write's outcome would be unknown.
+    long nowNanos = lastAttempt == null ? startNanos : System.nanoTime();
+    long timeoutNanos = Math.max((deadlineNanos - nowNanos) / 4 * 3, attemptNanos());
+    boolean urgent = purpose == Purpose.COMPLETION || (lastSent != null && mayHaveBeenApplied());
     var attempt =
-        new SentAttempt(call.partitionId(), node, lastAttempt, replies, exchange.isInProcess());
+        new SentAttempt(
+            call.partitionId(),
+            node,
+            lastAttempt,
+            replies,
+            exchange.isInProcess(),
+            timeoutNanos,
+            urgent);
+    attempt.follow(lastSent);
+    lastSent = attempt;
     lastAttempt = attempt;
     if (anyReplica != null) {
       return anyReplica.send(node, exchange, call, attempt).handle(attempt);
@@ -425,31 +479,83 @@ final class RetryLoop {
    */
   private @Nullable StorageReply await(
       PartitionRecord partition, String node, CompletableFuture<StorageReply> reply) {
-    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(limits.attemptMillis());
-    long until = Math.min(System.nanoTime() + timeoutNanos, deadlineNanos);
-    // A timed get() would build a stack trace for every poll, when the router is already busy.
-    var done = new CountDownLatch(1);
-    reply.whenComplete((_, _) -> done.countDown());
-    overdue.onReply(RetryLoop::isAnswer, done::countDown);
-    while (lateAnswer() == null
-        && (anyReplica == null
-            ? client.leaders.of(partition).equals(node)
-            : !anyReplica.tryHedge(partition, node))
-        && !isElsewhere(partition)) {
-      if (System.nanoTime() >= until) {
-        overdue.markSilent(node);
-        break;
-      }
-      try {
-        if (done.await(POLL_MILLIS, TimeUnit.MILLISECONDS) && reply.isDone()) {
-          return reply.isCompletedExceptionally() ? null : reply.join();
-        }
-      } catch (InterruptedException e) {
-        throw RetryBackoff.interrupted();
-      }
+    long silentNanos = System.nanoTime() + attemptNanos();
+    client.timeouts.awaitCondition(
+        () ->
+            isFinished(partition)
+                || prefersAnother(partition, node)
+                || timesOut(partition, node, silentNanos),
+        wake -> {
+          var _ = reply.whenComplete((_, _) -> wake.run());
+          overdue.onReply(RetryLoop::isAnswer, wake);
+        });
+    if (reply.isDone() && !overdue.isSilent(node)) {
+      return reply.isCompletedExceptionally() ? null : reply.join();
     }
     overdue.add(node, reply);
     return null;
+  }
+
+  private long attemptNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(limits.attemptMillis());
+  }
+
+  /** Whether there is no more reason to wait for this partition. */
+  private boolean isFinished(PartitionRecord partition) {
+    return lateAnswer() != null || (cancelIfAbandoned() && !write) || isElsewhere(partition);
+  }
+
+  private boolean prefersAnother(PartitionRecord partition, String node) {
+    if (anyReplica != null) {
+      return anyReplica.tryHedge(partition, node);
+    }
+    String leader =
+        needsLeader ? client.leaders.confirmed(partition) : client.leaders.of(partition);
+    return leader != null && !leader.equals(node);
+  }
+
+  /** Marks the node as silent if its time has passed and the budget allows asking another. */
+  private boolean timesOut(PartitionRecord partition, String node, long silentNanos) {
+    long nowNanos = System.nanoTime();
+    if (nowNanos - deadlineNanos < 0) {
+      if (nowNanos - silentNanos < 0) {
+        return false;
+      }
+      memory.releaseAdmission();
+      boolean allowed =
+          anyReplica == null
+              ? client.budget.rounds(partition).tryStart()
+              : backoff.isInSecondHalf() || anyReplica.tryRepeat(node);
+      if (!allowed) {
+        return false;
+      }
+    }
+    overdue.markSilent(node);
+    return true;
+  }
+
+  /** Returns whether the client has left. */
+  private boolean cancelIfAbandoned() {
+    if (!abandoned && purpose != Purpose.COMPLETION && memory.isAbandoned()) {
+      abandoned = true;
+      cancelAttempts();
+    }
+    return abandoned;
+  }
+
+  private void cancelAttempts() {
+    if (lastSent != null && purpose != Purpose.COMPLETION) {
+      lastSent.cancel();
+    }
+  }
+
+  /**
+   * A write that may have been applied continues, because caches and locks depend on its outcome.
+   */
+  private void stopIfAbandoned() {
+    if (cancelIfAbandoned() && !mayHaveBeenApplied()) {
+      throw throttled(OverloadCause.NODE_BUSY);
+    }
   }
 
   private @Nullable StorageReply lateAnswer() {
@@ -466,9 +572,44 @@ final class RetryLoop {
 
   private void pause(boolean transitory) {
     failedSincePause = 0;
+    if (backoff.hasPausedLong()) {
+      memory.releaseAdmission();
+    }
     if (!backoff.pause(transitory)) {
       throw deadlineExceeded();
     }
+  }
+
+  /** Waits until the budget allows another round over the replicas, or one is likely to succeed. */
+  private void awaitRound(PartitionRecord partition) {
+    if (!backoff.hasPausedLong() && !overdue.hasSilentNodes()) {
+      return;
+    }
+    memory.releaseAdmission();
+    var rounds = client.budget.rounds(partition);
+    long sinceNanos = System.nanoTime();
+    client.timeouts.awaitCondition(
+        () ->
+            isFinished(partition)
+                || overdue.hasLateReply()
+                || System.nanoTime() - deadlineNanos >= 0
+                || (needsLeader
+                    ? responsiveLeader(partition) != null
+                    : rounds.hasReplicaAnsweredSince(sinceNanos))
+                || rounds.tryStart(),
+        wake -> overdue.onReply(RetryLoop::isAnswer, wake));
+    if (lateAnswer() == null && System.nanoTime() - deadlineNanos >= 0) {
+      throw deadlineExceeded();
+    }
+  }
+
+  private @Nullable String responsiveLeader(PartitionRecord partition) {
+    String leader = client.leaders.confirmed(partition);
+    return needsLeader && leader != null && !overdue.isSilent(leader) ? leader : null;
+  }
+
+  private boolean mayRetryOverload() {
+    return purpose != Purpose.REQUEST || client.budget.afterOverload.tryTake();
   }
 
   /** A write that may have been applied is never throttled, because that would claim it was not. */
@@ -478,11 +619,15 @@ final class RetryLoop {
     if (mayThrottle && !reason.isEmpty()) {
       throw RequestException.overloaded(cause, reason);
     }
+    stopIfAbandoned();
     replies.reserveForDroppedReply();
-    if ((backoff.countOverload() || replies.isOverBudget()) && mayThrottle) {
+    boolean withinBudget = cause == OverloadCause.ROUTER_MEMORY || mayRetryOverload();
+    if ((backoff.countOverload(withinBudget, System.nanoTime() - startNanos)
+            || replies.isOverBudget())
+        && mayThrottle) {
       throw throttled(cause);
     }
-    if (!backoff.pauseAfterOverload()) {
+    if (!backoff.pauseAfterOverload(withinBudget)) {
       throw deadlineExceeded();
     }
   }
@@ -530,6 +675,11 @@ final class RetryLoop {
       return new RequestException(
           ErrorCode.SERVICE_UNAVAILABLE,
           "A partition is rebuilding the vector index. Try again later.");
+    }
+    if (purpose == Purpose.CONTINUATION
+        && deadlineNanos - startNanos
+            < TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()) / 2) {
+      return throttled(OverloadCause.NODE_BUSY); // slow but successful steps took most of the time
     }
     return lastOverload != null
         ? throttled(lastOverload)

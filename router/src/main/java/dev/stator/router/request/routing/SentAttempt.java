@@ -3,32 +3,86 @@ package dev.stator.router.request.routing;
 import dev.stator.model.timing.SlowRequest;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.support.timing.Attempt;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.NodeTimer;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the reply of one attempt: charges it to the request, and records its time and outcome.
+ * One attempt's timeout and cancellation. It also charges the reply to the request, and records its
+ * time and outcome.
  */
 final class SentAttempt extends Attempt
-    implements BiFunction<@Nullable StorageReply, @Nullable Throwable, StorageReply> {
+    implements CallContext, BiFunction<@Nullable StorageReply, @Nullable Throwable, StorageReply> {
   private final ReplyMeter replies;
   private final boolean inProcess;
+  private final long timeoutNanos;
+  private final boolean urgent;
+  private volatile boolean cancelled;
+  private volatile boolean ended;
+
+  // Only the request uses these.
+  private @Nullable Runnable onCancel;
+  private @Nullable SentAttempt earlierUnanswered;
 
   SentAttempt(
       long partitionId,
       String node,
       @Nullable Attempt previous,
       ReplyMeter replies,
-      boolean inProcess) {
+      boolean inProcess,
+      long timeoutNanos,
+      boolean urgent) {
     super(partitionId, node, System.nanoTime(), previous);
     this.replies = replies;
     this.inProcess = inProcess;
+    this.timeoutNanos = timeoutNanos;
+    this.urgent = urgent;
+  }
+
+  /** Makes {@link #cancel} include the request's earlier attempts. */
+  void follow(@Nullable SentAttempt last) {
+    earlierUnanswered = last != null && last.ended ? last.earlierUnanswered : last;
+  }
+
+  /** Lets the nodes drop this attempt and the earlier ones. Each still gets a reply. */
+  void cancel() {
+    for (var each = this; each != null; each = each.earlierUnanswered) {
+      if (!each.ended && !each.cancelled) {
+        each.cancelled = true;
+        if (each.onCancel != null) {
+          each.onCancel.run();
+        }
+      }
+      each.onCancel = null;
+    }
+  }
+
+  @Override
+  public void onCancel(Runnable action) {
+    onCancel = action;
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return cancelled || System.nanoTime() - sentNanos() >= timeoutNanos;
+  }
+
+  @Override
+  public boolean isUrgent() {
+    return urgent;
+  }
+
+  @Override
+  public int timeoutMillis() {
+    return Math.clamp(
+        (sentNanos() + timeoutNanos - System.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
   }
 
   @Override
   public StorageReply apply(@Nullable StorageReply reply, @Nullable Throwable failure) {
+    ended = true;
     long nowNanos = System.nanoTime();
     if (reply == null) {
       end("unreachable", nowNanos);

@@ -49,8 +49,10 @@ import org.jspecify.annotations.Nullable;
  * ID and notAfter. A partition that applied the write remembers the outcome until its clock passes
  * notAfter (longer for a client's own retries), and rejects the write from then on. So a retry can
  * neither apply it twice nor lose its result. If a write may have been applied and its outcome can
- * no longer be learned, the error is InternalServerError. Reads have no effect and are retried
- * freely.
+ * no longer be learned, the error is InternalServerError.
+ *
+ * <p><b>Retries add little load.</b> They share a {@link RetryBudget}. Calls that are still
+ * unanswered when a request ends, or when its client leaves, are cancelled.
  *
  * <p><b>Deadlines follow the partition's clock.</b> A partition that rejects a notAfter reports its
  * time. If no other copy of the write can have been applied, it is sent again with a new notAfter.
@@ -74,6 +76,7 @@ public final class StorageClient implements AutoCloseable {
   final ReplicaSelector searchReplicas;
   private final PartitionClocks clocks;
   final RequestTimeouts timeouts;
+  final RetryBudget budget;
   final RoutingMetrics metrics;
   final @Nullable Function<StorageReply.Throttled, RequestException> capacityErrors;
   private final boolean eventualReadsFromLeader;
@@ -102,6 +105,7 @@ public final class StorageClient implements AutoCloseable {
     this.itemReplicas = ReplicaSelector.forItems(map, exchanges);
     this.searchReplicas = ReplicaSelector.forSearches(map, exchanges);
     this.clocks = new PartitionClocks(System::currentTimeMillis, System::nanoTime);
+    this.budget = new RetryBudget(limits);
     this.timeouts = new RequestTimeouts(FIRST_WAIT_MILLIS);
     this.pendingGsiWrites = new PendingGsiWrites();
     this.capacityErrors = null;
@@ -122,6 +126,7 @@ public final class StorageClient implements AutoCloseable {
     this.itemReplicas = shared.itemReplicas;
     this.searchReplicas = shared.searchReplicas;
     this.clocks = shared.clocks;
+    this.budget = shared.budget;
     this.timeouts = shared.timeouts;
     this.pendingGsiWrites = shared.pendingGsiWrites;
     this.capacityErrors = capacityErrors;

@@ -221,7 +221,7 @@ public final class TransactionClient implements Partitioner {
     var calls = new ConcurrentCalls(client.timeouts);
     var loops = new ArrayList<RetryLoop>(requests.size());
     for (var request : requests) {
-      loops.add(loop(request.routingKey(), true, untilNanos, memory));
+      loops.add(completionLoop(request, untilNanos, memory));
       calls.start(loops.getLast(), write(request.encode()));
     }
     var outcomes = unknownOutcomes(requests.size());
@@ -260,7 +260,7 @@ public final class TransactionClient implements Partitioner {
           return null;
         }
       }
-      var next = loop(request.routingKey(), true, untilNanos, memory);
+      var next = completionLoop(request, untilNanos, memory);
       loops.add(next);
       reply = () -> next.run(write(request.encode()), true);
     }
@@ -339,6 +339,11 @@ public final class TransactionClient implements Partitioner {
 
   private RetryLoop loop(Bytes key, boolean write, long deadlineNanos, RequestMemory memory) {
     return new RetryLoop(client, image -> image.partitionOf(key), write, deadlineNanos, memory);
+  }
+
+  private RetryLoop completionLoop(Request request, long deadlineNanos, RequestMemory memory) {
+    return loop(request.routingKey(), true, deadlineNanos, memory)
+        .withPurpose(RetryLoop.Purpose.COMPLETION);
   }
 
   private static LongFunction<StorageCall> write(Bytes command) {

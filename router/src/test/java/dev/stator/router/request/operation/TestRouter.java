@@ -91,7 +91,7 @@ public final class TestRouter {
         new StorageClient(
             map,
             cluster,
-            new RoutingLimits(Await.TIMEOUT.toMillis(), 1_200, 1, 4, 5, 8_192, 64L << 20),
+            new RoutingLimits(Await.TIMEOUT.toMillis(), 1_200, 1, 4, 5, 8_192),
             true,
             new RoutingMetrics(registry));
     var tables = new Tables(cluster::image);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class GsiPropagationWaiterTest {
   /** Longer than the test timeout, so only the index wait's own limit can end a wait. */
   private static final RoutingLimits LIMITS =
-      new RoutingLimits(7_200_000, 3_600_000, 1, 20, 4, 100, 1 << 20);
+      new RoutingLimits(7_200_000, 3_600_000, 1, 20, 4, 100);
 
   private static final int INDEX = 0x05000000;
   private static final KeyAttribute KEY = new KeyAttribute("pk", KeyType.S);

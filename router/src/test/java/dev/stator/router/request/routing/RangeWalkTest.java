@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Compares range walks with a sorted set, while partitions pause, refuse, split and merge. */
 class RangeWalkTest {
   private static final RoutingLimits LIMITS =
-      new RoutingLimits(Await.TIMEOUT.toMillis(), 300, 1, 4, 1_000, 100, 1 << 20);
+      new RoutingLimits(Await.TIMEOUT.toMillis(), 300, 1, 4, 1_000, 100);
   private static final TableSchema TABLE =
       new TableSchema(0x05000000, 1, "T", new KeyAttribute("p", KeyType.S), null);
   private static final int ROUNDS = 300;

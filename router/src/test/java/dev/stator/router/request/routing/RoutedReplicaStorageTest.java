@@ -64,7 +64,7 @@ class RoutedReplicaStorageTest {
       new StorageClient(
           ScriptedNodes::onePartition,
           nodes,
-          new RoutingLimits(60_000, 30_000, 1, 2, 2, 100, 1 << 20),
+          new RoutingLimits(60_000, 30_000, 1, 2, 2, 100),
           false,
           new RoutingMetrics(new CollectorRegistry()));
   private final RoutedReplicaStorage storage = new RoutedReplicaStorage(client);

@@ -39,7 +39,7 @@ class ScatterReadTest implements ScatterRead.Reader {
 
   private StorageClient client(long deadlineMillis) {
     var map = ScriptedNodes.onePartition();
-    var limits = new RoutingLimits(deadlineMillis, deadlineMillis - 1, 1, 4, 5, 100, 1 << 20);
+    var limits = new RoutingLimits(deadlineMillis, deadlineMillis - 1, 1, 4, 5, 100);
     return new StorageClient(
         () -> map, nodes, limits, false, new RoutingMetrics(new CollectorRegistry()));
   }

@@ -7,6 +7,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ExchangeFailedException;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ final class ScriptedNodes implements ItemExchanges {
   final List<String> asked = new CopyOnWriteArrayList<>();
   final Set<String> relayed = ConcurrentHashMap.newKeySet();
   final List<StorageCall> calls = new CopyOnWriteArrayList<>();
+  final List<CallContext> contexts = new CopyOnWriteArrayList<>();
   private final Map<String, Function<StorageCall, CompletableFuture<StorageReply>>> behaviour =
       new ConcurrentHashMap<>();
 
@@ -66,10 +68,19 @@ final class ScriptedNodes implements ItemExchanges {
     var answer = behaviour.get(nodeId);
     return answer == null
         ? null
-        : call -> {
-          asked.add(nodeId);
-          calls.add(call);
-          return answer.apply(call);
+        : new ItemExchange() {
+          @Override
+          public CompletableFuture<StorageReply> call(StorageCall call) {
+            return call(call, CallContext.NONE);
+          }
+
+          @Override
+          public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
+            contexts.add(context);
+            asked.add(nodeId);
+            calls.add(call);
+            return answer.apply(call);
+          }
         };
   }
 }

@@ -20,7 +20,7 @@ abstract class StorageClientFixture {
   static final long NEVER = Duration.ofHours(1).toMillis();
 
   static final RoutingLimits LIMITS = limits(NEVER, 1, 20);
-  static final RoutingLimits SHORT_DEADLINE = new RoutingLimits(200, 100, 1, 20, 4, 100, 1 << 20);
+  static final RoutingLimits SHORT_DEADLINE = new RoutingLimits(200, 100, 1, 20, 4, 100);
   static final TableSchema TABLE =
       new TableSchema(0x02000000, 1, "Songs", new KeyAttribute("pk", KeyType.S), null);
   static final Bytes KEY = Bytes.utf8("row key");
@@ -35,8 +35,7 @@ abstract class StorageClientFixture {
   StorageClient client = client(LIMITS);
 
   static RoutingLimits limits(long attemptMillis, long firstPauseMillis, long pauseMaxMillis) {
-    return new RoutingLimits(
-        10 * NEVER, attemptMillis, firstPauseMillis, pauseMaxMillis, 4, 100, 1 << 20);
+    return new RoutingLimits(10 * NEVER, attemptMillis, firstPauseMillis, pauseMaxMillis, 4, 100);
   }
 
   StorageClient client(RoutingLimits limits) {

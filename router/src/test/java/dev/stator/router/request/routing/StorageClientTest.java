@@ -185,7 +185,7 @@ class StorageClientTest extends StorageClientFixture {
 
   /** The leader answers its first call only after the router has turned to a follower. */
   private void rejectsLate(StorageReply first, StorageReply later) {
-    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 100, 1, 20, 4, 100, 1 << 20));
+    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 100, 1, 20, 4, 100));
     var late = new CompletableFuture<StorageReply>();
     nodes.when("n1", _ -> late.isDone() ? CompletableFuture.completedFuture(later) : late);
     for (var follower : List.of("n2", "n3")) {

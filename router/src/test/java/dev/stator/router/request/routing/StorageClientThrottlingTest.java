@@ -47,7 +47,7 @@ class StorageClientThrottlingTest extends StorageClientFixture {
   @Test
   void aWriteThatASilentNodeRefusesLateIsThrottled() {
     var late = new CompletableFuture<StorageReply>();
-    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 100, 1, 20, 4, 100, 1 << 20));
+    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 100, 1, 20, 4, 100));
     nodes.when("n1", call -> late);
     nodes.when(
         "n2",

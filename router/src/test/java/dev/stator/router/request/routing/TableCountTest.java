@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the counts of a table whose partitions split and merge during the count. */
 class TableCountTest {
   private static final RoutingLimits LIMITS =
-      new RoutingLimits(Await.TIMEOUT.toMillis(), 300, 1, 4, 1_000, 100, 1 << 20);
+      new RoutingLimits(Await.TIMEOUT.toMillis(), 300, 1, 4, 1_000, 100);
   private static final int ROUNDS = 300;
   private static final int SLICES = 4;
   private static final TableSchema TABLE =

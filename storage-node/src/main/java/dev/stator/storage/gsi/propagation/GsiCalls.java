@@ -6,6 +6,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LoadRows;
 import dev.stator.proto.log.PutItems;
 import dev.stator.proto.log.RepairIndex;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.gsi.GsiFeature;
 import dev.stator.storage.gsi.GsiProgress;
 import dev.stator.storage.read.PartitionReader;
@@ -52,11 +53,11 @@ public final class GsiCalls implements CallHandler {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     return switch (call) {
-      case StorageCall.AwaitShipped await -> awaitPropagation(await);
-      case StorageCall.Write write when mayLag() -> write(write);
-      default -> next.call(call);
+      case StorageCall.AwaitShipped await -> awaitPropagation(await, context);
+      case StorageCall.Write write when mayLag() -> write(write, context);
+      default -> next.call(call, context);
     };
   }
 
@@ -65,12 +66,12 @@ public final class GsiCalls implements CallHandler {
     return progress.hasDeferred() || LagBackpressure.rejectsLoads(progress.sharedLagMillis());
   }
 
-  private CompletableFuture<StorageReply> write(StorageCall.Write call) {
+  private CompletableFuture<StorageReply> write(StorageCall.Write call, CallContext context) {
     var body = CommandCodec.decode(call.command()).body();
     long lagMillis = body.writtenTables().mapToLong(this::lagMillis).max().orElse(0);
     boolean bulk =
         body instanceof LoadRows || body instanceof PutItems || body instanceof RepairIndex;
-    return backpressure.admit(lagMillis, bulk, call.command(), () -> next.call(call));
+    return backpressure.admit(lagMillis, bulk, call.command(), () -> next.call(call, context));
   }
 
   private long lagMillis(int tableId) {
@@ -82,14 +83,21 @@ public final class GsiCalls implements CallHandler {
     return table != null && table.hasGlobalIndexes();
   }
 
-  private CompletableFuture<StorageReply> awaitPropagation(StorageCall.AwaitShipped call) {
+  private CompletableFuture<StorageReply> awaitPropagation(
+      StorageCall.AwaitShipped call, CallContext context) {
     var status = partition.log().status();
     if (!status.serving()) {
       return CompletableFuture.completedFuture(new StorageReply.NotLeader(status.leader()));
     }
     return progress
         .awaitPropagated(call.range(), call.version())
-        .thenCompose(_ -> partition.reads().consistentRead(() -> confirmRange(call)))
+        .thenCompose(_ ->
+            partition
+                .reads()
+                .readHere(
+                    partition.reads().sourceOf(call.range().start(), context),
+                    true,
+                    () -> confirmRange(call)))
         .exceptionally(
             _ -> new StorageReply.Unavailable("index changes have not been propagated yet"));
   }

@@ -2,7 +2,6 @@ package dev.stator.router.request.routing.exchange;
 
 import dev.stator.proto.item.CallBatchCodec;
 import dev.stator.proto.item.MessageSizes;
-import dev.stator.proto.item.NodeTimes;
 import dev.stator.proto.item.NumberedCall;
 import dev.stator.proto.item.NumberedReply;
 import dev.stator.proto.item.ReplyBatchCodec;
@@ -11,10 +10,13 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.ReplyBatch;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.admission.AdmissionQueue;
+import dev.stator.runtime.admission.Priority;
+import dev.stator.runtime.admission.SendQueue;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryAccount;
-import dev.stator.runtime.memory.SmallFirstQueue;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -22,8 +24,11 @@ import io.prometheus.client.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream to one node. Thread-safe.
+ * One stream to a node. Thread-safe.
  *
  * <p><b>Batching.</b> A call goes into a queue and wakes the sender, a virtual thread, which sends
  * all that is queued in one message. A small call that is the only one in flight is sent by its
@@ -45,22 +50,26 @@ import org.slf4j.LoggerFactory;
  * <p><b>Failure.</b> When the stream breaks, every call on it fails at once, and the next call
  * opens another stream. This class does not detect a silent node; callers have their own timeouts.
  *
- * <p><b>Bounds.</b> The number and size of calls in flight are limited; further calls get
- * Overloaded. Small calls are sent before large ones. Large calls count against the router's memory
- * while they are queued, because they can outlive their request if the node is silent.
+ * <p><b>Bounds.</b> A node that replies bounds its own calls, and does so for each table. So the
+ * number in flight is limited only while the node is silent. Large calls count against the router's
+ * memory while they are in the {@link SendQueue}.
+ *
+ * <p><b>Cancellation.</b> A cancelled call gets Overloaded at once if it has not been sent.
+ * Otherwise the node is told, and its reply shows whether the call had an effect.
  */
 final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ItemExchangeClient.class);
-  private static final int BATCH_CALLS_MAX = 256;
-  private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+  private static final StorageReply SILENT =
+      new StorageReply.Unavailable("the node does not reply");
 
   private final String address;
   private final ManagedChannel channel;
   private final RoutingLimits limits;
   private final MemoryAccount memory;
   private final ByteCounters counters;
-  private final SmallFirstQueue<Queued> queue = new SmallFirstQueue<>();
+  private final SendQueue<Pending> queue = new SendQueue<>(this::refuseUnsent);
+  private final Queue<Long> cancelled = new ConcurrentLinkedQueue<>();
 
   /** How often the sender was called since it last found nothing to do. */
   private final AtomicInteger signals = new AtomicInteger();
@@ -69,14 +78,37 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   private final ReentrantLock sending = new ReentrantLock();
   private final AtomicLong numbers = new AtomicLong();
   private final AtomicInteger callsInFlight = new AtomicInteger();
-  private final MemoryAccount bytesInFlight;
+
+  /** When a reply last arrived, or the stream stopped being idle. */
+  private volatile long activeNanos = System.nanoTime();
+
   private volatile @Nullable Stream stream;
   private volatile boolean closed;
 
-  private record Pending(
-      long number, long bytes, CompletableFuture<StorageReply> reply, NodeTimes.Listener times) {}
+  private final class Pending extends AdmissionQueue.Entry {
+    final long number = numbers.incrementAndGet();
+    final CompletableFuture<StorageReply> reply = new CompletableFuture<>();
+    final CallContext context;
+    private final long bytes;
+    private @Nullable StorageCall unsent;
 
-  private record Queued(StorageCall call, Pending pending) {}
+    Pending(StorageCall call, long bytes, CallContext context) {
+      super(call.tenant(), context.isUrgent() ? Priority.CONTROL : Priority.REQUEST, bytes);
+      this.unsent = call;
+      this.bytes = bytes;
+      this.context = context;
+    }
+
+    /** Returns the call to the first caller, which must send it or complete its reply. */
+    synchronized @Nullable StorageCall take() {
+      var call = unsent;
+      unsent = null;
+      if (call != null && bytes > UNCOUNTED_BYTES_MAX) {
+        memory.release(bytes);
+      }
+      return call;
+    }
+  }
 
   record ByteCounters(Counter.Child sent, Counter.Child received) {}
 
@@ -88,7 +120,6 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
       ByteCounters counters) {
     this.counters = counters;
     this.memory = memory;
-    this.bytesInFlight = new MemoryAccount(limits.bytesInFlightMax());
     this.address = address;
     this.channel = channel;
     this.limits = limits;
@@ -97,7 +128,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
   @Override
   public CompletableFuture<StorageReply> call(StorageCall call) {
-    return call(call, _ -> {});
+    return call(call, CallContext.NONE);
   }
 
   @Override
@@ -106,42 +137,55 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<StorageReply> call(StorageCall call, NodeTimes.Listener times) {
-    long bytes = MessageSizes.of(call);
-    if (callsInFlight.incrementAndGet() > limits.callsInFlightMax()
-        || !bytesInFlight.tryReserve(bytes)) {
+  public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
+    int inFlight = callsInFlight.incrementAndGet();
+    if (inFlight == 1) {
+      activeNanos = System.nanoTime();
+    } else if (inFlight > limits.callsInFlightMax() && isSilent()) {
       callsInFlight.decrementAndGet();
-      return CompletableFuture.completedFuture(new StorageReply.Overloaded());
+      return CompletableFuture.completedFuture(SILENT);
     }
+    long bytes = MessageSizes.of(call);
     if (bytes > UNCOUNTED_BYTES_MAX) {
       memory.charge(bytes);
     }
-    var pending = new Pending(numbers.incrementAndGet(), bytes, new CompletableFuture<>(), times);
-    queue.add(new Queued(call, pending), bytes);
+    var pending = new Pending(call, bytes, context);
+    context.onCancel(() -> cancel(pending));
+    queue.add(pending);
     if (bytes > UNCOUNTED_BYTES_MAX || callsInFlight.get() > 1 || !trySendHere()) {
       signal();
     }
     if (closed) {
       failQueued(new ExchangeFailedException(address, "closed"));
     }
-    return pending.reply();
+    return pending.reply;
   }
 
   boolean isChannelClosed() {
     return channel.isShutdown();
   }
 
-  private @Nullable Queued dequeue() {
-    var next = queue.poll();
-    if (next != null && next.pending.bytes > UNCOUNTED_BYTES_MAX) {
-      memory.release(next.pending.bytes);
-    }
-    return next;
+  private boolean isSilent() {
+    return System.nanoTime() - activeNanos
+        >= Math.min(
+            AdmissionQueue.WAIT_NANOS_MAX / 2,
+            TimeUnit.MILLISECONDS.toNanos(limits.attemptMillis()));
   }
 
-  private void release(long bytes) {
+  /** An unsent call counts as in flight until it has left the queue, which bounds the queue. */
+  private void cancel(Pending pending) {
+    if (pending.take() != null) {
+      pending.reply.complete(new StorageReply.Overloaded());
+    } else {
+      cancelled.add(pending.number);
+      signal();
+    }
+  }
+
+  private void refuseUnsent(Pending pending) {
+    var _ = pending.take();
     callsInFlight.decrementAndGet();
-    bytesInFlight.release(bytes);
+    pending.reply.complete(isSilent() ? SILENT : new StorageReply.Overloaded());
   }
 
   // ------------------------------------------------------------------------------------------------ sending
@@ -189,7 +233,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
   /** Sends queued calls while the stream is ready. A full stream signals when it is ready again. */
   private void sendQueued() {
-    while (!queue.isEmpty() && !closed) {
+    while (!(queue.isEmpty() && cancelled.isEmpty()) && !closed) {
       Stream to = null;
       try {
         to = openStream();
@@ -209,18 +253,24 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
   private void sendBatch(Stream to) {
     var calls = new ArrayList<NumberedCall>();
-    long bytes = 0;
-    Queued next;
-    while (calls.size() < BATCH_CALLS_MAX
-        && bytes < BATCH_BYTES_MAX
-        && (next = dequeue()) != null) {
-      var pending = next.pending;
-      to.pending.put(pending.number(), pending);
-      calls.add(new NumberedCall(pending.number(), next.call));
-      bytes += pending.bytes();
+    for (var pending : queue.nextBatch()) {
+      var call = pending.take();
+      if (call == null) {
+        callsInFlight.decrementAndGet();
+      } else {
+        to.pending.put(pending.number, pending);
+        calls.add(
+            new NumberedCall(
+                pending.number, call, pending.context.timeoutMillis(), pending.context.isUrgent()));
+      }
     }
-    if (!calls.isEmpty()) {
-      to.send(CallBatchCodec.toMessage(calls));
+    var cancellations = new ArrayList<Long>();
+    Long number;
+    while ((number = cancelled.poll()) != null) {
+      cancellations.add(number);
+    }
+    if (!calls.isEmpty() || !cancellations.isEmpty()) {
+      to.send(CallBatchCodec.toMessage(calls, cancellations));
     }
   }
 
@@ -240,15 +290,18 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   }
 
   private void failQueued(RuntimeException failure) {
-    Queued next;
-    while ((next = dequeue()) != null) {
-      finish(next.pending, failure);
+    cancelled.clear();
+    while (!queue.isEmpty()) {
+      for (var pending : queue.nextBatch()) {
+        var _ = pending.take();
+        finish(pending, failure);
+      }
     }
   }
 
   private void finish(Pending pending, Throwable failure) {
-    release(pending.bytes());
-    pending.reply().completeExceptionally(failure);
+    callsInFlight.decrementAndGet();
+    pending.reply.completeExceptionally(failure);
   }
 
   @Override
@@ -296,14 +349,15 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
     @Override
     public void onNext(ReplyBatch batch) {
+      activeNanos = System.nanoTime();
       for (NumberedReply reply : ReplyBatchCodec.fromMessage(batch)) {
         var answered = pending.remove(reply.number());
         if (answered != null) {
-          release(answered.bytes());
+          callsInFlight.decrementAndGet();
           if (reply.times() != null) {
-            answered.times().accept(reply.times());
+            answered.context.accept(reply.times());
           }
-          answered.reply().complete(reply.reply());
+          answered.reply.complete(reply.reply());
         }
       }
       counters.received.inc(batch.getSerializedSize());
@@ -339,7 +393,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
         return;
       }
       for (var failed : List.copyOf(pending.values())) {
-        if (pending.remove(failed.number(), failed)) {
+        if (pending.remove(failed.number, failed)) {
           finish(failed, failure);
         }
       }

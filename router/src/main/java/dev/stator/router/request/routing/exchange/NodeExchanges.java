@@ -11,17 +11,18 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the exchange with a node: a method call if the node is in this process, and otherwise a
- * stream to its address. One thread on each side handles a stream, so a large machine opens
- * several. While the direct link is faulty, one stream goes through another node.
+ * Finds the exchange with a node: a method call if the node is in this process, and otherwise
+ * {@link NodeStreams} to its address. One thread on each side handles a stream, so a large machine
+ * opens several. While the direct link is faulty, one stream goes through another node.
  */
 public final class NodeExchanges implements ItemExchanges, AutoCloseable {
   private static final int STREAMS_PER_NODE = Math.max(1, GrpcChannels.eventLoops() / 2);
@@ -34,7 +35,8 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
   private final Counter bytes;
   private final Function<String, @Nullable ItemExchange> inProcess;
   private final RoutingLimits limits;
-  private final Map<String, List<ItemExchangeClient>> clients = new ConcurrentHashMap<>();
+  private final Map<String, NodeStreams> streams = new ConcurrentHashMap<>();
+  private final Queue<ItemExchangeClient> clients = new ConcurrentLinkedQueue<>();
   private final Map<String, ItemExchangeClient> relayedClients = new ConcurrentHashMap<>();
 
   public NodeExchanges(
@@ -75,8 +77,9 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
     if (relayed != null) {
       return through(relayed, node);
     }
-    var streams = clients.computeIfAbsent(node.serviceAddress(), _ -> connect(node));
-    return streams.get(ThreadLocalRandom.current().nextInt(streams.size()));
+    return streams.computeIfAbsent(
+        node.serviceAddress(),
+        _ -> new NodeStreams(connect(node, 0), connect(node, STREAMS_PER_NODE)));
   }
 
   /** A link has one tunnel at a time, and closes it before it opens the next. */
@@ -118,15 +121,18 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
     return new ItemExchangeClient(node.serviceAddress(), channel, limits, memory, counters);
   }
 
-  private List<ItemExchangeClient> connect(NodeRecord node) {
-    return IntStream.range(0, STREAMS_PER_NODE)
-        .mapToObj(i -> newClient(node, channels.to(node.serviceAddress(), i)))
-        .toList();
+  private List<ItemExchangeClient> connect(NodeRecord node, int firstConnection) {
+    var opened =
+        IntStream.range(0, STREAMS_PER_NODE)
+            .mapToObj(i -> newClient(node, channels.to(node.serviceAddress(), firstConnection + i)))
+            .toList();
+    clients.addAll(opened);
+    return opened;
   }
 
   @Override
   public void close() {
     relayedClients.values().forEach(ItemExchangeClient::close);
-    clients.values().forEach(streams -> streams.forEach(ItemExchangeClient::close));
+    clients.forEach(ItemExchangeClient::close);
   }
 }

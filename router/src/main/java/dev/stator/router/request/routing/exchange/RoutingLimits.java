@@ -10,8 +10,7 @@ import java.time.Duration;
  * @param firstPauseMillis the backoff after every replica has failed once; it doubles up to {@code
  *     pauseMaxMillis}
  * @param overloadedAttemptsMax how often a full queue is tried before the caller is throttled
- * @param callsInFlightMax the number of calls in flight to one node at which it is overloaded
- * @param bytesInFlightMax the same limit in bytes
+ * @param callsInFlightMax the number of calls in flight at which a silent stream accepts no more
  */
 public record RoutingLimits(
     long deadlineMillis,
@@ -19,8 +18,7 @@ public record RoutingLimits(
     long firstPauseMillis,
     long pauseMaxMillis,
     int overloadedAttemptsMax,
-    int callsInFlightMax,
-    long bytesInFlightMax) {
+    int callsInFlightMax) {
   public RoutingLimits {
     if (attemptMillis >= deadlineMillis || firstPauseMillis > pauseMaxMillis) {
       throw new IllegalArgumentException(
@@ -35,6 +33,6 @@ public record RoutingLimits(
   public static RoutingLimits of(Duration electionTimeout) {
     long deadlineMillis = 10_000;
     long attemptMillis = Math.min(electionTimeout.toMillis() * 6 / 5, deadlineMillis - 1);
-    return new RoutingLimits(deadlineMillis, attemptMillis, 5, 100, 12, 8_192, 64L << 20);
+    return new RoutingLimits(deadlineMillis, attemptMillis, 5, 100, 12, 8_192);
   }
 }

@@ -32,6 +32,7 @@ final class NodeReads {
   private final AtomicBoolean probing = new AtomicBoolean();
   private final AtomicLong nextComparisonNanos;
   private volatile boolean slow;
+  private volatile long servedNanos;
   private volatile long nextProbeNanos;
 
   private int slowReads;
@@ -47,10 +48,15 @@ final class NodeReads {
     recoveredNanos = nowNanos - RELAPSE_NANOS;
     windowStartNanos = recoveredNanos;
     lastSlowNanos = recoveredNanos;
+    servedNanos = recoveredNanos;
   }
 
   boolean isSlow() {
     return slow;
+  }
+
+  boolean hasServedSince(long nanos) {
+    return servedNanos - nanos > 0;
   }
 
   boolean refuses(long partitionId) {
@@ -64,7 +70,8 @@ final class NodeReads {
     refusals.put(partitionId, nowNanos + PROBE_INTERVAL_NANOS);
   }
 
-  void served(long partitionId) {
+  void served(long partitionId, long nowNanos) {
+    servedNanos = nowNanos;
     if (!refusals.isEmpty()) {
       refusals.remove(partitionId);
     }

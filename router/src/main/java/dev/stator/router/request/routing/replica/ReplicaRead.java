@@ -1,9 +1,9 @@
 package dev.stator.router.request.routing.replica;
 
 import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.proto.item.NodeTimes;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +44,10 @@ public final class ReplicaRead {
 
   /** Sends one attempt. */
   public CompletableFuture<StorageReply> send(
-      String node, ItemExchange exchange, StorageCall call, NodeTimes.Listener times) {
+      String node, ItemExchange exchange, StorageCall call, CallContext context) {
     previous = latest;
     latest = selector.begin(node, call);
-    return latest.track(exchange.call(call, times));
+    return latest.track(exchange.call(call, context), context);
   }
 
   /** Returns whether to ask another replica while {@code node} is overdue. True at most once. */
@@ -55,8 +55,13 @@ public final class ReplicaRead {
     if (hedged) {
       return false;
     }
-    hedged = selector.shouldHedge(partition, node);
+    hedged = selector.shouldHedge(partition, node) && tryRepeat(node);
     return hedged;
+  }
+
+  /** Returns whether the budget allows repeating the read that is overdue at {@code node}. */
+  public boolean tryRepeat(String node) {
+    return selector.tryRepeat(node);
   }
 
   /** Call it when the read has its answer. */

@@ -7,6 +7,8 @@ import dev.stator.model.settings.RoutingSettings;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
+import dev.stator.router.request.routing.exchange.RetryTokens;
+import dev.stator.rpc.node.CallContext;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +42,12 @@ public final class ReplicaSelector {
   private static final int REFUSAL_COST = 1 << 16;
   private static final long MARGIN_NANOS = Duration.ofMillis(25).toNanos();
 
+  /** A busy node serves some read within this time, and a failed one does not. */
+  private static final long SILENCE_NANOS = Duration.ofMillis(200).toNanos();
+
+  private static final int READS_PER_HEDGE = 20;
+
+  private final RetryTokens hedges = new RetryTokens(READS_PER_HEDGE, 2 * BUSY_READS);
   private final Supplier<ClusterImage> map;
   private final ItemExchanges exchanges;
   private final boolean searches;
@@ -109,6 +117,15 @@ public final class ReplicaSelector {
         && readsOf(other).inFlight.get() < Math.max(BUSY_READS, load(partition, node) / 2);
   }
 
+  /** Takes from the budget for repeated reads, unless the node is faulty and not merely busy. */
+  boolean tryRepeat(String node) {
+    var reads = readsOf(node);
+    return reads.isSlow()
+        || exchanges.shouldAvoid(node)
+        || !reads.hasServedSince(nanoClock.getAsLong() - SILENCE_NANOS)
+        || hedges.tryTake();
+  }
+
   @SuppressWarnings("ReferenceEquality") // comparing the contents would be slow
   private Set<String> preferredNodes() {
     var image = map.get();
@@ -143,6 +160,7 @@ public final class ReplicaSelector {
 
   /** Learns from a read that was served, and sends the probes that are due. */
   void served(PartitionRecord partition, TimedRead read) {
+    hedges.answered();
     if (read.nanos() > MARGIN_NANOS
         && read.reads.tryStartComparison(read.nanos(), read.endNanos())) {
       String other = best(partition, read.node::equals);
@@ -181,7 +199,7 @@ public final class ReplicaSelector {
           exchange == null
               ? CompletableFuture.completedFuture(new StorageReply.NoPartition())
               : exchange.call(read.call);
-      var _ = copy.track(reply).whenComplete((_, _) -> ended.accept(copy));
+      var _ = copy.track(reply, CallContext.NONE).whenComplete((_, _) -> ended.accept(copy));
     });
   }
 }

@@ -2,6 +2,7 @@ package dev.stator.router.request.routing.replica;
 
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.rpc.node.CallContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,13 @@ final class TimedRead {
   }
 
   /** Returns a future that completes like {@code reply}, after the result has been recorded. */
-  CompletableFuture<StorageReply> track(CompletableFuture<StorageReply> reply) {
+  CompletableFuture<StorageReply> track(
+      CompletableFuture<StorageReply> reply, CallContext context) {
     reads.inFlight.incrementAndGet();
-    return reply.whenComplete((result, _) -> end(result));
+    return reply.whenComplete((result, _) -> end(result, context));
   }
 
-  private void end(@Nullable StorageReply reply) {
+  private void end(@Nullable StorageReply reply, CallContext context) {
     reads.inFlight.decrementAndGet();
     endNanos = nanoClock.getAsLong();
     served =
@@ -41,8 +43,8 @@ final class TimedRead {
             || reply instanceof StorageReply.Ranged
             || reply instanceof StorageReply.Matched;
     if (served) {
-      reads.served(call.partitionId());
-    } else if (!(reply instanceof StorageReply.Moved)) {
+      reads.served(call.partitionId(), endNanos);
+    } else if (!(reply instanceof StorageReply.Moved) && !context.isAbandoned()) {
       reads.refused(call.partitionId(), endNanos);
     }
     ended = true;

@@ -1,6 +1,7 @@
 package dev.stator.router.request.routing.exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.ReplyBatch;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -218,27 +221,39 @@ class ItemExchangeClientTest {
   }
 
   @Test
-  void callsBeyondTheBoundsAreOverloaded() throws Exception {
+  void aSilentNodeGetsABoundedNumberOfCalls() throws Exception {
     node.mute = true;
     client.close();
-    client = connect(new RoutingLimits(10_000, 1_000, 1, 10, 3, 3, 1 << 20));
-    var calls = new ArrayList<CompletableFuture<StorageReply>>();
-    for (int i = 0; i < 4; i++) {
-      calls.add(client.call(get(i)));
+    client = connect(new RoutingLimits(10_000, 0, 1, 10, 3, 3));
+    for (int i = 0; i < 3; i++) {
+      assertFalse(client.call(get(i)).isDone());
     }
-    assertEquals(
-        new StorageReply.Overloaded(),
-        calls.get(3).get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-    assertEquals(
-        new StorageReply.Overloaded(),
-        connect(new RoutingLimits(10_000, 1_000, 1, 10, 3, 3, 100))
-            .call(new StorageCall.Write(1, Bytes.wrap(new byte[200])))
-            .get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    assertInstanceOf(StorageReply.Unavailable.class, client.call(get(3)).getNow(null));
+  }
+
+  @Test
+  void aSentCallThatIsCancelledStillWaitsForTheNodesReply() {
+    node.mute = true;
+    var cancel = new CompletableFuture<Runnable>();
+    var reply =
+        client.call(
+            get(1),
+            new CallContext() {
+              @Override
+              public void onCancel(Runnable action) {
+                cancel.complete(action);
+              }
+            });
+    Await.until("the call arrives", () -> node.batches.get() == 1);
+    cancel.join().run();
+    Await.until("the cancellation arrives", () -> node.cancelled.equals(List.of(1L)));
+    assertFalse(reply.isDone());
   }
 
   /** Answers a Get with its table id as the size of what it found, and has given away CHILD. */
   private static final class EchoNode extends ItemServiceGrpc.ItemServiceImplBase {
     final AtomicInteger batches = new AtomicInteger();
+    final List<Long> cancelled = new CopyOnWriteArrayList<>();
     volatile boolean mute;
 
     @Override
@@ -252,6 +267,7 @@ class ItemExchangeClientTest {
 
         @Override
         public void onNext(CallBatch batch) {
+          cancelled.addAll(batch.getCancelledList());
           batches.incrementAndGet();
           var answers = new ArrayList<NumberedReply>();
           for (var call : CallBatchCodec.fromMessage(batch)) {

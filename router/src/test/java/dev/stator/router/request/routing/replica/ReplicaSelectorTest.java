@@ -12,6 +12,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
+import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A router in the zone of n1, with a manual clock. Probes run on the test's thread. */
@@ -84,9 +86,10 @@ class ReplicaSelectorTest implements ItemExchanges {
       var read = new ReplicaRead(selector);
       String node = read.first(partition);
       asked.add(node);
-      if (!read.send(node, with(node), call, _ -> {}).isDone() && read.tryHedge(partition, node)) {
+      if (!read.send(node, with(node), call, CallContext.NONE).isDone()
+          && read.tryHedge(partition, node)) {
         node = read.next(partition, node, _ -> false);
-        var _ = read.send(node, with(node), call, _ -> {});
+        var _ = read.send(node, with(node), call, CallContext.NONE);
       }
       read.finish(partition);
     }
@@ -110,6 +113,16 @@ class ReplicaSelectorTest implements ItemExchanges {
     calls = 0;
     read(1, 100);
     assertEquals(100, calls);
+  }
+
+  @Test
+  void aBusyNodesReadsAreRepeatedWithinABudgetAndASilentNodesAlways() {
+    read(1, 1);
+    assertEquals(32, IntStream.range(0, 100).filter(_ -> selector.tryRepeat("n1")).count());
+    read(1, 100);
+    assertEquals(5, IntStream.range(0, 100).filter(_ -> selector.tryRepeat("n1")).count());
+    nowNanos += 1_000_000_000;
+    assertTrue(selector.tryRepeat("n1"));
   }
 
   @Test
