@@ -16,9 +16,9 @@ STATOR = os.environ.get("STATOR", os.path.join(BIN, "stator"))
 os.environ.setdefault("STATOR_BALANCER", "false")
 
 
-def start_stator(folder, *more):
+def start_stator(folder, *more, launcher=STATOR):
     process = subprocess.Popen(
-        [STATOR, "cluster", "start", "--dir", folder] + [str(each) for each in more], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        [launcher, "cluster", "start", "--dir", folder] + [str(each) for each in more], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     servers, routers, output = {}, [], []
     try:
         for line in process.stdout:
@@ -38,11 +38,11 @@ def start_stator(folder, *more):
 
 
 @contextlib.contextmanager
-def throw_away_cluster(*more):
+def throw_away_cluster(*more, launcher=STATOR):
     """Its folder, a router's address, and its processes by name."""
     folder = tempfile.mkdtemp(prefix="stator-bench-")
     try:
-        process, endpoint, servers = start_stator(folder, *more)
+        process, endpoint, servers = start_stator(folder, *more, launcher=launcher)
         try:
             yield folder, endpoint, servers
         finally:

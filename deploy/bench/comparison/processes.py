@@ -37,9 +37,9 @@ class Processes:
     def arguments(self, role: str) -> list[list[str]]:
         return [Path(f"/proc/{pid}/cmdline").read_text().split("\0") for pid in self.pids[role]]
 
-    def await_quiet(self) -> None:
-        """Waits a few seconds at most for background work, such as compactions, to end."""
-        deadline = time.monotonic() + QUIET_TIMEOUT_SECONDS
+    def await_quiet(self, seconds: int = QUIET_TIMEOUT_SECONDS) -> None:
+        """Waits for a limited time for background work, such as compactions, to end."""
+        deadline = time.monotonic() + seconds
         while time.monotonic() < deadline:
             before = self.cpu_seconds()
             time.sleep(0.2)

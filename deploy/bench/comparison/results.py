@@ -8,11 +8,19 @@ import sys
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from typing import NamedTuple
-
-from comparison.options import Options
+from pathlib import Path
+from typing import Any, NamedTuple, Protocol
 
 STARTED = time.monotonic()
+
+
+class Options(Protocol):
+    """A script's options, which are saved with its results."""
+
+    @property
+    def json(self) -> Path: ...
+
+    def _asdict(self) -> dict[str, Any]: ...
 
 
 class Sample(NamedTuple):

@@ -1,5 +1,9 @@
 package dev.stator.client.experiment.bench;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.stator.client.experiment.bench.burst.BurstOptions;
+import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.client.Guarded;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.driver.Op;
@@ -40,16 +44,19 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "The longest gap is the longest time in which no request was acknowledged.",
-      "An operation that stays throttled is an error, except with --enforce-capacity or --no-throttling-retries.",
+      "An operation that stays throttled is an error, except with --burst, --enforce-capacity, --no-retries or --no-throttling-retries.",
+      "A batch with unprocessed items counts as throttled, and is retried as a whole.",
       "For transact, the figures are per committed transaction. Conflicts are counted, not retried.",
       "",
       "Exit codes: 0 if all checks pass; 1 after a lost or duplicated write, a stale read, a throttled write that was"
-          + " applied, unequal replicas or a request that failed despite retries; 2 for invalid arguments.",
+          + " applied, unequal replicas or a request that failed despite retries; 2 for invalid arguments."
+          + " With --burst, timeouts are not failures, but any HTTP 5xx is, and so is a run that does not recover.",
       "",
       "Examples:",
       "  stator bench put --conns 64 --seconds 30",
       "  stator bench put --conns 64 --kill leader@10s --seconds 30",
       "  stator bench mix --mix get=80,put=20 --distribution zipfian --keys 1000000",
+      "  stator bench query --items 100 --burst --report burst.html",
       "  stator bench ycsb-a --check --report ycsb-a.html",
       "  stator bench put --distribution moving --seconds 240 --report moving.html",
       "  stator bench transact --items 3 --placement single --contention 10",
@@ -60,9 +67,10 @@ public final class BenchCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "WORKLOAD",
       description =
-          "put, get, update, cput (conditional put), delete, mix (see --mix), query (first 10 items"
+          "put, get, update, cput (conditional put), delete, mix (see --mix), query (first items"
               + " of an item collection), scan (one page from a random key), select (get with PartiQL),"
-              + " rmw (get, then update), transact (TransactWriteItems; see --items), churn (insert every"
+              + " rmw (get, then update), batch-get, batch-put, transact-get,"
+ + " transact (TransactWriteItems; see --items), churn (insert every"
               + " item, then delete all but the last 10 of each collection), or a YCSB workload:"
               + " ycsb-a (50%% updates), ycsb-b (5%% updates), ycsb-c (only reads), ycsb-d (read latest),"
               + " ycsb-e (short ranges), ycsb-f (read-modify-write).")
@@ -75,21 +83,22 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Operation weights for the mix workload (default: ${DEFAULT-VALUE}).")
   private String mix = "";
 
+  @Option(names = "--items", paramLabel = "N", description = "Items per request (default: 3 for transactions, 10 for query, 25 for batches).")
+  private @Nullable Integer items;
+
   @Mixin private final TransactOptions transactOptions = new TransactOptions();
 
   @Option(
       names = "--conns",
       paramLabel = "N",
-      defaultValue = "64",
-      description = "Number of concurrent connections (default: ${DEFAULT-VALUE}).")
-  private int connections;
+      description = "Number of concurrent connections (default: 64; up to 4000 with --burst).")
+  private @Nullable Integer givenConnections;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "10",
-      description = "Measurement time in seconds (default: ${DEFAULT-VALUE}).")
-  private double seconds;
+      description = "Measurement time in seconds (default: 10; with --burst, 20 more than the burst).")
+  private @Nullable Double givenSeconds;
 
   @Option(
       names = "--stop-on-input",
@@ -100,7 +109,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "N",
-      description = "Warm-up time in seconds (default: 5; 0 with --kill or churn).")
+      description = "Warm-up time in seconds (default: 5; 30 with --burst; otherwise 0 with --kill or churn).")
   private @Nullable Double warmUpSeconds;
 
   @Option(
@@ -121,13 +130,16 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--rows",
       paramLabel = "N",
       description =
-          "Items per partition key; 1 means no sort key (default: 10 for query, 1000 for ycsb-e, --keys for churn, otherwise 1).")
+          "Items per partition key; 1 means no sort key (default: --items for query, 1000 for ycsb-e, --keys for churn, otherwise 1).")
   private @Nullable Long rows;
 
   @Option(
       names = "--loaded",
       description = "Skip the initial load because --table already holds the items.")
   private boolean loaded;
+
+  @Option(names = "--expired", description = "Put items with a time in the past in the attribute ttl, to load a --table that has TTL enabled on it.")
+  private boolean expired;
 
   @Mixin private final DistributionOptions distributionOptions = new DistributionOptions();
 
@@ -139,6 +151,8 @@ public final class BenchCommand implements Callable<Integer> {
           "Send N operations per second and measure latency from each scheduled start"
               + " (default: each connection sends as fast as it gets responses).")
   private double rate;
+
+  @Mixin private final BurstOptions burstOptions = new BurstOptions();
 
   @Option(
       names = "--eventual",
@@ -212,6 +226,9 @@ public final class BenchCommand implements Callable<Integer> {
           "Do not retry throttled requests or count them as errors (default: up to 10 attempts, like the AWS SDKs).")
   private boolean noThrottlingRetries;
 
+  @Option(names = "--no-retries", description = "Make one attempt per request, also after a timeout or a server error.")
+  private boolean noRetries;
+
   @Option(
       names = "--attempt-header",
       description =
@@ -241,9 +258,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--attempt-timeout-ms",
       paramLabel = "MS",
-      defaultValue = "5000",
-      description = "Timeout of each request attempt (default: ${DEFAULT-VALUE}).")
-  private long attemptTimeoutMillis;
+      description = "Timeout of each request attempt, after which its connection is closed (default: 5000; 2000 with --burst).")
+  private @Nullable Long attemptTimeoutMillis;
 
   @Option(
       names = "--dir",
@@ -294,27 +310,26 @@ public final class BenchCommand implements Callable<Integer> {
     var operations = operations();
     var faults = kill == null ? List.<Fault>of() : Fault.parseAll(kill);
     boolean checked = check || !faults.isEmpty();
-    double warmUp =
-        warmUpSeconds != null
-            ? warmUpSeconds
-            : faults.isEmpty() && !workload.equals("churn") ? 5 : 0;
-    long keyCount = keys == null ? Math.max(100_000, connections) : keys;
+    var burst = burstOptions.plan(givenSeconds);
+    var timing = burst == null ? timing(faults) : timing(burst);
+    int connections = connections(burst != null);
+    long keyCount = keys == null ? defaultKeyCount(operations) : keys;
     long rowCount = rowCount(operations, keyCount);
     var ycsb = YcsbWorkload.named(workload);
     var distribution =
         distributionOptions.distribution(
-            ycsb == null ? KeyDistribution.Kind.UNIFORM : ycsb.distribution(), duration(seconds));
+            ycsb == null ? KeyDistribution.Kind.UNIFORM : ycsb.distribution(), timing.duration());
     boolean insertOnly =
         checked
             && keys == null
             && rowCount == 1
             && operations.writesOnlyPuts()
             && distribution.kind() == KeyDistribution.Kind.UNIFORM;
-    var transactions = transactOptions.settings(operations.has(Op.TRANSACT));
+    var transactions = transactOptions.settings(operations.has(Op.TRANSACT), Op.TRANSACT.items(requestItems()));
     return new BenchPlan(
         workload,
         operations,
-        transactions,
+        transactions, burst,
         new BenchPlan.Target(routers(), daxEndpoints(), serverPids),
         new BenchPlan.TemporaryCluster(
             controlPlaneMembers(faults), dir, clusterSettings.values(), secure, faults),
@@ -325,18 +340,57 @@ public final class BenchCommand implements Callable<Integer> {
             rowCount,
             itemSize(ycsb != null, rowCount),
             ycsb == null ? 1 : YcsbWorkload.FIELDS,
-            loaded),
+            loaded, expired),
         new BenchPlan.Traffic(
-            connections, threads, seed, distribution, rate, insertOnly, !eventual, retryPolicy()),
-        new BenchPlan.Timing(
-            duration(warmUp), duration(seconds), Duration.ofMillis(attemptTimeoutMillis)),
+            connections, threads, seed, distribution, rate, requestItems(), insertOnly, !eventual, retryPolicy()),
+        timing,
         checked,
         reportPath == null ? null : new ReportFile(reportPath));
   }
 
+  private BenchPlan.Timing timing(List<Fault> faults) {
+    double warmUp = faults.isEmpty() && !workload.equals("churn") ? 5 : 0;
+    return new BenchPlan.Timing(
+        duration(requireNonNullElse(warmUpSeconds, warmUp)),
+        duration(requireNonNullElse(givenSeconds, 10.0)),
+        Duration.ofMillis(requireNonNullElse(attemptTimeoutMillis, 5_000L)));
+  }
+
+  private BenchPlan.Timing timing(BurstPlan burst) {
+    BenchPlan.require(rate == 0 && !stopOnInput, "--burst cannot be used with --rate or --stop-on-input.");
+    BenchPlan.require(
+        !(operations().has(Op.PUT) && operations().has(Op.DELETE)),
+        "--burst cannot be used with churn, or with a mix of put and delete.");
+    return new BenchPlan.Timing(
+        duration(requireNonNullElse(warmUpSeconds, 30.0)),
+        duration(burst.seconds()),
+        Duration.ofMillis(requireNonNullElse(attemptTimeoutMillis, 2_000L)));
+  }
+
+  private int connections(boolean isBurst) {
+    if (givenConnections != null) {
+      return givenConnections;
+    }
+    return isBurst ? Math.clamp(requireNonNullElse(keys, Long.MAX_VALUE), 1, 4_000) : 64;
+  }
+
+  private int requestItems() {
+    BenchPlan.require(items == null || items > 0, "--items must be at least 1.");
+    return requireNonNullElse(items, 0);
+  }
+
+  /** Rounds up to whole item collections. */
+  private long defaultKeyCount(OperationMix operations) {
+    long collection = rows == null && operations.has(Op.QUERY) ? Op.QUERY.items(requestItems()) : 1;
+    return Math.ceilDiv(100_000, collection) * collection;
+  }
+
   private RetryPolicy retryPolicy() {
-    return (noThrottlingRetries ? RetryPolicy.SDK.withoutThrottlingRetries() : RetryPolicy.SDK)
-        .withNumberedAttempts(attemptHeader);
+    var policy = RetryPolicy.SDK.withNumberedAttempts(attemptHeader);
+    if (noRetries) {
+      return policy.withoutRetries();
+    }
+    return noThrottlingRetries ? policy.withoutThrottlingRetries() : policy;
   }
 
   private List<HostPort> daxEndpoints() {
@@ -376,7 +430,7 @@ public final class BenchCommand implements Callable<Integer> {
     if (operations.has(Op.RANGE_QUERY)) {
       return Math.min(keyCount, 1_000);
     }
-    return workload.equals("churn") ? keyCount : operations.has(Op.QUERY) ? 10 : 1;
+    return workload.equals("churn") ? keyCount : operations.has(Op.QUERY) ? Op.QUERY.items(requestItems()) : 1;
   }
 
   private int controlPlaneMembers(List<Fault> faults) {

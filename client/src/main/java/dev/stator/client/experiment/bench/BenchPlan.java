@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench;
 
+import java.time.Instant;
+import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.driver.ItemKeys;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The validated settings of a benchmark run.
  *
  * @param transactions null unless the workload is transact
+ * @param burst null without --burst
  * @param check whether to record the acknowledged writes and read them back at the end
  * @param report null unless an HTML report is requested
  */
@@ -33,6 +36,7 @@ record BenchPlan(
     String workloadName,
     OperationMix workload,
     @Nullable TransactionSettings transactions,
+    @Nullable BurstPlan burst,
     Target target,
     TemporaryCluster cluster,
     Table table,
@@ -63,6 +67,7 @@ record BenchPlan(
    * @param rows items per partition key; 1 if the table has no sort key
    * @param fields the number of attributes that share an item's size
    * @param loaded whether the table already holds the items
+   * @param expired whether items that are put have an expiry time in the past
    */
   record Table(
       @Nullable String name,
@@ -71,12 +76,13 @@ record BenchPlan(
       long rows,
       int itemBytes,
       int fields,
-      boolean loaded) {}
+      boolean loaded, boolean expired) {}
 
   /**
    * How requests are chosen and sent.
    *
    * @param rate operations per second of an open loop, or 0 for a closed loop
+   * @param requestItems items per transaction, batch or query; 0 for the default
    * @param insertOnly whether every write creates an item
    */
   record Traffic(
@@ -84,7 +90,7 @@ record BenchPlan(
       int drivers,
       long seed,
       KeyDistribution distribution,
-      double rate,
+      double rate, int requestItems,
       boolean insertOnly,
       boolean consistentReads,
       RetryPolicy retries) {}
@@ -93,8 +99,8 @@ record BenchPlan(
 
   BenchPlan {
     require(
-        traffic.connections() > 0 && traffic.connections() <= 4096,
-        "--conns must be between 1 and 4096.");
+        traffic.connections() > 0 && traffic.connections() <= 65_536,
+        "--conns must be between 1 and 65536.");
     require(
         traffic.drivers() > 0 && traffic.drivers() <= traffic.connections(),
         "--threads must be between 1 and --conns.");
@@ -109,7 +115,7 @@ record BenchPlan(
         table.rows() >= 1 && table.keys() % table.rows() == 0,
         "--keys must be a multiple of --rows.");
     require(!table.loaded() || table.name() != null, "--loaded requires --table.");
-    require(!check || !workload.has(Op.DELETE), "--kill and --check cannot be used with deletes.");
+    validateOperations(workload, table, traffic, check);
     require(
         table.rows() > 1 || !workload.has(Op.RANGE_QUERY),
         "ycsb-e needs a sort key, so --rows must be at least 2.");
@@ -150,7 +156,22 @@ record BenchPlan(
     }
   }
 
-  private static void require(boolean condition, String otherwise) {
+  private static void validateOperations(OperationMix workload, Table table, Traffic traffic, boolean check) {
+    require(!check || workload.isCheckable(), "--kill and --check cannot be used with deletes, batches or transact-get.");
+    require(!check || !table.expired(), "--kill and --check cannot be used with --expired.");
+    var ops = workload.weights().keySet();
+    require(
+        traffic.requestItems() == 0 || ops.stream().anyMatch(op -> op.items(0) > 1),
+        "--items applies only to transactions, batches and queries.");
+    for (var op : ops) {
+      long most = Math.min(table.keys(), op == Op.BATCH_PUT ? 25 : 100);
+      require(
+          !op.namesConsecutiveItems() || op.items(traffic.requestItems()) <= most,
+          "With this workload and --keys, --items must be at most " + most + ".");
+    }
+  }
+
+  static void require(boolean condition, String otherwise) {
     if (!condition) {
       throw CommandFailure.usage(otherwise, "See: stator bench --help");
     }
@@ -168,9 +189,15 @@ record BenchPlan(
     return new LoadDriverPool.Crew(traffic.connections(), traffic.drivers(), traffic.seed());
   }
 
+  /** Returns the crew for the initial load and the read-back, which must not be an overload. */
+  LoadDriverPool.Crew unmeasuredCrew() {
+    int lanes = burst == null ? connections() : Math.min(connections(), 128 * traffic.drivers());
+    return new LoadDriverPool.Crew(lanes, traffic.drivers(), traffic.seed());
+  }
+
   /** Returns whether the options ask for throttling, so that it does not fail the run. */
   boolean expectsThrottling() {
-    return !traffic.retries().retriesThrottled()
+    return burst != null || !traffic.retries().retriesThrottled()
         || Boolean.parseBoolean(cluster.settings().get(CapacitySettings.ENFORCE.name()));
   }
 
@@ -196,7 +223,6 @@ record BenchPlan(
         consistent,
         items(),
         table.fields(),
-        transactions == null ? 1 : transactions.items(),
-        check);
+        traffic.requestItems(), check, table.expired() ? Instant.now().getEpochSecond() - 1 : 0);
   }
 }

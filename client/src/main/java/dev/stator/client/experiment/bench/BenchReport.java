@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.experiment.bench.check.AckViolations;
 import dev.stator.client.experiment.bench.timeline.EventKind;
 import dev.stator.client.experiment.bench.timeline.HtmlReport;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param latencies in microseconds
  * @param scannedItems the number of items that scans returned
  * @param transactions null unless the workload is transact
+ * @param burst null without --burst
  * @param throttledRequests throttled attempts in the whole run, warm-up included
  * @param throttledOperations operations whose last attempt was throttled
  * @param acknowledged writes in the whole run, warm-up included; -1 if they were not recorded
@@ -32,6 +34,7 @@ record BenchReport(
     Histogram latencies,
     long scannedItems,
     @Nullable Transactions transactions,
+    @Nullable BurstResult burst,
     CpuMeter.Usage cpu,
     long errors,
     List<String> firstErrors,
@@ -77,7 +80,7 @@ record BenchReport(
   }
 
   boolean passed() {
-    return errors == 0 && replicasEqual && (findings == null || findings.none());
+    return errors == 0 && replicasEqual && (findings == null || findings.none()) && (burst == null || burst.passed());
   }
 
   String text() {
@@ -90,7 +93,10 @@ record BenchReport(
             plan.itemBytes() + "-byte",
             plan.traffic().rate() > 0
                 ? Figures.format("open loop at %.0f/s", plan.traffic().rate())
-                : "closed loop"));
+                : burst != null ? "open loop with a burst" : "closed loop"));
+ if (burst != null) {
+ text.append(burst.text());
+}
     text.append(
         Figures.format(
             "throughput     %s/s   (%s in %.1f s)%n",
@@ -125,7 +131,8 @@ record BenchReport(
 
   String html() {
     String table = plan.table().name() == null ? "" : " on " + plan.table().name();
-    return HtmlReport.render("stator bench " + plan.workloadName() + table, text(), timeline);
+    String title = "stator bench " + plan.workloadName() + table;
+    return burst == null ? HtmlReport.render(title, text(), timeline) : HtmlReport.render(title, List.of(), text(), timeline, burst.series());
   }
 
   private void appendEvents(StringBuilder text) {

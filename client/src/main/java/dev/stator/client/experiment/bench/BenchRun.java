@@ -1,5 +1,10 @@
 package dev.stator.client.experiment.bench;
 
+import java.util.concurrent.TimeUnit;
+import dev.stator.client.experiment.bench.burst.CapacityProbe;
+import dev.stator.client.experiment.bench.burst.BurstResult;
+import dev.stator.client.experiment.bench.burst.BurstMeter;
+import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.verify.PartitionVerdict;
@@ -195,7 +200,7 @@ final class BenchRun {
   }
 
   private void preload(DriverSettings settings) throws InterruptedException {
-    boolean onlyPuts = plan.workload().only(Op.PUT) || plan.workload().only(Op.TRANSACT);
+    boolean onlyPuts = plan.workload().only(Op.PUT) || plan.workload().only(Op.BATCH_PUT) || plan.workload().only(Op.TRANSACT);
     if (plan.table().loaded()
         || plan.workload().has(Op.DELETE)
         || plan.traffic().insertOnly()
@@ -219,7 +224,7 @@ final class BenchRun {
 
   /** Runs the work to completion without measuring it. */
   private LoadDriverPool phase(DriverSettings settings, Work work) throws InterruptedException {
-    var crew = LoadDriverPool.start(settings, work, plan.crew(), now -> {}, Long.MAX_VALUE);
+    var crew = LoadDriverPool.start(settings, work, plan.unmeasuredCrew(), now -> {}, Long.MAX_VALUE);
     long items = 0;
     while (!crew.await(PHASE_PROGRESS_INTERVAL)) {
       items += crew.takeLatencies().getTotalCount();
@@ -236,30 +241,41 @@ final class BenchRun {
       Histogram latencies,
       long scannedItems,
       BenchReport.@Nullable Transactions transactions,
-      CpuMeter.Usage usage) {}
+      CpuMeter.Usage usage, @Nullable BurstResult burst) {}
 
   Measurement measure(Routers routers, String table, Workload workload, FaultSchedule faults)
       throws InterruptedException {
+    var settings =
+        settings(routers, table, plan.traffic().consistentReads())
+            .withDaxEndpoints(plan.target().daxEndpoints());
+    var work = limitWork.apply(workload.work());
+    var burst = plan.burst();
+    if (burst == null) {
+      long begin = System.nanoTime();
+      var pacer = plan.traffic().rate() > 0 ? new Pacer(begin, plan.traffic().rate()) : null;
+      var paced = settings.with(plan.traffic().retries(), plan.expectsThrottling(), pacer);
+      return measure(paced, work, workload, faults, begin + plan.timing().warmUp().toNanos());
+    }
+    double capacity = new CapacityProbe(settings, work, plan.crew(), progress).capacity(burst, plan.timing().warmUp());
     long begin = System.nanoTime();
-    long measureFrom = begin + plan.timing().warmUp().toNanos();
+    var meter = new BurstMeter(work, burst, capacity, begin, plan.timing().attemptTimeout());
+    var scheduled = settings.with(plan.traffic().retries(), plan.expectsThrottling(), null).withArrivals(meter.newArrivals());
+    return measure(scheduled, meter, workload, faults, begin);
+  }
+
+  private Measurement measure(DriverSettings settings, Work work, Workload workload, FaultSchedule faults, long measureFrom)
+      throws InterruptedException {
     long stopAt =
         workload.isFinite() ? Long.MAX_VALUE : measureFrom + plan.timing().duration().toNanos();
     recorder.setOrigin(measureFrom);
     markHotSpotMoves(measureFrom);
-    gap.restart(begin);
+    gap.restart(System.nanoTime());
     gap.stopAt(stopAt);
-    var paced =
-        settings(routers, table, plan.traffic().consistentReads())
-            .with(
-                plan.traffic().retries(),
-                plan.expectsThrottling(),
-                plan.traffic().rate() > 0 ? new Pacer(begin, plan.traffic().rate()) : null)
-            .withDaxEndpoints(plan.target().daxEndpoints());
-    var crew =
-        LoadDriverPool.start(
-            paced, limitWork.apply(workload.work()), plan.crew(), gap::acknowledged, stopAt);
+    var crew = LoadDriverPool.start(settings, work, plan.crew(), gap::acknowledged, stopAt);
     var ticker = new Ticker(crew, recorder, progress);
-    ticker.until(measureFrom, "warm-up");
+    if (plan.burst() == null) {
+ ticker.until(measureFrom, "warm-up");
+}
 
     gap.restart(measureFrom);
     cpu.start();
@@ -267,20 +283,34 @@ final class BenchRun {
     long conflictsBefore = workload.conflicts();
     long measuredFrom = System.nanoTime();
     faults.start(measureFrom);
-    var latencies = ticker.until(stopAt, "");
+    var latencies = follow(ticker, measureFrom, stopAt);
     double seconds = (System.nanoTime() - measuredFrom) / 1e9;
     var usage = cpu.stop();
     long scanned = workload.scannedItems() - scannedBefore;
     var transactions =
-        workload.generator() instanceof TransactWork work
+        workload.generator() instanceof TransactWork transact
             ? new BenchReport.Transactions(
-                work.partitionsPerTransaction(), work.conflicts() - conflictsBefore)
+                transact.partitionsPerTransaction(), transact.conflicts() - conflictsBefore)
             : null;
 
     faults.finish();
     crew.await();
     gap.end(System.nanoTime());
-    return new Measurement(crew, seconds, latencies, scanned, transactions, usage);
+    var burst = work instanceof BurstMeter meter ? meter.result(crew.timeouts(), crew.serverErrors()) : null;
+    return new Measurement(crew, seconds, latencies, scanned, transactions, usage, burst);
+  }
+
+  /** Reports progress until the measurement ends, and returns its latencies. */
+  private Histogram follow(Ticker ticker, long measureFrom, long stopAt) throws InterruptedException {
+    var latencies = LoadDriverPool.newHistogram();
+    var burst = plan.burst();
+    if (burst != null) {
+      latencies.add(ticker.until(measureFrom + TimeUnit.SECONDS.toNanos(BurstPlan.START_SECOND), ""));
+      progress.accept("the burst begins");
+      latencies.add(ticker.until(measureFrom + TimeUnit.SECONDS.toNanos(burst.endSecond()), "burst"));
+    }
+    latencies.add(ticker.until(stopAt, ""));
+    return latencies;
   }
 
   private void markHotSpotMoves(long measureFrom) {
@@ -302,6 +332,7 @@ final class BenchRun {
         measured.latencies(),
         measured.scannedItems(),
         measured.transactions(),
+        measured.burst(),
         measured.usage(),
         crew.errors(),
         crew.firstErrors(),

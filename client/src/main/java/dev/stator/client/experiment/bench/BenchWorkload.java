@@ -74,7 +74,7 @@ public final class BenchWorkload {
 
   /**
    * Parses the arguments of {@code stator bench}. There is no warm-up by default, and writes are
-   * checked unless the workload deletes items.
+   * checked if the workload allows it.
    *
    * @throws CommandFailure if they are invalid
    */
@@ -91,7 +91,7 @@ public final class BenchWorkload {
     var defaults = new LinkedHashMap<String, String>();
     defaults.put("--warmup", "0");
     defaults.put("--table", DEFAULT_TABLE);
-    defaults.put("--check", Boolean.toString(!command.operations().has(Op.DELETE)));
+    defaults.put("--check", Boolean.toString(command.operations().isCheckable()));
     defaults.keySet().removeIf(given::hasMatchedOption);
     var all = new ArrayList<String>();
     defaults.forEach((name, value) -> all.add(name + "=" + value));

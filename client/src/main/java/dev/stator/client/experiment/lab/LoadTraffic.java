@@ -92,8 +92,9 @@ final class LoadTraffic {
             /* consistent= */ true,
             new ItemKeys(LoadSpec.KEYS, 1),
             /* fields= */ 1,
-            /* transactionItems= */ 1,
-            /* transactionUpdates= */ false);
+            /* requestItems= */ 0,
+            /* transactionUpdates= */ false,
+ /* expiryEpochSeconds= */ 0);
     var settings =
         new DriverSettings(
             routers, template, RETRIES, true, ATTEMPT_TIMEOUT, ATTEMPT_TIMEOUT, pacer);

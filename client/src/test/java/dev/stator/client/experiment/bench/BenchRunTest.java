@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.stator.testing.Soak;
+import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.check.AckViolations;
@@ -161,6 +164,17 @@ class BenchRunTest {
   @ValueSource(
       strings = {
         "put --items=3",
+        "query --items=0",
+        "batch-put --items=26",
+        "batch-get --keys=10",
+        "batch-put --check",
+        "put --expired --check",
+        "put --burst-load=2",
+        "put --burst --rate=5",
+        "put --burst --seconds=15",
+        "put --burst --base-load=NaN",
+        "put --burst --capacity=0",
+        "churn --burst",
         "transact --items=101",
         "transact --contention=NaN",
         "transact --placement=x",
@@ -359,6 +373,48 @@ class BenchRunTest {
       var report = run(List.of(one.address(), gone), "put", "--check");
       assertTrue(report.passed(), report.text());
       assertTrue(report.retries() > 0);
+    }
+  }
+
+  @Test
+  void aBatchWithUnprocessedItemsIsThrottled() throws IOException, InterruptedException {
+    try (var server = new TinyDynamo(TinyDynamo.Flaw.THROTTLES)) {
+      var report = run(server, "batch-put", "--no-retries");
+      assertEquals(8, report.throttledOperations());
+      assertEquals(OPERATIONS - 8, report.operations());
+    }
+  }
+
+  private static BenchReport burst(TinyDynamo server, String options) throws InterruptedException {
+    String all = "put --burst --capacity=100 --burst-seconds=1 --seconds=7 " + options;
+    return new BenchRun(plan(List.of(server.address()), all.split(" ")), line -> {}, work -> work).execute();
+  }
+
+  @Test
+  void aBurstFindsServerErrorsThatRetriesHide() throws IOException, InterruptedException {
+    try (var server = new TinyDynamo(TinyDynamo.Flaw.FAILS_FIRST)) {
+      var report = burst(server, "--check --conns=64");
+      var json = new ObjectMapper().readTree(BenchJson.of(report)).path("burst");
+
+      assertEquals("[50,50,50,300,50,50,50]", json.path("offered").toString());
+      assertEquals(report.acknowledged(), report.burst().seconds().stream().mapToLong(BurstResult.Second::sent).sum());
+      assertEquals(server.writes() - report.acknowledged(), json.path("serverErrors").asLong());
+      assertEquals(0, report.errors());
+      assertFalse(report.passed());
+      assertTrue(report.html().contains("aria-label='offered'"));
+    }
+  }
+
+  @Test
+  @Soak
+  void aServerThatOnlyTimesOutHasNotRecovered() throws IOException, InterruptedException {
+    try (var server = new TinyDynamo(TinyDynamo.Flaw.IGNORES_WRITES)) {
+      var report = burst(server, "--no-retries --attempt-timeout-ms=200");
+
+      assertTrue(report.burst().timeouts() > report.plan().connections(), report.text());
+      assertEquals(0, report.retries());
+      assertEquals(0, report.errors());
+      assertTrue(report.text().contains("NOT RECOVERED"), report.text());
     }
   }
 

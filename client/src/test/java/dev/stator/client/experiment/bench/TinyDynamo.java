@@ -37,6 +37,8 @@ final class TinyDynamo implements AutoCloseable {
     FORGETS_RETRIES,
     /** The same, but remembers them. */
     DROPS_ANSWERS,
+    /** Never answers a write. */
+    IGNORES_WRITES,
     /** Answers 400 with an error that is not repeated. */
     REFUSES,
     /** Throttles a write or a transaction, which is correct. */
@@ -95,6 +97,10 @@ final class TinyDynamo implements AutoCloseable {
       case "PutItem", "UpdateItem" -> write(exchange, body, operation.equals("UpdateItem"));
       case "ExecuteStatement" -> reply(exchange, 200, select(find(PARAMETER, body)));
       case "TransactWriteItems" -> transact(exchange, body);
+      case "BatchWriteItem" -> {
+        boolean partial = writes.incrementAndGet() % EVERY == 0 && flaw == Flaw.THROTTLES;
+        reply(exchange, 200, "{\"UnprocessedItems\": {" + (partial ? "\"t\":[{}]" : "") + "}}");
+      }
       case "DescribeTable" -> reply(exchange, 200, "{\"Table\":{\"TableStatus\":\"ACTIVE\"}}");
       default -> reply(exchange, 200, "{}");
     }
@@ -153,6 +159,9 @@ final class TinyDynamo implements AutoCloseable {
   private void write(HttpExchange exchange, String body, boolean update) throws IOException {
     String id = exchange.getRequestHeaders().getFirst("amz-sdk-invocation-id");
     boolean flawed = writes.incrementAndGet() % EVERY == 0 && failed.add(id);
+    if (flaw == Flaw.IGNORES_WRITES) {
+ return;
+}
     if (flawed && flaw == Flaw.FAILS_FIRST) {
       reply(exchange, 500, "{\"__type\":\"x#InternalServerError\"}");
       return;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param drainTimeout for the operations in flight when the run ends
  * @param pacer schedules the operations; if null, each starts as soon as a lane is free
  * @param daxEndpoints unless empty, the lanes send GetItem to these DAX ports instead
+ * @param arrivals unless null, schedules an overload test, in which timeouts are not errors
  */
 public record DriverSettings(
     Routers routers,
@@ -24,7 +25,7 @@ public record DriverSettings(
     Duration attemptTimeout,
     Duration drainTimeout,
     @Nullable Pacer pacer,
-    List<HostPort> daxEndpoints) {
+    List<HostPort> daxEndpoints, @Nullable Arrivals arrivals) {
 
   /** Creates the settings for requests over HTTP. */
   public DriverSettings(
@@ -43,7 +44,7 @@ public record DriverSettings(
         attemptTimeout,
         drainTimeout,
         pacer,
-        List.of());
+        List.of(), null);
   }
 
   List<HostPort> endpoints() {
@@ -59,7 +60,7 @@ public record DriverSettings(
         attemptTimeout,
         drainTimeout,
         pacer,
-        endpoints);
+        endpoints, arrivals);
   }
 
   public DriverSettings with(
@@ -72,6 +73,11 @@ public record DriverSettings(
         attemptTimeout,
         drainTimeout,
         newPacer,
-        daxEndpoints);
+        daxEndpoints, arrivals);
+  }
+
+  /** Operations that are still retried one timeout after the last arrival are given up. */
+  public DriverSettings withArrivals(Arrivals newArrivals) {
+    return new DriverSettings(routers, template, retries, expectsThrottling, attemptTimeout, attemptTimeout, null, daxEndpoints, newArrivals);
   }
 }

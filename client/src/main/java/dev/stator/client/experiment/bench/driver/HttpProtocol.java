@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import java.nio.ByteBuffer;
@@ -8,7 +10,11 @@ import java.util.UUID;
 /** The JSON API over HTTP. */
 final class HttpProtocol implements LaneProtocol {
   private final LoadDriver driver;
-  private final ResponseParser parser = new ResponseParser();
+
+  /** Borrowed while a response arrives, and readable until another lane receives bytes. */
+  private @Nullable ResponseParser parser;
+
+  private boolean receiving;
 
   HttpProtocol(LoadDriver driver) {
     this.driver = driver;
@@ -24,9 +30,12 @@ final class HttpProtocol implements LaneProtocol {
 
   @Override
   public ByteBuffer request(LaneOperation operation, long invocation, HostPort router) {
-    parser.reset();
-    var request = driver.request.clear();
+    if (receiving) { // The previous response was cut off.
+ driver.spareParsers.push(parser());
+ receiving = false;
+}
     var template = driver.template(operation.op);
+    var request = driver.requestBuffer(template.length());
     template.setFurtherKeys(operation.transactionKeys);
     template.setFieldAndLimit(operation.field, operation.limit);
     template.write(
@@ -54,21 +63,36 @@ final class HttpProtocol implements LaneProtocol {
 
   @Override
   public boolean feed(ByteBuffer bytes) {
-    return parser.feed(bytes);
+    if (!bytes.hasRemaining()) {
+      return false;
+    }
+    if (!receiving) {
+      parser = driver.spareParsers.isEmpty() ? new ResponseParser() : driver.spareParsers.pop();
+      parser.reset();
+    }
+    receiving = !parser().feed(bytes);
+    if (!receiving) {
+      driver.spareParsers.push(parser());
+    }
+    return !receiving;
+  }
+
+  private ResponseParser parser() {
+    return Objects.requireNonNull(parser);
   }
 
   @Override
   public boolean keepAlive() {
-    return parser.keepAlive();
+    return parser().keepAlive();
   }
 
   @Override
   public int status() {
-    return parser.status();
+    return parser().status();
   }
 
   @Override
   public String bodyText() {
-    return parser.bodyText();
+    return parser().bodyText();
   }
 }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lane {
   private enum Phase {
+    /** Free for the next of the {@link Arrivals}. */
+    IDLE,
     /** Waiting for the operation's scheduled start, or for a retry. */
     WAITING_TO_BEGIN,
     WAITING_TO_REPEAT,
@@ -38,15 +40,26 @@ final class Lane {
     this.protocol = driver.newProtocol();
   }
 
-  /** Takes the next operation from the workload. */
+  /** Takes the next operation from the workload, or waits for an arrival. */
   void begin() {
+    if (driver.settings.arrivals() != null) {
+      phase = Phase.IDLE;
+      driver.idle(this);
+      return;
+    }
     long now = System.nanoTime();
     var pacer = driver.settings.pacer();
     long intended = pacer == null ? now : pacer.next();
-    if (!driver.mayBegin(Math.max(now, intended)) || !driver.work.next(number, operation)) {
-      phase = Phase.FINISHED;
-      disconnect();
-      driver.finished();
+    if (driver.mayBegin(Math.max(now, intended))) {
+      begin(intended, now);
+    } else {
+      finish();
+    }
+  }
+
+  void begin(long intended, long now) {
+    if (!driver.work.next(number, operation)) {
+      finish();
       return;
     }
     operation.intendedNanos = intended;
@@ -56,6 +69,16 @@ final class Lane {
     } else {
       attempt();
     }
+  }
+
+  private void finish() {
+    phase = Phase.FINISHED;
+    disconnect();
+    driver.finished();
+  }
+
+  private boolean hasOperation() {
+    return phase != Phase.IDLE && phase != Phase.FINISHED;
   }
 
   private void beginRequest() {
@@ -71,7 +94,7 @@ final class Lane {
 
   /** Starts the attempt if it is due, or fails it if it has timed out. */
   void checkTimer(long now) {
-    if (phase == Phase.FINISHED) {
+    if (!hasOperation()) {
       return;
     }
     if (now < dueNanos) {
@@ -80,16 +103,20 @@ final class Lane {
     }
     switch (phase) {
       case WAITING_TO_BEGIN, WAITING_TO_REPEAT -> attempt();
-      case CONNECTING, AWAITING_ANSWER ->
+      case CONNECTING, AWAITING_ANSWER -> {
+ operation.timedOut = true;
+ driver.meter.timedOut();
           connectionFailed(
               "no response within " + driver.settings.attemptTimeout().toMillis() + " ms");
-      case FINISHED -> {}
+}
+      case IDLE, FINISHED -> {}
     }
   }
 
   /** The run is over and this operation has timed out. */
   void abandon() {
-    if (phase != Phase.FINISHED) {
+    if (hasOperation()) {
+ operation.timedOut = true;
       disconnect();
       end(Result.ERROR, () -> "no response before the run ended");
     }
@@ -97,6 +124,7 @@ final class Lane {
 
   private void attempt() {
     operation.attempts++;
+ operation.timedOut = false;
     dueNanos = System.nanoTime() + driver.settings.attemptTimeout().toNanos();
     try {
       if (connection == null) {
@@ -165,17 +193,24 @@ final class Lane {
         answered();
         return;
       }
-    } while (length > 0 && open.isBuffered());
+    } while (length == driver.received.capacity() || (length > 0 && open.isBuffered()));
   }
 
   private void answered() {
     int status = protocol.status();
     if (status == 200) {
-      end(Result.OK, protocol::bodyText);
+      if (operation.op.isBatch() && Result.isPartial(protocol.bodyText())) {
+        throttled("some items were not processed");
+      } else {
+        end(Result.OK, protocol::bodyText);
+      }
       return;
     }
     String body = protocol.bodyText();
     String description = protocol.name() + " " + status + " " + body;
+    if (status >= 500) {
+      driver.meter.serverError(description);
+    }
     if (ErrorKind.isThrottling(body)) {
       throttled(description);
       return;

@@ -27,7 +27,10 @@ public final class LaneOperation {
   public boolean hadAmbiguousAttempt;
 
   /** The scheduled start. Latency counts from here, to avoid coordinated omission. */
-  long intendedNanos;
+  public long intendedNanos;
+
+  /** Whether the client stopped waiting for the latest attempt. */
+  boolean timedOut;
 
   private boolean continues;
 

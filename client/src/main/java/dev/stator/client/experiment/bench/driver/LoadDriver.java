@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.bench.driver;
 
+import dev.stator.client.support.http.ResponseParser;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -24,20 +27,30 @@ import org.jspecify.annotations.Nullable;
 final class LoadDriver implements Runnable {
   private static final long SCAN_NANOS = 50_000_000;
 
+  /** With {@link Arrivals} there are thousands of lanes, too many to scan for each timer. */
+  private static final long POOL_SCAN_NANOS = 10_000_000;
+
+  /** Limits how long responses stay unread while operations are started. */
+  private static final int ARRIVALS_PER_ROUND_MAX = 256;
+
   final DriverSettings settings;
   final Work work;
   final Meter meter;
   final RandomGenerator random;
   final Selector selector;
   final ByteBuffer received = ByteBuffer.allocateDirect(64 << 10);
-  final ByteBuffer request;
   final long idHigh;
   final LoadSigner signer;
+
+  /** Shared, so that not every lane keeps a buffer of the size of its largest response. */
+  final Deque<ResponseParser> spareParsers = new ArrayDeque<>();
 
   private final LoadSigner daxSigner;
   private final Map<Op, RequestTemplate> templates = new EnumMap<>(Op.class);
   private final List<Lane> lanes = new ArrayList<>();
+  private final Deque<Lane> idleLanes = new ArrayDeque<>();
   private final long stopAtNanos;
+  private ByteBuffer request = ByteBuffer.allocateDirect(64 << 10);
   private @Nullable SSLContext tlsContext;
   private int active;
   private long nextScanNanos;
@@ -63,13 +76,6 @@ final class LoadDriver implements Runnable {
     this.random = new SplittableRandom(seed);
     // Not derived from the seed, because runs with the same seed must not reuse invocation IDs.
     this.idHigh = new SecureRandom().nextLong();
-    int longest = 0;
-    for (var op : Op.values()) {
-      var template = RequestTemplate.of(op, settings.template());
-      templates.put(op, template);
-      longest = Math.max(longest, template.length());
-    }
-    this.request = ByteBuffer.allocateDirect(longest);
     try {
       this.selector = Selector.open();
     } catch (IOException e) {
@@ -90,6 +96,11 @@ final class LoadDriver implements Runnable {
           stopAtNanos == Long.MAX_VALUE
               ? Long.MAX_VALUE
               : stopAtNanos + settings.drainTimeout().toNanos();
+      var arrivals = settings.arrivals();
+      if (arrivals != null) {
+        serve(arrivals, abandonAtNanos);
+        return;
+      }
       while (active > 0) {
         long now = System.nanoTime();
         if (now >= nextScanNanos) {
@@ -102,6 +113,32 @@ final class LoadDriver implements Runnable {
     } finally {
       close();
     }
+  }
+
+  /** Gives each arrival the lane that was used last, so connections are opened only as needed. */
+  private void serve(Arrivals arrivals, long abandonAtNanos) throws IOException {
+    long scanAt = System.nanoTime();
+    while (active > 0 && !(idleLanes.size() == active && arrivals.hasEnded())) {
+      long now = System.nanoTime();
+      // Responses that have arrived by now are read before their timeouts are checked.
+      selector.select(this::ready, 1);
+      if (now >= scanAt) {
+        scan(now, now >= abandonAtNanos);
+        scanAt = now + POOL_SCAN_NANOS;
+      }
+      now = System.nanoTime();
+      for (int i = 0; i < ARRIVALS_PER_ROUND_MAX && !idleLanes.isEmpty(); i++) {
+        long intended = arrivals.poll(now);
+        if (intended == Arrivals.NONE) {
+          break;
+        }
+        idleLanes.pop().begin(intended, now);
+      }
+    }
+  }
+
+  void idle(Lane lane) {
+    idleLanes.push(lane);
   }
 
   private void close() {
@@ -170,8 +207,17 @@ final class LoadDriver implements Runnable {
   RequestTemplate template(Op op) {
     var template = templates.get(op);
     if (template == null) {
-      throw new IllegalStateException("no template of " + op);
+      template = RequestTemplate.of(op, settings.template());
+      templates.put(op, template);
     }
     return template;
+  }
+
+  /** Returns the empty buffer that all lanes share. */
+  ByteBuffer requestBuffer(int bytes) {
+    if (request.capacity() < bytes) {
+      request = ByteBuffer.allocateDirect(bytes);
+    }
+    return request.clear();
   }
 }

@@ -32,7 +32,7 @@ public final class LoadDriverPool implements LoadCounters {
     int first = 0;
     for (int number = 0; number < size.drivers(); number++) {
       int lanes = (size.lanes() - first) / (size.drivers() - number);
-      var meter = new Meter(onWriteAcknowledged, settings.expectsThrottling());
+      var meter = new Meter(onWriteAcknowledged, settings);
       var driver =
           new LoadDriver(settings, work, meter, first, lanes, stopAtNanos, size.seed() + number);
       var thread = new Thread(driver, "driver-" + number);
@@ -106,6 +106,16 @@ public final class LoadDriverPool implements LoadCounters {
   @Override
   public long retries() {
     return meters.stream().mapToLong(Meter::retries).sum();
+  }
+
+  /** Attempts that got no response in time. */
+  public long timeouts() {
+    return meters.stream().mapToLong(Meter::timeouts).sum();
+  }
+
+  /** Attempts that got an HTTP status of 500 or more. */
+  public long serverErrors() {
+    return meters.stream().mapToLong(Meter::serverErrors).sum();
   }
 
   public List<String> firstErrors() {

@@ -24,18 +24,24 @@ final class Meter {
   private final List<String> firstErrors = new CopyOnWriteArrayList<>();
   private final LongAdder throttledRequests = new LongAdder();
   private final LongAdder throttledOperations = new LongAdder();
+  private final LongAdder timeouts = new LongAdder();
+  private final LongAdder serverErrors = new LongAdder();
   private final LongConsumer onWriteAcknowledged;
   private final boolean expectsThrottling;
+  private final boolean testsOverload;
 
-  Meter(LongConsumer onWriteAcknowledged, boolean expectsThrottling) {
-    this.expectsThrottling = expectsThrottling;
+  Meter(LongConsumer onWriteAcknowledged, DriverSettings settings) {
+    this.expectsThrottling = settings.expectsThrottling();
+    this.testsOverload = settings.arrivals() != null;
     this.onWriteAcknowledged = onWriteAcknowledged;
   }
 
   /** Records an operation that ended at {@code now}. */
   void ended(LaneOperation operation, Result result, long now, Work.Answer answer) {
     if (result == Result.ERROR) {
+      if (!(testsOverload && operation.timedOut)) {
       error(operation.op.operation() + ": " + answer.text());
+      }
       return;
     }
     if (result == Result.THROTTLED) {
@@ -57,9 +63,33 @@ final class Meter {
 
   private void error(String text) {
     errors.increment();
+    keepMessage(text);
+  }
+
+  private void keepMessage(String text) {
     if (firstErrors.size() < ERRORS_KEPT) {
       firstErrors.add(text.length() > 300 ? text.substring(0, 300) : text);
     }
+  }
+
+  void timedOut() {
+    timeouts.increment();
+  }
+
+  long timeouts() {
+    return timeouts.sum();
+  }
+
+  /** Counts a 5xx response. It fails an overload test even if a retry succeeds. */
+  void serverError(String text) {
+    serverErrors.increment();
+    if (testsOverload && firstErrors.isEmpty()) {
+      keepMessage(text);
+    }
+  }
+
+  long serverErrors() {
+    return serverErrors.sum();
   }
 
   void throttled() {

@@ -9,6 +9,9 @@ public enum Op {
   UPDATE("UpdateItem", true),
   DELETE("DeleteItem", true),
   TRANSACT("TransactWriteItems", true),
+  BATCH_PUT("BatchWriteItem", true),
+  BATCH_GET("BatchGetItem", false),
+  TRANSACT_GET("TransactGetItems", false),
   GET("GetItem", false),
   /** The read of a read-modify-write. The operation continues with an {@link #UPDATE}. */
   READ_MODIFY_WRITE("GetItem", false),
@@ -34,6 +37,27 @@ public enum Op {
   /** Returns the name of the DynamoDB operation. */
   String operation() {
     return operation;
+  }
+
+  /** Returns whether a request names its key's item and the items that follow it. */
+  public boolean namesConsecutiveItems() {
+    return isBatch() || this == TRANSACT_GET;
+  }
+
+  boolean isBatch() {
+    return this == BATCH_PUT || this == BATCH_GET;
+  }
+
+  /** Returns the number of items in a request, given {@code --items} or 0 for the default. */
+  public int items(int requested) {
+    int standard =
+        switch (this) {
+          case TRANSACT, TRANSACT_GET -> 3;
+          case QUERY -> 10;
+          case BATCH_PUT, BATCH_GET -> 25;
+          default -> 1;
+        };
+    return standard == 1 || requested == 0 ? standard : requested;
   }
 
   public boolean isWrite() {

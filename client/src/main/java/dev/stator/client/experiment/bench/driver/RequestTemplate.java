@@ -30,7 +30,8 @@ public final class RequestTemplate {
   private static final String SORT_GAP = "|".repeat(KEY_DIGITS);
   private static final String FIELD_GAP = "`";
   private static final String LIMIT_GAP = "<<<";
-  private static final int QUERIED_ITEMS = 10;
+  private static final String PARTITION_KEY = "{\"S\":\"k" + KEY_GAP + "\"}";
+  private static final String SEQUENCE = "{\"S\":\"" + SEQUENCE_GAP + "\"}";
   private static final int FIELD_NAME_BYTES = "field0".length();
 
   private final byte[] bytes;
@@ -38,18 +39,20 @@ public final class RequestTemplate {
   private final int[] keyAt;
   private final int[] sequenceAt;
   private final int bodyAt;
-  private final int sortAt;
+  private final int[] sortAt;
+  private final int consecutiveItems;
   private final int fieldAt;
   private final int limitAt;
   private final ItemKeys keys;
 
-  private RequestTemplate(byte[] bytes, String request, ItemKeys keys) {
-    this.bytes = bytes;
+  private RequestTemplate(Op op, String request, ItemKeys keys) {
+    this.bytes = request.getBytes(StandardCharsets.US_ASCII);
     this.idAt = offsets(request, ID_GAP);
     this.keyAt = offsets(request, KEY_GAP);
     this.sequenceAt = offsets(request, SEQUENCE_GAP);
     this.bodyAt = request.indexOf("\r\n\r\n") + 4;
-    this.sortAt = request.indexOf(SORT_GAP);
+    this.sortAt = offsets(request, SORT_GAP);
+    this.consecutiveItems = op.namesConsecutiveItems() ? keyAt.length : 1;
     this.fieldAt = request.indexOf(FIELD_GAP);
     this.limitAt = request.indexOf(LIMIT_GAP);
     this.keys = keys;
@@ -71,7 +74,7 @@ public final class RequestTemplate {
     String body = body(op, settings);
     String request = RequestHead.of(settings.host(), op.operation(), ID_GAP, body.length()) + body;
     return new RequestTemplate(
-        request.getBytes(StandardCharsets.US_ASCII), request, settings.keys());
+        op, request, settings.keys());
   }
 
   /**
@@ -81,9 +84,10 @@ public final class RequestTemplate {
    * @param insertOnly whether a conditional put requires the item to be absent instead of present
    * @param consistent reads are strongly consistent
    * @param fields attributes that share the size of an item, from 1 to 10; an update writes one
-   * @param transactionItems items per transaction
+   * @param requestItems items per transaction, batch or query; 0 for the default
    * @param transactionUpdates a transaction increments a counter in its items instead of putting
    *     them
+   * @param expiryEpochSeconds the attribute {@code ttl} of the items that are put; 0 for none
    */
   public record TemplateSettings(
       String host,
@@ -93,8 +97,8 @@ public final class RequestTemplate {
       boolean consistent,
       ItemKeys keys,
       int fields,
-      int transactionItems,
-      boolean transactionUpdates) {
+      int requestItems,
+      boolean transactionUpdates, long expiryEpochSeconds) {
     long rows() {
       return keys.rows();
     }
@@ -117,16 +121,26 @@ public final class RequestTemplate {
         .collect(Collectors.joining());
   }
 
+  private static String key(TemplateSettings settings) {
+    String sortKey = settings.rows() > 1 ? ",\"sk\":{\"S\":\"" + SORT_GAP + "\"}" : "";
+    return "\"pk\":" + PARTITION_KEY + sortKey;
+  }
+
+  private static String filler(TemplateSettings settings) {
+    return "{\"S\":\"" + "x".repeat(settings.fillerBytes()) + "\"}";
+  }
+
+  private static String item(TemplateSettings settings) {
+    long expiry = settings.expiryEpochSeconds();
+    return "\"Item\":{" + key(settings) + ",\"s\":" + SEQUENCE + fields(settings.fields(), filler(settings))
+        + (expiry == 0 ? "}" : ",\"ttl\":{\"N\":\"" + expiry + "\"}}");
+  }
+
   static String body(Op op, TemplateSettings settings) {
     String table = "{\"TableName\":\"" + settings.table() + "\",";
-    String partitionKey = "{\"S\":\"k" + KEY_GAP + "\"}";
-    String sortKey = settings.rows() > 1 ? ",\"sk\":{\"S\":\"" + SORT_GAP + "\"}" : "";
-    String key = "\"pk\":" + partitionKey + sortKey;
+    String key = key(settings);
     String consistent = "\"ConsistentRead\":" + settings.consistent() + ",";
-    String sequence = "{\"S\":\"" + SEQUENCE_GAP + "\"}";
-    String filler = "{\"S\":\"" + "x".repeat(settings.fillerBytes()) + "\"}";
-    String item =
-        "\"Item\":{" + key + ",\"s\":" + sequence + fields(settings.fields(), filler) + "}";
+    String item = item(settings);
     return switch (op) {
       case PUT, INSERT -> table + item + "}";
       case CONDITIONAL_PUT ->
@@ -143,13 +157,15 @@ public final class RequestTemplate {
               + (settings.fields() == 1 ? "v" : "field" + FIELD_GAP)
               + " = :v ADD c :one\","
               + "\"ExpressionAttributeValues\":{\":s\":"
-              + sequence
+              + SEQUENCE
               + ",\":v\":"
-              + filler
+              + filler(settings)
               + ",\":one\":{\"N\":\"1\"}}}";
       case DELETE -> table + "\"Key\":{" + key + "}}";
       case GET, READ_MODIFY_WRITE -> table + consistent + "\"Key\":{" + key + "}}";
       case TRANSACT -> transaction(settings);
+      case TRANSACT_GET -> readTransaction(settings);
+      case BATCH_PUT, BATCH_GET -> batch(op, settings);
       case SELECT ->
           "{\"Statement\":\"SELECT * FROM \\\""
               + settings.table()
@@ -157,15 +173,15 @@ public final class RequestTemplate {
               + (settings.rows() > 1 ? " AND sk = ?\"," : "\",")
               + consistent
               + "\"Parameters\":["
-              + partitionKey
+              + PARTITION_KEY
               + (settings.rows() > 1 ? ",{\"S\":\"" + SORT_GAP + "\"}]}" : "]}");
       case QUERY ->
           table
               + consistent
               + "\"KeyConditionExpression\":\"pk = :pk\",\"Limit\":"
-              + QUERIED_ITEMS
+              + op.items(settings.requestItems())
               + ",\"ExpressionAttributeValues\":{\":pk\":"
-              + partitionKey
+              + PARTITION_KEY
               + "}}";
       case RANGE_QUERY ->
           table
@@ -173,7 +189,7 @@ public final class RequestTemplate {
               + "\"KeyConditionExpression\":\"pk = :pk AND sk >= :sk\",\"Limit\":"
               + LIMIT_GAP
               + ",\"ExpressionAttributeValues\":{\":pk\":"
-              + partitionKey
+              + PARTITION_KEY
               + ",\":sk\":{\"S\":\""
               + SORT_GAP
               + "\"}}}";
@@ -189,9 +205,25 @@ public final class RequestTemplate {
             : "{\"Put\":" + body(Op.PUT, settings) + "}";
     return "{\"ClientRequestToken\":\""
         + ID_GAP
-        + "\",\"TransactItems\":["
-        + String.join(",", Collections.nCopies(settings.transactionItems(), action))
-        + "]}";
+        + "\",\"TransactItems\":" + array(Op.TRANSACT, settings, action) + "}";
+  }
+
+  private static String readTransaction(TemplateSettings settings) {
+    String get = "{\"Get\":{\"TableName\":\"%s\",\"Key\":{%s}}}".formatted(settings.table(), key(settings));
+    return "{\"TransactItems\":" + array(Op.TRANSACT_GET, settings, get) + "}";
+  }
+
+  private static String batch(Op op, TemplateSettings settings) {
+    String requests =
+        op.isWrite()
+            ? array(op, settings, "{\"PutRequest\":{" + item(settings) + "}}")
+            : "{\"ConsistentRead\":%s,\"Keys\":%s}".formatted(settings.consistent(), array(op, settings, "{" + key(settings) + "}"));
+    return "{\"RequestItems\":{\"" + settings.table() + "\":" + requests + "}}";
+  }
+
+  /** Returns a JSON array with one element for each item of the request. */
+  private static String array(Op op, TemplateSettings settings, String element) {
+    return "[" + String.join(",", Collections.nCopies(op.items(settings.requestItems()), element)) + "]";
   }
 
   /** Sets the keys of a transaction's items after the first, for the next {@link #write}. */
@@ -229,9 +261,12 @@ public final class RequestTemplate {
       hex(idLow >>> 48, at + 19, 4);
       hex(idLow, at + 24, 12);
     }
-    decimal(keys.partition(key), keyAt[0], KEY_DIGITS);
-    if (sortAt >= 0) {
-      decimal(keys.sort(key), sortAt, KEY_DIGITS);
+    for (int i = 0; i < consecutiveItems; i++) {
+      long item = i == 0 ? key : (key + i) % keys.initialItems();
+      decimal(keys.partition(item), keyAt[i], KEY_DIGITS);
+      if (sortAt.length > 0) {
+        decimal(keys.sort(item), sortAt[i], KEY_DIGITS);
+      }
     }
     for (int at : sequenceAt) {
       decimal(sequence, at, SEQUENCE_DIGITS);

@@ -20,6 +20,14 @@ public enum Result {
   private static final Set<String> TEMPORARY_REASONS =
       Set.of("TransactionConflict", "ThrottlingError", "ProvisionedThroughputExceeded");
 
+  private static final Pattern UNPROCESSED = Pattern.compile("\"Unprocessed(Items|Keys)\"\\s*:\\s*\\{\\s*\"");
+
+  /** Returns whether the response to a batch lists unprocessed items or keys. */
+  static boolean isPartial(String body) {
+    int at = body.lastIndexOf("\"Unprocessed");
+    return at >= 0 && UNPROCESSED.matcher(body).region(at, body.length()).lookingAt();
+  }
+
   /** Classifies an error response that SDKs do not retry, such as a cancelled transaction. */
   public static Result ofFinalError(String body) {
     if (!ErrorKind.code(body).equals("TransactionCanceledException")) {

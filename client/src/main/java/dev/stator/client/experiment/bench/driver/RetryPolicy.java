@@ -29,6 +29,10 @@ public record RetryPolicy(
     return new RetryPolicy(attempts, baseNanos, maxNanos, false, numbersAttempts);
   }
 
+  public RetryPolicy withoutRetries() {
+    return new RetryPolicy(1, baseNanos, maxNanos, false, numbersAttempts);
+  }
+
   public RetryPolicy withNumberedAttempts(boolean numbered) {
     return new RetryPolicy(attempts, baseNanos, maxNanos, retriesThrottled, numbered);
   }

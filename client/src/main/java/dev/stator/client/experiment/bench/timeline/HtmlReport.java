@@ -1,6 +1,5 @@
 package dev.stator.client.experiment.bench.timeline;
 
-import dev.stator.client.experiment.bench.timeline.LineChart.Series;
 import dev.stator.client.experiment.bench.timeline.Timeline.Sample;
 import java.util.List;
 
@@ -34,6 +33,7 @@ public final class HtmlReport {
       .outage { fill: currentColor; opacity: 0.1; }
       .checks td:first-child { text-align: left; font-weight: bold; white-space: nowrap; }
       .line { stroke-width: 2; stroke-linecap: round; stroke-linejoin: round; }
+      .reference { stroke-width: 1; opacity: 0.6; }
       .second { stroke-dasharray: 7 4; }
       .third { stroke-dasharray: 1 4; }
       .event { font-weight: bold; white-space: nowrap; }
@@ -72,6 +72,11 @@ public final class HtmlReport {
 
   /** The same with a table of checks at the top. */
   public static String render(String title, List<Check> checks, String summary, Timeline timeline) {
+    return render(title, checks, summary, timeline, List.of(new Series("successful", "first", Sample::operations)));
+  }
+
+  /** The same with other lines in the throughput chart. */
+  public static String render(String title, List<Check> checks, String summary, Timeline timeline, List<Series> throughput) {
     var out = new Markup().add(HEAD, title).add("<h1>%s</h1>", title);
     checks(checks, out);
     out.add("<pre>%s</pre>", summary.strip());
@@ -79,7 +84,7 @@ public final class HtmlReport {
       out.add("<p>The run ended before its first sample.</p>");
     } else {
       legend(timeline, out);
-      charts(new LineChart(timeline, out));
+      charts(new LineChart(timeline, out), throughput);
     }
     events(timeline, out);
     return out.add("</body></html>").toString();
@@ -117,12 +122,11 @@ public final class HtmlReport {
     out.add("</p>");
   }
 
-  private static void charts(LineChart chart) {
+  private static void charts(LineChart chart, List<Series> throughput) {
     chart.draw(
         "Throughput",
         "operations per second",
-        false,
-        List.of(new Series("successful", "first", Sample::operations)));
+        false, throughput);
     chart.draw(
         "Throttling and failures",
         "per second",

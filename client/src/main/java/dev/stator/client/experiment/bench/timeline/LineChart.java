@@ -17,11 +17,6 @@ final class LineChart {
   private static final int LABEL_HEIGHT = 14;
   private static final int LEGEND_ENTRY_WIDTH = 110;
 
-  /**
-   * @param style the CSS class of the line
-   */
-  record Series(String label, String style, ToDoubleFunction<Timeline.Sample> value) {}
-
   private final Timeline timeline;
   private final Markup out;
   private final Axis time;

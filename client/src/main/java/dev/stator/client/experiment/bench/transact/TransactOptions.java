@@ -9,9 +9,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code stator bench} that apply only to the transact workload. */
 public final class TransactOptions {
-  @Option(names = "--items", paramLabel = "N", description = "Items per transaction (default: 3).")
-  private @Nullable Integer items;
-
   @Option(
       names = "--placement",
       paramLabel = "NAME",
@@ -34,17 +31,17 @@ public final class TransactOptions {
   private @Nullable Double contention;
 
   /** Returns null for other workloads. */
-  public @Nullable TransactionSettings settings(boolean isTransactWorkload) {
+  public @Nullable TransactionSettings settings(boolean isTransactWorkload, int items) {
     if (isTransactWorkload) {
       return new TransactionSettings(
-          items == null ? 3 : items,
+          items,
           placement(),
           contention == null ? 0 : contention,
           tokenPlacement());
     }
-    if (items != null || placement != null || tokenPlacement != null || contention != null) {
+    if (placement != null || tokenPlacement != null || contention != null) {
       throw CommandFailure.usage(
-          "--items, --placement, --token-placement and --contention apply only to transactions.",
+          "--placement, --token-placement and --contention apply only to transactions.",
           "Use: stator bench transact");
     }
     return null;

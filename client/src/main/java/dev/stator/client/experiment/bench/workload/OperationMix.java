@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  */
 public record OperationMix(Map<Op, Integer> weights) {
   private static final String NAMES =
-      "put, get, update, cput, delete, query, scan, select, rmw, transact, churn, ycsb-a to ycsb-f, or mix with --mix get=80,put=20";
+      "put, get, update, cput, delete, query, scan, select, rmw, batch-get, batch-put, transact-get, transact, churn, ycsb-a to ycsb-f, or mix with --mix get=80,put=20";
 
   public OperationMix {
     weights = new EnumMap<>(weights);
@@ -61,6 +61,9 @@ public record OperationMix(Map<Op, Integer> weights) {
       case "query" -> Op.QUERY;
       case "scan" -> Op.SCAN;
       case "select" -> Op.SELECT;
+      case "batch-get" -> Op.BATCH_GET;
+      case "batch-put" -> Op.BATCH_PUT;
+      case "transact-get" -> Op.TRANSACT_GET;
       case "rmw" -> Op.READ_MODIFY_WRITE;
       case "transact" ->
           throw CommandFailure.usage(
@@ -71,7 +74,10 @@ public record OperationMix(Map<Op, Integer> weights) {
   }
 
   Op pick(RandomGenerator random) {
-    int sum = weights.values().stream().mapToInt(Integer::intValue).sum();
+    int sum = 0;
+ for (int weight : weights.values()) {
+ sum += weight;
+}
     int ticket = weights.size() == 1 ? 0 : random.nextInt(sum);
     for (var entry : weights.entrySet()) {
       ticket -= entry.getValue();
@@ -88,6 +94,11 @@ public record OperationMix(Map<Op, Integer> weights) {
 
   public boolean has(Op op) {
     return weights.containsKey(op);
+  }
+
+  /** Returns whether a ledger can check the results. */
+  public boolean isCheckable() {
+    return !has(Op.DELETE) && weights.keySet().stream().noneMatch(Op::namesConsecutiveItems);
   }
 
   /** A mix of only puts needs no initial items. */

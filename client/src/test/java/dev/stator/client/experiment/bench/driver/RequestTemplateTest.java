@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RequestTemplateTest {
   private static final RequestTemplate.TemplateSettings SETTINGS =
       new RequestTemplate.TemplateSettings(
-          "127.0.0.1:8000", "bench", 100, true, true, new ItemKeys(1_000, 1), 1, 3, false);
+          "127.0.0.1:8000", "bench", 100, true, true, new ItemKeys(1_000, 1), 1, 3, false, 0);
 
   private static String write(RequestTemplate template, long id, long key, long sequence) {
     var out = ByteBuffer.allocate(template.length());
@@ -72,6 +72,19 @@ class RequestTemplateTest {
         body.findValues("s").stream().map(key -> key.path("S").asText()).toList());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"BATCH_PUT", "BATCH_GET", "TRANSACT_GET"})
+  void consecutiveItemsWrapAroundTheTable(Op op) throws IOException {
+    var settings = new RequestTemplate.TemplateSettings("h", "t", 100, false, true, new ItemKeys(100, 10), 1, 3, false, 77);
+    String request = write(RequestTemplate.of(op, settings), 1, 98, 0);
+    var body = new ObjectMapper().readTree(request.substring(request.indexOf("\r\n\r\n")));
+    assertEquals(
+        LongStream.of(9, 9, 0).mapToObj(RequestTemplate::partitionKey).toList(),
+        body.findValues("pk").stream().map(key -> key.path("S").asText()).toList());
+    assertEquals(List.of(8, 9, 0), body.findValues("sk").stream().map(key -> key.path("S").asInt()).toList());
+    assertEquals(Collections.nCopies(op.isWrite() ? 3 : 0, "77"), body.findValuesAsText("N"));
+  }
+
   @Test
   void theItemHasTheSizeThatWasAskedFor() {
     var item = "\"Item\":{";
@@ -89,7 +102,7 @@ class RequestTemplateTest {
   void conditionalPutsDemandPresenceUnlessEveryWriteIsNew() {
     var keyed =
         new RequestTemplate.TemplateSettings(
-            "h", "t", 100, false, true, new ItemKeys(1_000, 1), 1, 1, false);
+            "h", "t", 100, false, true, new ItemKeys(1_000, 1), 1, 1, false, 0);
     assertTrue(
         RequestTemplate.body(Op.CONDITIONAL_PUT, SETTINGS).contains("attribute_not_exists(pk)"));
     assertTrue(RequestTemplate.body(Op.CONDITIONAL_PUT, keyed).contains("attribute_exists(pk)"));
@@ -108,7 +121,7 @@ class RequestTemplateTest {
     int size = RequestTemplate.overheadBytes(10, 10) + 1_000;
     var settings =
         new RequestTemplate.TemplateSettings(
-            "h", "t", size, false, true, new ItemKeys(100, 10), 10, 1, false);
+            "h", "t", size, false, true, new ItemKeys(100, 10), 10, 1, false, 0);
     String request = write(RequestTemplate.of(op, settings), 1, key, 0);
     return new ObjectMapper().readTree(request.substring(request.indexOf("\r\n\r\n")));
   }
@@ -156,7 +169,7 @@ class RequestTemplateTest {
   void theItemsOfACollectionDifferBySortKey() {
     var sorted =
         new RequestTemplate.TemplateSettings(
-            "h", "t", 100, false, true, new ItemKeys(1_000, 10), 1, 1, false);
+            "h", "t", 100, false, true, new ItemKeys(1_000, 10), 1, 1, false, 0);
     String put = write(RequestTemplate.of(Op.PUT, sorted), 1, 123, 0);
     assertTrue(
         put.contains("\"pk\":{\"S\":\"k000000000000012\"},\"sk\":{\"S\":\"000000000000003\"}"));

@@ -1,0 +1,68 @@
+package dev.stator.client.experiment.bench.burst;
+
+import dev.stator.client.CommandFailure;
+import dev.stator.runtime.text.Figures;
+import dev.stator.client.experiment.bench.driver.DriverSettings;
+import dev.stator.client.experiment.bench.driver.LoadDriverPool;
+import dev.stator.client.experiment.bench.driver.Work;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Measures the throughput of a closed loop that keeps the server busy without overloading it. Puts
+ * need hundreds of connections for that and Scans only a few, so the warm-up's throughput decides.
+ */
+public record CapacityProbe(
+    DriverSettings settings, Work work, LoadDriverPool.Crew crew, Consumer<String> progress) {
+  private static final int WARM_UP_LANES = 64;
+  private static final int LANES_MIN = 16;
+  private static final int LANES_PER_DRIVER_MAX = 256;
+  private static final double QUEUED_SECONDS = 0.2;
+  private static final Duration RAMP_UP = Duration.ofSeconds(1);
+  private static final Duration MEASUREMENT = Duration.ofSeconds(4);
+
+  /** Warms up, and returns the plan's capacity or else the measured one, per second. */
+  public double capacity(BurstPlan plan, Duration warmUp) throws InterruptedException {
+    long lanes = WARM_UP_LANES;
+    if (warmUp.isPositive()) {
+      progress.accept("warming up");
+      var half = warmUp.dividedBy(2);
+      lanes = Math.round(run(lanes, half, half).perSecond() * QUEUED_SECONDS);
+    }
+    var given = plan.capacity();
+    if (given != null) {
+      return given;
+    }
+    progress.accept("measuring the capacity");
+    var measured =
+        run(Math.clamp(lanes, LANES_MIN, LANES_PER_DRIVER_MAX * crew.drivers()), RAMP_UP, MEASUREMENT);
+    var errors = measured.pool().firstErrors();
+    if (measured.perSecond() == 0 || !errors.isEmpty()) {
+      throw new CommandFailure(
+          "Could not measure the capacity: "
+              + (errors.isEmpty() ? "no operation succeeded" : errors.getFirst())
+              + ".",
+          "Check the endpoint and the table, or raise --attempt-timeout-ms.");
+    }
+    progress.accept("capacity " + Figures.rate(measured.perSecond()) + "/s");
+    return measured.perSecond();
+  }
+
+  private record Throughput(double perSecond, LoadDriverPool pool) {}
+
+  private Throughput run(long lanes, Duration ignored, Duration measured)
+      throws InterruptedException {
+    var size =
+        new LoadDriverPool.Crew(
+            Math.clamp(lanes, crew.drivers(), crew.lanes()), crew.drivers(), crew.seed());
+    long stopAt = System.nanoTime() + ignored.plus(measured).toNanos();
+    var pool = LoadDriverPool.start(settings, work, size, now -> {}, stopAt);
+    pool.await(ignored);
+    pool.takeLatencies();
+    long from = System.nanoTime();
+    pool.await(Duration.ofNanos(stopAt - from));
+    double perSecond = pool.takeLatencies().getTotalCount() * 1e9 / (System.nanoTime() - from);
+    pool.await();
+    return new Throughput(perSecond, pool);
+  }
+}

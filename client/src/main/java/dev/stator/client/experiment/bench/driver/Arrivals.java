@@ -1,0 +1,48 @@
+package dev.stator.client.experiment.bench.driver;
+
+/**
+ * Schedules an open loop whose rate changes from second to second. Unlike with a {@link Pacer}, the
+ * lanes are a connection pool: an operation takes a lane only when it is due, and is skipped if it
+ * gets none in time. The generator thus has no backlog that would prolong a burst. Thread-safe.
+ */
+public final class Arrivals {
+  static final long NONE = Long.MIN_VALUE;
+  static final long WAIT_NANOS_MAX = 250_000_000;
+  private static final long SECOND = 1_000_000_000;
+
+  private final long startNanos;
+  private final long[] perSecond;
+  private int second;
+  private long taken;
+
+  /**
+   * @param perSecond the number of operations in each second, over which they are spread evenly
+   */
+  public Arrivals(long startNanos, long[] perSecond) {
+    this.startNanos = startNanos;
+    this.perSecond = perSecond.clone();
+  }
+
+  /** Takes the oldest operation that is due. Returns its scheduled start, or {@link #NONE}. */
+  synchronized long poll(long now) {
+    for (; second < perSecond.length; second++, taken = 0) {
+      long from = startNanos + second * SECOND;
+      long count = perSecond[second];
+      long expiredNanos = Math.clamp(now - WAIT_NANOS_MAX - from, 0, SECOND);
+      taken = Math.max(taken, Math.ceilDiv(expiredNanos * count, SECOND));
+      if (taken < count) {
+        long due = from + taken * SECOND / count;
+        if (due > now) {
+          return NONE;
+        }
+        taken++;
+        return due;
+      }
+    }
+    return NONE;
+  }
+
+  synchronized boolean hasEnded() {
+    return second == perSecond.length;
+  }
+}
