@@ -520,6 +520,16 @@ groups:
           description: '{{ $value | humanizePercentage }} of the requests for table "{{ $labels.TableName }}" are throttled.'
           runbook_url: docs/operate/runbook.md#statorthrottling
 
+      - alert: StatorOverloaded
+        expr: sum by (cluster, namespace, table, reason) (rate(stator_router_overload_throttles_total{job=~".*stator.*"}[5m])) > 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The cluster cannot keep up with a table's requests
+          description: 'Table "{{ $labels.table }}" is throttled {{ $value | humanize }} times per second because of {{ $labels.reason }}.'
+          runbook_url: docs/operate/runbook.md#statoroverloaded
+
       - alert: StatorRouterConnectionsHigh
         expr: stator_router_connections{job=~".*stator.*"} / stator_router_connections_limit{job=~".*stator.*"} > 0.9
         for: 10m

@@ -803,6 +803,22 @@ tests:
           - labels: ALERTS{alertname="StatorThrottling", alertstate="firing", severity="warning", TableName="Music"}
             value: 1
 
+  - name: StatorOverloaded
+    interval: 1m
+    input_series:
+      # One short burst, and later a lasting overload.
+      - series: stator_router_overload_throttles_total{job="stator", instance="db1:7302", table="Music", reason="node_busy"}
+        values: 0x19 90000x19 90000+120x39
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatorOverloaded"}
+        eval_time: 30m
+        exp_samples: []
+      - expr: ALERTS{alertname="StatorOverloaded"}
+        eval_time: 70m
+        exp_samples:
+          - labels: ALERTS{alertname="StatorOverloaded", alertstate="firing", severity="warning", table="Music", reason="node_busy"}
+            value: 1
+
   - name: StatorRouterConnectionsHigh
     interval: 1m
     input_series:

@@ -12,7 +12,13 @@ export type SeriesName =
   | 'throttledProvisioned'
   | 'throttledOnDemandMaximum'
   | 'throttledKeyRange'
+  // The sum of the five that follow.
   | 'throttledOverload'
+  | 'throttledRouterBusy'
+  | 'throttledRouterMemory'
+  | 'throttledNodeBusy'
+  | 'throttledIndexLag'
+  | 'throttledDiskFull'
   // Capacity units per second, including those of indexes.
   | 'readUnits'
   | 'writeUnits'

@@ -52,6 +52,11 @@ const CHARTS: readonly TrafficChart[] = [
       { name: 'throttledOnDemandMaximum', label: 'On-demand maximum' },
       { name: 'throttledKeyRange', label: 'Key range' },
       { name: 'throttledOverload', label: 'Overload' },
+      { name: 'throttledRouterBusy', label: 'Overload: router busy', dashed: true, optional: true },
+      { name: 'throttledRouterMemory', label: 'Overload: router memory', dashed: true, optional: true },
+      { name: 'throttledNodeBusy', label: 'Overload: node busy', dashed: true, optional: true },
+      { name: 'throttledIndexLag', label: 'Overload: index lag', dashed: true, optional: true },
+      { name: 'throttledDiskFull', label: 'Overload: disk full', dashed: true, optional: true },
     ],
   },
   {

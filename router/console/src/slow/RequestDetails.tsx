@@ -50,6 +50,7 @@ export function RequestDetails({ request }: { request: SlowRequest }): JSX.Eleme
             ['Started', formatDateTime(request.startMillis)],
             ['Table', table ? <a href={tableHref(table, 'monitoring')}>{table}</a> : null],
             ['Outcome', <Outcome request={request} />],
+            request.throttleReason !== '' && ['Throttled by', request.throttleReason],
             ['Router', <span class="mono">{request.router}</span>],
             index !== '' && ['Index', index],
             caller !== '' && ['Caller', caller],

@@ -18,6 +18,7 @@ export interface SlowRequest {
   index: string;
   caller: string;
   sourceIp: string;
+  throttleReason: string;
   error: string;
   traceId: string;
   /** In the order of the stages. They add up to the duration. */
@@ -51,7 +52,7 @@ export interface Stage {
 
 const STAGES = new Map<string, readonly [label: string, meaning: string]>([
   ['receive', ['Receive', "Reading the request's body from the client"]],
-  ['admission', ['Admission', "Waiting for the router's memory"]],
+  ['admission', ['Admission', "Waiting for the router's CPU or memory"]],
   ['router', ['Router', 'Parsing, authorization and calls to the control plane']],
   ['routing', ['Routing', 'Failed attempts to reach a partition, and pauses between them']],
   ['conflict', ['Conflict', 'Pauses between the attempts of a transaction']],

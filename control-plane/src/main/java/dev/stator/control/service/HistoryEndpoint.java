@@ -18,6 +18,8 @@ import dev.stator.proto.wire.NodeSeriesMessage;
 import dev.stator.proto.wire.NodeSeriesRequest;
 import dev.stator.proto.wire.RangeLoadMessage;
 import dev.stator.proto.wire.RangeLoadRequest;
+import dev.stator.proto.wire.RecentThrottlesMessage;
+import dev.stator.proto.wire.RecentThrottlesRequest;
 import dev.stator.proto.wire.ReportTrafficReply;
 import dev.stator.proto.wire.SeriesRequest;
 import dev.stator.proto.wire.TableSeriesMessage;
@@ -61,6 +63,12 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
     var key = UsageCodec.decode(request.getKey());
     responder.onLeader(
         observer, () -> TrafficCodec.encode(history.tableSeries(key, request.getPeriodMillis())));
+  }
+
+  @Override
+  public void readThrottles(
+      RecentThrottlesRequest request, StreamObserver<RecentThrottlesMessage> observer) {
+    responder.onLeader(observer, () -> UsageCodec.encode(history.recentThrottles()));
   }
 
   @Override

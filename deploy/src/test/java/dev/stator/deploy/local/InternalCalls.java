@@ -35,7 +35,7 @@ final class InternalCalls {
           GlobalTableService/InspectTable
           HeatService/HotKeys HeatService/Overview
           HistoryService/CopyHistory HistoryService/ReadHeatGrid HistoryService/ReadRangeLoad
-          HistoryService/ReadSeries HistoryService/ReadUsage
+          HistoryService/ReadSeries HistoryService/ReadThrottles HistoryService/ReadUsage
           HistoryService/ReadEvents HistoryService/ReadNodeSeries HistoryService/ReadTableSeries
           KeyService/KeyStatus
           LinkService/GetState

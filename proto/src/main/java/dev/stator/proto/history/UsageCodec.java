@@ -2,9 +2,11 @@ package dev.stator.proto.history;
 
 import dev.stator.model.history.CacheLookups;
 import dev.stator.model.history.ClusterUsage;
+import dev.stator.model.history.RecentThrottles;
 import dev.stator.model.history.Throttles;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.UsageKey;
+import dev.stator.proto.wire.RecentThrottlesMessage;
 import dev.stator.proto.wire.ThrottlesMessage;
 import dev.stator.proto.wire.UsageCountsMessage;
 import dev.stator.proto.wire.UsageKeyMessage;
@@ -32,6 +34,15 @@ public final class UsageCodec {
                     .setRecent(encode(periods.recent()))
                     .setTotal(encode(periods.total()))
                     .setAddedMillis(periods.addedMillis())));
+    return message.build();
+  }
+
+  public static RecentThrottlesMessage encode(RecentThrottles recent) {
+    var message = RecentThrottlesMessage.newBuilder().setPeriodMillis(recent.periodMillis());
+    recent
+        .byKey()
+        .forEach((key, throttles) ->
+            message.addEntriesBuilder().setKey(encode(key)).setThrottles(encode(throttles)));
     return message.build();
   }
 
@@ -103,6 +114,14 @@ public final class UsageCodec {
 
   public static UsageKey decode(UsageKeyMessage message) {
     return new UsageKey(message.getTableId(), message.getIndex());
+  }
+
+  public static RecentThrottles decode(RecentThrottlesMessage message) {
+    var byKey = new HashMap<UsageKey, Throttles>();
+    for (var entry : message.getEntriesList()) {
+      byKey.put(decode(entry.getKey()), decode(entry.getThrottles()));
+    }
+    return new RecentThrottles(message.getPeriodMillis(), byKey);
   }
 
   static Throttles decode(ThrottlesMessage message) {

@@ -2,10 +2,10 @@ package dev.stator.client.experiment.bench;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.stator.client.experiment.bench.burst.BurstOptions;
-import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.client.Guarded;
 import dev.stator.client.HostPort;
+import dev.stator.client.experiment.bench.burst.BurstOptions;
+import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.RetryPolicy;
@@ -70,7 +70,7 @@ public final class BenchCommand implements Callable<Integer> {
           "put, get, update, cput (conditional put), delete, mix (see --mix), query (first items"
               + " of an item collection), scan (one page from a random key), select (get with PartiQL),"
               + " rmw (get, then update), batch-get, batch-put, transact-get,"
- + " transact (TransactWriteItems; see --items), churn (insert every"
+              + " transact (TransactWriteItems; see --items), churn (insert every"
               + " item, then delete all but the last 10 of each collection), or a YCSB workload:"
               + " ycsb-a (50%% updates), ycsb-b (5%% updates), ycsb-c (only reads), ycsb-d (read latest),"
               + " ycsb-e (short ranges), ycsb-f (read-modify-write).")
@@ -83,7 +83,11 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Operation weights for the mix workload (default: ${DEFAULT-VALUE}).")
   private String mix = "";
 
-  @Option(names = "--items", paramLabel = "N", description = "Items per request (default: 3 for transactions, 10 for query, 25 for batches).")
+  @Option(
+      names = "--items",
+      paramLabel = "N",
+      description =
+          "Items per request (default: 3 for transactions, 10 for query, 25 for batches).")
   private @Nullable Integer items;
 
   @Mixin private final TransactOptions transactOptions = new TransactOptions();
@@ -97,7 +101,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "Measurement time in seconds (default: 10; with --burst, 20 more than the burst).")
+      description =
+          "Measurement time in seconds (default: 10; with --burst, 20 more than the burst).")
   private @Nullable Double givenSeconds;
 
   @Option(
@@ -109,7 +114,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "N",
-      description = "Warm-up time in seconds (default: 5; 30 with --burst; otherwise 0 with --kill or churn).")
+      description =
+          "Warm-up time in seconds (default: 5; 30 with --burst; otherwise 0 with --kill or churn).")
   private @Nullable Double warmUpSeconds;
 
   @Option(
@@ -138,7 +144,10 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Skip the initial load because --table already holds the items.")
   private boolean loaded;
 
-  @Option(names = "--expired", description = "Put items with a time in the past in the attribute ttl, to load a --table that has TTL enabled on it.")
+  @Option(
+      names = "--expired",
+      description =
+          "Put items with a time in the past in the attribute ttl, to load a --table that has TTL enabled on it.")
   private boolean expired;
 
   @Mixin private final DistributionOptions distributionOptions = new DistributionOptions();
@@ -226,7 +235,9 @@ public final class BenchCommand implements Callable<Integer> {
           "Do not retry throttled requests or count them as errors (default: up to 10 attempts, like the AWS SDKs).")
   private boolean noThrottlingRetries;
 
-  @Option(names = "--no-retries", description = "Make one attempt per request, also after a timeout or a server error.")
+  @Option(
+      names = "--no-retries",
+      description = "Make one attempt per request, also after a timeout or a server error.")
   private boolean noRetries;
 
   @Option(
@@ -258,7 +269,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--attempt-timeout-ms",
       paramLabel = "MS",
-      description = "Timeout of each request attempt, after which its connection is closed (default: 5000; 2000 with --burst).")
+      description =
+          "Timeout of each request attempt, after which its connection is closed (default: 5000; 2000 with --burst).")
   private @Nullable Long attemptTimeoutMillis;
 
   @Option(
@@ -325,11 +337,13 @@ public final class BenchCommand implements Callable<Integer> {
             && rowCount == 1
             && operations.writesOnlyPuts()
             && distribution.kind() == KeyDistribution.Kind.UNIFORM;
-    var transactions = transactOptions.settings(operations.has(Op.TRANSACT), Op.TRANSACT.items(requestItems()));
+    var transactions =
+        transactOptions.settings(operations.has(Op.TRANSACT), Op.TRANSACT.items(requestItems()));
     return new BenchPlan(
         workload,
         operations,
-        transactions, burst,
+        transactions,
+        burst,
         new BenchPlan.Target(routers(), daxEndpoints(), serverPids),
         new BenchPlan.TemporaryCluster(
             controlPlaneMembers(faults), dir, clusterSettings.values(), secure, faults),
@@ -340,9 +354,18 @@ public final class BenchCommand implements Callable<Integer> {
             rowCount,
             itemSize(ycsb != null, rowCount),
             ycsb == null ? 1 : YcsbWorkload.FIELDS,
-            loaded, expired),
+            loaded,
+            expired),
         new BenchPlan.Traffic(
-            connections, threads, seed, distribution, rate, requestItems(), insertOnly, !eventual, retryPolicy()),
+            connections,
+            threads,
+            seed,
+            distribution,
+            rate,
+            requestItems(),
+            insertOnly,
+            !eventual,
+            retryPolicy()),
         timing,
         checked,
         reportPath == null ? null : new ReportFile(reportPath));
@@ -357,7 +380,8 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private BenchPlan.Timing timing(BurstPlan burst) {
-    BenchPlan.require(rate == 0 && !stopOnInput, "--burst cannot be used with --rate or --stop-on-input.");
+    BenchPlan.require(
+        rate == 0 && !stopOnInput, "--burst cannot be used with --rate or --stop-on-input.");
     BenchPlan.require(
         !(operations().has(Op.PUT) && operations().has(Op.DELETE)),
         "--burst cannot be used with churn, or with a mix of put and delete.");
@@ -430,7 +454,9 @@ public final class BenchCommand implements Callable<Integer> {
     if (operations.has(Op.RANGE_QUERY)) {
       return Math.min(keyCount, 1_000);
     }
-    return workload.equals("churn") ? keyCount : operations.has(Op.QUERY) ? Op.QUERY.items(requestItems()) : 1;
+    return workload.equals("churn")
+        ? keyCount
+        : operations.has(Op.QUERY) ? Op.QUERY.items(requestItems()) : 1;
   }
 
   private int controlPlaneMembers(List<Fault> faults) {

@@ -27,10 +27,10 @@ public final class BenchJson {
         json.writeNumberField("scannedMegabytesPerSecond", report.scannedMegabytesPerSecond());
       }
       transactions(json, report);
- var burst = report.burst();
- if (burst != null) {
- burst.write(json);
-}
+      var burst = report.burst();
+      if (burst != null) {
+        burst.write(json);
+      }
       latencies(json, report.latencies());
       cpu(json, report);
       json.writeNumberField("retries", report.retries());

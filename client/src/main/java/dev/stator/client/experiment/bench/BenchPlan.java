@@ -1,9 +1,8 @@
 package dev.stator.client.experiment.bench;
 
-import java.time.Instant;
-import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
+import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.client.experiment.bench.driver.ItemKeys;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
 import dev.stator.client.experiment.bench.driver.Op;
@@ -19,6 +18,7 @@ import dev.stator.model.settings.BalancerSettings;
 import dev.stator.model.settings.CapacitySettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,8 @@ record BenchPlan(
       long rows,
       int itemBytes,
       int fields,
-      boolean loaded, boolean expired) {}
+      boolean loaded,
+      boolean expired) {}
 
   /**
    * How requests are chosen and sent.
@@ -90,7 +91,8 @@ record BenchPlan(
       int drivers,
       long seed,
       KeyDistribution distribution,
-      double rate, int requestItems,
+      double rate,
+      int requestItems,
       boolean insertOnly,
       boolean consistentReads,
       RetryPolicy retries) {}
@@ -156,8 +158,11 @@ record BenchPlan(
     }
   }
 
-  private static void validateOperations(OperationMix workload, Table table, Traffic traffic, boolean check) {
-    require(!check || workload.isCheckable(), "--kill and --check cannot be used with deletes, batches or transact-get.");
+  private static void validateOperations(
+      OperationMix workload, Table table, Traffic traffic, boolean check) {
+    require(
+        !check || workload.isCheckable(),
+        "--kill and --check cannot be used with deletes, batches or transact-get.");
     require(!check || !table.expired(), "--kill and --check cannot be used with --expired.");
     var ops = workload.weights().keySet();
     require(
@@ -197,7 +202,8 @@ record BenchPlan(
 
   /** Returns whether the options ask for throttling, so that it does not fail the run. */
   boolean expectsThrottling() {
-    return burst != null || !traffic.retries().retriesThrottled()
+    return burst != null
+        || !traffic.retries().retriesThrottled()
         || Boolean.parseBoolean(cluster.settings().get(CapacitySettings.ENFORCE.name()));
   }
 
@@ -223,6 +229,8 @@ record BenchPlan(
         consistent,
         items(),
         table.fields(),
-        traffic.requestItems(), check, table.expired() ? Instant.now().getEpochSecond() - 1 : 0);
+        traffic.requestItems(),
+        check,
+        table.expired() ? Instant.now().getEpochSecond() - 1 : 0);
   }
 }

@@ -80,7 +80,10 @@ record BenchReport(
   }
 
   boolean passed() {
-    return errors == 0 && replicasEqual && (findings == null || findings.none()) && (burst == null || burst.passed());
+    return errors == 0
+        && replicasEqual
+        && (findings == null || findings.none())
+        && (burst == null || burst.passed());
   }
 
   String text() {
@@ -94,9 +97,9 @@ record BenchReport(
             plan.traffic().rate() > 0
                 ? Figures.format("open loop at %.0f/s", plan.traffic().rate())
                 : burst != null ? "open loop with a burst" : "closed loop"));
- if (burst != null) {
- text.append(burst.text());
-}
+    if (burst != null) {
+      text.append(burst.text());
+    }
     text.append(
         Figures.format(
             "throughput     %s/s   (%s in %.1f s)%n",
@@ -132,7 +135,9 @@ record BenchReport(
   String html() {
     String table = plan.table().name() == null ? "" : " on " + plan.table().name();
     String title = "stator bench " + plan.workloadName() + table;
-    return burst == null ? HtmlReport.render(title, text(), timeline) : HtmlReport.render(title, List.of(), text(), timeline, burst.series());
+    return burst == null
+        ? HtmlReport.render(title, text(), timeline)
+        : HtmlReport.render(title, List.of(), text(), timeline, burst.series());
   }
 
   private void appendEvents(StringBuilder text) {

@@ -1,15 +1,14 @@
 package dev.stator.client.experiment.bench;
 
-import java.util.concurrent.TimeUnit;
-import dev.stator.client.experiment.bench.burst.CapacityProbe;
-import dev.stator.client.experiment.bench.burst.BurstResult;
-import dev.stator.client.experiment.bench.burst.BurstMeter;
-import dev.stator.client.experiment.bench.burst.BurstPlan;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.verify.PartitionVerdict;
 import dev.stator.admin.verify.Verification;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.experiment.bench.burst.BurstMeter;
+import dev.stator.client.experiment.bench.burst.BurstPlan;
+import dev.stator.client.experiment.bench.burst.BurstResult;
+import dev.stator.client.experiment.bench.burst.CapacityProbe;
 import dev.stator.client.experiment.bench.check.Ledger;
 import dev.stator.client.experiment.bench.driver.DriverSettings;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
@@ -36,6 +35,7 @@ import dev.stator.runtime.text.Figures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.HdrHistogram.Histogram;
@@ -200,7 +200,10 @@ final class BenchRun {
   }
 
   private void preload(DriverSettings settings) throws InterruptedException {
-    boolean onlyPuts = plan.workload().only(Op.PUT) || plan.workload().only(Op.BATCH_PUT) || plan.workload().only(Op.TRANSACT);
+    boolean onlyPuts =
+        plan.workload().only(Op.PUT)
+            || plan.workload().only(Op.BATCH_PUT)
+            || plan.workload().only(Op.TRANSACT);
     if (plan.table().loaded()
         || plan.workload().has(Op.DELETE)
         || plan.traffic().insertOnly()
@@ -224,7 +227,8 @@ final class BenchRun {
 
   /** Runs the work to completion without measuring it. */
   private LoadDriverPool phase(DriverSettings settings, Work work) throws InterruptedException {
-    var crew = LoadDriverPool.start(settings, work, plan.unmeasuredCrew(), now -> {}, Long.MAX_VALUE);
+    var crew =
+        LoadDriverPool.start(settings, work, plan.unmeasuredCrew(), now -> {}, Long.MAX_VALUE);
     long items = 0;
     while (!crew.await(PHASE_PROGRESS_INTERVAL)) {
       items += crew.takeLatencies().getTotalCount();
@@ -241,7 +245,8 @@ final class BenchRun {
       Histogram latencies,
       long scannedItems,
       BenchReport.@Nullable Transactions transactions,
-      CpuMeter.Usage usage, @Nullable BurstResult burst) {}
+      CpuMeter.Usage usage,
+      @Nullable BurstResult burst) {}
 
   Measurement measure(Routers routers, String table, Workload workload, FaultSchedule faults)
       throws InterruptedException {
@@ -256,14 +261,20 @@ final class BenchRun {
       var paced = settings.with(plan.traffic().retries(), plan.expectsThrottling(), pacer);
       return measure(paced, work, workload, faults, begin + plan.timing().warmUp().toNanos());
     }
-    double capacity = new CapacityProbe(settings, work, plan.crew(), progress).capacity(burst, plan.timing().warmUp());
+    double capacity =
+        new CapacityProbe(settings, work, plan.crew(), progress)
+            .capacity(burst, plan.timing().warmUp());
     long begin = System.nanoTime();
     var meter = new BurstMeter(work, burst, capacity, begin, plan.timing().attemptTimeout());
-    var scheduled = settings.with(plan.traffic().retries(), plan.expectsThrottling(), null).withArrivals(meter.newArrivals());
+    var scheduled =
+        settings
+            .with(plan.traffic().retries(), plan.expectsThrottling(), null)
+            .withArrivals(meter.newArrivals());
     return measure(scheduled, meter, workload, faults, begin);
   }
 
-  private Measurement measure(DriverSettings settings, Work work, Workload workload, FaultSchedule faults, long measureFrom)
+  private Measurement measure(
+      DriverSettings settings, Work work, Workload workload, FaultSchedule faults, long measureFrom)
       throws InterruptedException {
     long stopAt =
         workload.isFinite() ? Long.MAX_VALUE : measureFrom + plan.timing().duration().toNanos();
@@ -274,8 +285,8 @@ final class BenchRun {
     var crew = LoadDriverPool.start(settings, work, plan.crew(), gap::acknowledged, stopAt);
     var ticker = new Ticker(crew, recorder, progress);
     if (plan.burst() == null) {
- ticker.until(measureFrom, "warm-up");
-}
+      ticker.until(measureFrom, "warm-up");
+    }
 
     gap.restart(measureFrom);
     cpu.start();
@@ -296,18 +307,24 @@ final class BenchRun {
     faults.finish();
     crew.await();
     gap.end(System.nanoTime());
-    var burst = work instanceof BurstMeter meter ? meter.result(crew.timeouts(), crew.serverErrors()) : null;
+    var burst =
+        work instanceof BurstMeter meter
+            ? meter.result(crew.timeouts(), crew.serverErrors())
+            : null;
     return new Measurement(crew, seconds, latencies, scanned, transactions, usage, burst);
   }
 
   /** Reports progress until the measurement ends, and returns its latencies. */
-  private Histogram follow(Ticker ticker, long measureFrom, long stopAt) throws InterruptedException {
+  private Histogram follow(Ticker ticker, long measureFrom, long stopAt)
+      throws InterruptedException {
     var latencies = LoadDriverPool.newHistogram();
     var burst = plan.burst();
     if (burst != null) {
-      latencies.add(ticker.until(measureFrom + TimeUnit.SECONDS.toNanos(BurstPlan.START_SECOND), ""));
+      latencies.add(
+          ticker.until(measureFrom + TimeUnit.SECONDS.toNanos(BurstPlan.START_SECOND), ""));
       progress.accept("the burst begins");
-      latencies.add(ticker.until(measureFrom + TimeUnit.SECONDS.toNanos(burst.endSecond()), "burst"));
+      latencies.add(
+          ticker.until(measureFrom + TimeUnit.SECONDS.toNanos(burst.endSecond()), "burst"));
     }
     latencies.add(ticker.until(stopAt, ""));
     return latencies;

@@ -42,6 +42,13 @@ final class HeatJson {
             key(table(keys.addObject(), row.key().table(), row.key().index()), row.key())
                 .put("loadPerSecond", row.load())
                 .put("throttledPerSecond", row.throttled()));
+    var throttling = root.putArray("throttling");
+    snapshot.throttling().stream()
+        .limit(rowsMax)
+        .forEach(row ->
+            table(throttling.addObject(), row.table(), row.index())
+                .put("reason", row.reason())
+                .put("throttledPerSecond", row.perSecond()));
     return format(root, indented);
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.client.operate.top;
 
-import dev.stator.admin.heat.HeatReader;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.TableArgument;
@@ -19,13 +18,14 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Shows the live load of partitions, tables, nodes and keys.",
+      "Shows the live load of partitions, tables, nodes and keys, and why tables are throttled.",
       "In a terminal, s changes the sort order and q quits. Otherwise each refresh is appended as plain text."
     },
     footer = {
       "",
       "RCU and WCU are read and write capacity units. LOAD is RCU plus 3 times WCU.",
       "APPLY is the share of time that the partition's apply thread is busy.",
+      "The section THROTTLED BY covers the last 10 seconds. The other sections count only throttling by capacity limits.",
       "Key rates are estimated from samples.",
       "",
       "Examples:",
@@ -86,7 +86,7 @@ public final class TopCommand implements Callable<Integer> {
     try (var admin = cluster.connect()) {
       Integer tableId =
           table == null ? null : TableArgument.find(admin.image(), table).schema().tableId();
-      var source = new TopSource(new HeatReader(admin), tableId);
+      var source = new TopSource(admin, tableId);
       var first = source.get();
       var loop = new RefreshLoop(source, Duration.ofMillis(Math.round(intervalSeconds * 1_000)));
       if (once || json || !isTerminal()) {

@@ -1,5 +1,6 @@
 package dev.stator.client.operate.top;
 
+import dev.stator.admin.advisor.ThrottledTable;
 import dev.stator.admin.heat.HeatView;
 import dev.stator.admin.heat.NamedKey;
 import dev.stator.admin.heat.TableLoad;
@@ -31,7 +32,8 @@ record TopSnapshot(
     List<NodeRow> nodes,
     List<PartitionRow> partitions,
     List<TableLoad> tables,
-    List<KeyRow> keys) {
+    List<KeyRow> keys,
+    List<ThrottledTable> throttling) {
   /**
    * @param heat null if the node has not reported recently
    */
@@ -65,6 +67,7 @@ record TopSnapshot(
       Instant time,
       HeatView view,
       List<NamedKey> hotKeys,
+      List<ThrottledTable> throttling,
       boolean hasAllPartitions,
       @Nullable Integer tableId) {
     var partitions = new ArrayList<PartitionRow>();
@@ -100,8 +103,18 @@ record TopSnapshot(
         view.tables().stream()
             .filter(load -> tableId == null || load.table().schema().tableId() == tableId)
             .toList();
+    var throttled =
+        throttling.stream()
+            .filter(row -> tableId == null || row.table().schema().tableId() == tableId)
+            .toList();
     return new TopSnapshot(
-        time, view.image().partitions().size(), nodes(view), partitions, tables, keys(hotKeys));
+        time,
+        view.image().partitions().size(),
+        nodes(view),
+        partitions,
+        tables,
+        keys(hotKeys),
+        throttled);
   }
 
   private static PartitionRow partition(
@@ -182,7 +195,8 @@ record TopSnapshot(
         sort(tables, row -> order.value(row.rates(), row.bytes(), row.rates().load())),
         sort(
             keys,
-            row -> order == SortOrder.THROTTLED ? row.throttled() : row.load() + row.throttled()));
+            row -> order == SortOrder.THROTTLED ? row.throttled() : row.load() + row.throttled()),
+        throttling);
   }
 
   private static <T> List<T> sort(List<T> rows, ToDoubleFunction<T> value) {

@@ -1,5 +1,7 @@
 package dev.stator.client.operate.top;
 
+import dev.stator.admin.AdminClient;
+import dev.stator.admin.advisor.ThrottledTable;
 import dev.stator.admin.heat.HeatReader;
 import dev.stator.admin.heat.NamedKey;
 import dev.stator.model.cluster.TableRecord;
@@ -17,14 +19,16 @@ final class TopSource implements Supplier<TopSnapshot> {
 
   private static final Duration KEY_PERIOD = Duration.ofSeconds(10);
 
+  private final AdminClient admin;
   private final HeatReader reader;
   private final @Nullable Integer tableId;
 
   /**
    * @param tableId null for all tables
    */
-  TopSource(HeatReader reader, @Nullable Integer tableId) {
-    this.reader = reader;
+  TopSource(AdminClient admin, @Nullable Integer tableId) {
+    this.admin = admin;
+    this.reader = new HeatReader(admin);
     this.tableId = tableId;
   }
 
@@ -36,7 +40,12 @@ final class TopSource implements Supplier<TopSnapshot> {
     var view = reader.overview(PARTITIONS_MAX);
     var keys = tableId == null ? view.hotKeys() : keysOf(view.names().table(tableId));
     return TopSnapshot.of(
-        Instant.now(), view, keys, view.partitions().size() < PARTITIONS_MAX, tableId);
+        Instant.now(),
+        view,
+        keys,
+        ThrottledTable.read(admin, view.names()),
+        view.partitions().size() < PARTITIONS_MAX,
+        tableId);
   }
 
   /** The overview has only the hottest keys of the cluster, which may all be in other tables. */

@@ -1,5 +1,6 @@
 package dev.stator.client.operate.top;
 
+import dev.stator.admin.advisor.ThrottledTable;
 import dev.stator.admin.heat.TableLoad;
 import dev.stator.client.Columns;
 import dev.stator.client.operate.top.TopSnapshot.KeyRow;
@@ -36,6 +37,11 @@ final class TopText {
                 snapshot.nodes().size(),
                 snapshot.partitionCount(),
                 order.label()));
+    text.section(
+        "lrl",
+        List.of("TABLE", "THROTTLED/s", "THROTTLED BY"),
+        snapshot.throttling(),
+        TopText::throttling);
     text.section(
         "llrrrrrll",
         List.of(
@@ -91,6 +97,11 @@ final class TopText {
     if (rows.size() > rowsMax) {
       lines.add("(" + (rows.size() - rowsMax) + " more)");
     }
+  }
+
+  private static List<String> throttling(ThrottledTable row) {
+    return List.of(
+        name(row.table(), row.index()), Figures.rate(row.perSecond()), row.description());
   }
 
   private static List<String> partition(PartitionRow row) {

@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.stator.testing.Soak;
-import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
+import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.experiment.bench.check.AckViolations;
 import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Pacer;
@@ -19,6 +18,7 @@ import dev.stator.client.experiment.bench.driver.Work;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -387,7 +387,8 @@ class BenchRunTest {
 
   private static BenchReport burst(TinyDynamo server, String options) throws InterruptedException {
     String all = "put --burst --capacity=100 --burst-seconds=1 --seconds=7 " + options;
-    return new BenchRun(plan(List.of(server.address()), all.split(" ")), line -> {}, work -> work).execute();
+    return new BenchRun(plan(List.of(server.address()), all.split(" ")), line -> {}, work -> work)
+        .execute();
   }
 
   @Test
@@ -397,7 +398,9 @@ class BenchRunTest {
       var json = new ObjectMapper().readTree(BenchJson.of(report)).path("burst");
 
       assertEquals("[50,50,50,300,50,50,50]", json.path("offered").toString());
-      assertEquals(report.acknowledged(), report.burst().seconds().stream().mapToLong(BurstResult.Second::sent).sum());
+      assertEquals(
+          report.acknowledged(),
+          report.burst().seconds().stream().mapToLong(BurstResult.Second::sent).sum());
       assertEquals(server.writes() - report.acknowledged(), json.path("serverErrors").asLong());
       assertEquals(0, report.errors());
       assertFalse(report.passed());

@@ -160,8 +160,8 @@ final class TinyDynamo implements AutoCloseable {
     String id = exchange.getRequestHeaders().getFirst("amz-sdk-invocation-id");
     boolean flawed = writes.incrementAndGet() % EVERY == 0 && failed.add(id);
     if (flaw == Flaw.IGNORES_WRITES) {
- return;
-}
+      return;
+    }
     if (flawed && flaw == Flaw.FAILS_FIRST) {
       reply(exchange, 500, "{\"__type\":\"x#InternalServerError\"}");
       return;

@@ -2,6 +2,7 @@ package dev.stator.client.operate.top;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.admin.advisor.ThrottledTable;
 import dev.stator.admin.heat.HeatView;
 import dev.stator.admin.heat.NamedKey;
 import dev.stator.admin.heat.TableLoad;
@@ -19,6 +20,9 @@ import dev.stator.model.heat.PartitionHeat;
 import dev.stator.model.heat.SplitAdvice;
 import dev.stator.model.heat.TableHeat;
 import dev.stator.model.heat.TableLookup;
+import dev.stator.model.history.RecentThrottles;
+import dev.stator.model.history.Throttles;
+import dev.stator.model.history.UsageKey;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.KeyAttribute;
@@ -84,6 +88,10 @@ final class HeatSamples {
   }
 
   static TopSnapshot snapshot(Integer tableId) {
+    return snapshot(tableId, Map.of());
+  }
+
+  static TopSnapshot snapshot(Integer tableId, Map<UsageKey, Throttles> throttles) {
     int music = MUSIC.schema().tableId();
     int orders = ORDERS.schema().tableId();
     var item = new ItemWriter().beginItem().name("pk");
@@ -142,7 +150,13 @@ final class HeatSamples {
             tables,
             keys,
             TableLookup.of(image));
-    return TopSnapshot.of(Instant.EPOCH, view, keys, true, tableId);
+    return TopSnapshot.of(
+        Instant.EPOCH,
+        view,
+        keys,
+        ThrottledTable.of(new RecentThrottles(2_000, throttles), view.names()),
+        true,
+        tableId);
   }
 
   static void assertSafeForTerminals(List<String> lines) {

@@ -6,11 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.admin.AdminException;
+import dev.stator.model.error.OverloadCause;
+import dev.stator.model.error.ThrottlingReason;
+import dev.stator.model.history.Throttles;
+import dev.stator.model.history.UsageKey;
 import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -51,6 +56,31 @@ class TopOutputTest {
         String.join("\n", lines.subList(0, lines.size() - 1)));
     assertTrue(lines.getLast().startsWith("Music   3,000           40  pk=\"a"), lines.getLast());
     HeatSamples.assertSafeForTerminals(lines);
+  }
+
+  @Test
+  void namesEachThrottledTableAndCause() throws IOException {
+    int music = HeatSamples.MUSIC.schema().tableId();
+    var busy = Throttles.of(OverloadCause.NODE_BUSY);
+    var throttles =
+        Map.of(
+            new UsageKey(music, "ByYear"), Throttles.of(ThrottlingReason.Limit.PROVISIONED),
+            new UsageKey(HeatSamples.ORDERS.schema().tableId(), ""), busy.plus(busy).plus(busy),
+            new UsageKey(music + 99, ""), busy);
+
+    assertEquals(
+        """
+        TABLE         THROTTLED/s  THROTTLED BY
+        Orders                1.5  an overloaded storage node
+        Music/ByYear          0.5  provisioned capacity
+        """,
+        String.join(
+            "\n",
+            TopText.lines(HeatSamples.snapshot(null, throttles), SortOrder.LOAD, 20)
+                .subList(2, 6)));
+    assertEquals(
+        List.of("provisioned"),
+        json(HeatSamples.snapshot(music, throttles)).findValuesAsText("reason"));
   }
 
   @Test

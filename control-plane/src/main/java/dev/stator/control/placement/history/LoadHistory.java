@@ -22,6 +22,7 @@ import dev.stator.model.history.HistoryRecord.TableStepsDropped;
 import dev.stator.model.history.HistoryRecord.TrafficStep;
 import dev.stator.model.history.NodeSeries;
 import dev.stator.model.history.RangeLoad;
+import dev.stator.model.history.RecentThrottles;
 import dev.stator.model.history.TableSeries;
 import dev.stator.model.history.TimeSeries;
 import dev.stator.model.history.TrafficReport;
@@ -276,6 +277,10 @@ public final class LoadHistory {
             : table.schema().indexes().stream().map(IndexSchema::name).toList();
     return tableSteps.series(
         key, indexes, Math.clamp(periodMillis, 1, PERIOD_MILLIS), clock.millis());
+  }
+
+  public synchronized RecentThrottles recentThrottles() {
+    return tableSteps.recentThrottles(clock.millis());
   }
 
   public synchronized NodeSeries nodeSeries(String nodeId, long periodMillis) {

@@ -3,6 +3,7 @@ package dev.stator.control.placement.history;
 import dev.stator.model.history.HistoryRecord.TableStep;
 import dev.stator.model.history.HistoryRecord.TableStepsDropped;
 import dev.stator.model.history.LatencyHistogram;
+import dev.stator.model.history.RecentThrottles;
 import dev.stator.model.history.TableSeries;
 import dev.stator.model.history.Throttles;
 import dev.stator.model.history.Traffic;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,9 @@ final class TableSteps {
   private static final long FINE_MILLIS = TrafficReport.STEP_MILLIS;
   private static final long COARSE_MILLIS = Duration.ofMinutes(1).toMillis();
   private static final long FINE_PERIOD_MILLIS = Duration.ofMinutes(5).toMillis();
+
+  private static final long THROTTLES_PERIOD_MILLIS = 2 * FINE_MILLIS;
+  private static final int THROTTLED_KEYS_MAX = 1_000;
 
   /** The memory of a table that has reads and writes in every step. */
   private static final long BUSY_TABLE_BYTES = 128 << 10;
@@ -160,6 +165,26 @@ final class TableSteps {
     Stream.concat(Stream.of(""), indexes.stream())
         .forEach(index -> totals.put(index, total(new UsageKey(key.tableId(), index), window)));
     return new TableSeries(series, totals, droppedMillis < window.startMillis());
+  }
+
+  RecentThrottles recentThrottles(long nowMillis) {
+    var window = SeriesWindow.of(THROTTLES_PERIOD_MILLIS, FINE_MILLIS, nowMillis);
+    var all =
+        log.all(TableStep.class)
+            .filter(step ->
+                step.lengthMillis() == FINE_MILLIS
+                    && step.startMillis() >= window.startMillis()
+                    && step.startMillis() < window.endMillis()
+                    && step.traffic().throttles().total() > 0)
+            .collect(
+                Collectors.toMap(
+                    TableStep::key, step -> step.traffic().throttles(), Throttles::plus));
+    return new RecentThrottles(
+        THROTTLES_PERIOD_MILLIS,
+        all.entrySet().stream()
+            .sorted(Comparator.comparingLong(entry -> -entry.getValue().total()))
+            .limit(THROTTLED_KEYS_MAX)
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
 
   private Traffic total(UsageKey key, SeriesWindow window) {

@@ -9,6 +9,7 @@ import dev.stator.model.history.TableSeries;
 import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.UsageKey;
 import dev.stator.proto.history.TrafficCodec;
+import dev.stator.proto.history.UsageCodec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,32 @@ class TableStepsTest {
     var hour = read(test.leader, TABLE, 60);
     assertEquals(1.5, last(hour, "reads", 10).getFirst(), "the mean of the two reported steps");
     assertEquals(15, Objects.requireNonNull(hour.totals().get("")).requests());
+  }
+
+  @Test
+  void recentThrottlesCoverTheLastTwoStepsOfThrottledTables() {
+    for (int i = 1; i <= 3; i++) {
+      test.now += 5_000;
+      var report = test.report(i, Map.of(TABLE, 10, TABLE + 1, 10));
+      var batch =
+          TrafficCodec.encode(new TrafficReport.Batch("a", i - 1, test.now, List.of(report)))
+              .toBuilder();
+      for (var usage : batch.getReportsBuilder(0).getUsageBuilderList()) {
+        if (usage.getKey().getTableId() == TABLE) {
+          usage.getUsageBuilder().getThrottledWritesBuilder().setNodeBusy(10L * i);
+        }
+      }
+      test.leader.accept(TrafficCodec.decode(batch.build()));
+    }
+    test.now += 1_000;
+
+    var recent = UsageCodec.decode(UsageCodec.encode(test.leader.recentThrottles()));
+    assertEquals(10_000, recent.periodMillis());
+    assertEquals(1, recent.byKey().size());
+    assertEquals(50, recent.byKey().get(new UsageKey(TABLE, "")).nodeBusy());
+    assertEquals(List.of(6.0), last(read(test.leader, TABLE, 5), "throttledNodeBusy", 1));
+    test.now += 10_000;
+    assertEquals(Map.of(), test.leader.recentThrottles().byKey());
   }
 
   @Test

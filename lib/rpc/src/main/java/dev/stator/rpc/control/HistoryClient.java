@@ -6,6 +6,7 @@ import dev.stator.model.history.HeatGrid;
 import dev.stator.model.history.HistoryPage;
 import dev.stator.model.history.NodeSeries;
 import dev.stator.model.history.RangeLoad;
+import dev.stator.model.history.RecentThrottles;
 import dev.stator.model.history.TableSeries;
 import dev.stator.model.history.TimeSeries;
 import dev.stator.model.history.TrafficReport;
@@ -21,6 +22,7 @@ import dev.stator.proto.wire.HistoryServiceGrpc;
 import dev.stator.proto.wire.HistoryServiceGrpc.HistoryServiceBlockingStub;
 import dev.stator.proto.wire.NodeSeriesRequest;
 import dev.stator.proto.wire.RangeLoadRequest;
+import dev.stator.proto.wire.RecentThrottlesRequest;
 import dev.stator.proto.wire.SeriesRequest;
 import dev.stator.proto.wire.TableSeriesRequest;
 import dev.stator.proto.wire.UsagePageRequest;
@@ -72,6 +74,12 @@ public final class HistoryClient {
             .build();
     var reply = call(READ_TIMEOUT, stub -> stub.readTableSeries(request));
     return TrafficCodec.decode(reply);
+  }
+
+  public RecentThrottles recentThrottles() {
+    var reply =
+        call(READ_TIMEOUT, stub -> stub.readThrottles(RecentThrottlesRequest.getDefaultInstance()));
+    return UsageCodec.decode(reply);
   }
 
   /** Returns the series of a storage node for a recent period of at most an hour. */

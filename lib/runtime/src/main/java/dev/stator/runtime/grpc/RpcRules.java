@@ -66,6 +66,7 @@ public final class RpcRules {
         .allow("ReadHeatGrid", ROUTER, ADMIN)
         .allow("ReadRangeLoad", ROUTER, ADMIN)
         .allow("ReadTableSeries", ROUTER, ADMIN)
+        .allow("ReadThrottles", ADMIN)
         .allow("ReadNodeSeries", ROUTER, ADMIN)
         .allow("ReadEvents", ROUTER, ADMIN)
         .allow("CopyHistory", CONTROL_PLANE);

@@ -71,7 +71,8 @@ public final class BurstMeter implements Work {
   public BurstResult result(long timeouts, long serverErrors) {
     var seconds =
         IntStream.range(0, offered.length)
-            .mapToObj(i -> new BurstResult.Second(offered[i], sent.get(i), onTime.get(i), goodput.get(i)))
+            .mapToObj(
+                i -> new BurstResult.Second(offered[i], sent.get(i), onTime.get(i), goodput.get(i)))
             .toList();
     return new BurstResult(plan, capacity, seconds, timeouts, serverErrors);
   }

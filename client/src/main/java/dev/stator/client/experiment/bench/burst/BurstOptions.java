@@ -25,7 +25,8 @@ public final class BurstOptions {
   @Option(
       names = "--base-load",
       paramLabel = "FACTOR",
-      description = "Load before and after the burst, as a fraction of the capacity (default: 0.5).")
+      description =
+          "Load before and after the burst, as a fraction of the capacity (default: 0.5).")
   private @Nullable Double baseLoad;
 
   @Option(
@@ -37,7 +38,8 @@ public final class BurstOptions {
   @Option(
       names = "--capacity",
       paramLabel = "N",
-      description = "With --burst, assume a capacity of N operations per second (default: measure it).")
+      description =
+          "With --burst, assume a capacity of N operations per second (default: measure it).")
   private @Nullable Double capacity;
 
   /**

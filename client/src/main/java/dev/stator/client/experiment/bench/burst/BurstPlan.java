@@ -19,7 +19,8 @@ public record BurstPlan(
     require(
         burstLoad >= baseLoad && burstLoad <= 100,
         "--burst-load must be between --base-load and 100.");
-    require(burstSeconds >= 1 && burstSeconds <= 3600, "--burst-seconds must be between 1 and 3600.");
+    require(
+        burstSeconds >= 1 && burstSeconds <= 3600, "--burst-seconds must be between 1 and 3600.");
     int shortest = START_SECOND + burstSeconds + BurstResult.STABLE_SECONDS;
     require(
         seconds >= shortest && seconds <= 86_400,

@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.bench.burst;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.stator.runtime.text.Figures;
 import dev.stator.client.experiment.bench.timeline.Series;
 import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.runtime.text.Figures;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
@@ -40,7 +40,8 @@ public record BurstResult(
   OptionalInt recoverySeconds() {
     var after = after();
     return IntStream.rangeClosed(0, after.size() - STABLE_SECONDS)
-        .filter(i -> after.subList(i, i + STABLE_SECONDS).stream().allMatch(each -> isNormal(List.of(each))))
+        .filter(i ->
+            after.subList(i, i + STABLE_SECONDS).stream().allMatch(each -> isNormal(List.of(each))))
         .filter(i -> isNormal(after.subList(i, after.size())))
         .findFirst();
   }
@@ -75,7 +76,9 @@ public record BurstResult(
             .append(
                 recovery.isPresent()
                     ? Figures.format("recovery       %d s%n", recovery.getAsInt())
-                    : Figures.format("recovery       NOT RECOVERED in the %d s after the burst%n", after().size()))
+                    : Figures.format(
+                        "recovery       NOT RECOVERED in the %d s after the burst%n",
+                        after().size()))
             .append(Figures.format("timeouts       %,d   HTTP 5xx %,d%n", timeouts, serverErrors));
     double sentShare = mean(during(), Second::sent) / mean(during(), Second::offered);
     if (sentShare < NORMAL_SHARE) {
@@ -118,7 +121,8 @@ public record BurstResult(
     json.writeEndObject();
   }
 
-  private void write(JsonGenerator json, String name, ToLongFunction<Second> count) throws IOException {
+  private void write(JsonGenerator json, String name, ToLongFunction<Second> count)
+      throws IOException {
     json.writeFieldName(name);
     json.writeArray(seconds.stream().mapToLong(count).toArray(), 0, seconds.size());
   }

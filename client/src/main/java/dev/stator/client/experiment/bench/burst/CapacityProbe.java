@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.bench.burst;
 
 import dev.stator.client.CommandFailure;
-import dev.stator.runtime.text.Figures;
 import dev.stator.client.experiment.bench.driver.DriverSettings;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.runtime.text.Figures;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -35,7 +35,10 @@ public record CapacityProbe(
     }
     progress.accept("measuring the capacity");
     var measured =
-        run(Math.clamp(lanes, LANES_MIN, LANES_PER_DRIVER_MAX * crew.drivers()), RAMP_UP, MEASUREMENT);
+        run(
+            Math.clamp(lanes, LANES_MIN, LANES_PER_DRIVER_MAX * crew.drivers()),
+            RAMP_UP,
+            MEASUREMENT);
     var errors = measured.pool().firstErrors();
     if (measured.perSecond() == 0 || !errors.isEmpty()) {
       throw new CommandFailure(

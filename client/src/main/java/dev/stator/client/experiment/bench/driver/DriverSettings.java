@@ -25,7 +25,8 @@ public record DriverSettings(
     Duration attemptTimeout,
     Duration drainTimeout,
     @Nullable Pacer pacer,
-    List<HostPort> daxEndpoints, @Nullable Arrivals arrivals) {
+    List<HostPort> daxEndpoints,
+    @Nullable Arrivals arrivals) {
 
   /** Creates the settings for requests over HTTP. */
   public DriverSettings(
@@ -44,7 +45,8 @@ public record DriverSettings(
         attemptTimeout,
         drainTimeout,
         pacer,
-        List.of(), null);
+        List.of(),
+        null);
   }
 
   List<HostPort> endpoints() {
@@ -60,7 +62,8 @@ public record DriverSettings(
         attemptTimeout,
         drainTimeout,
         pacer,
-        endpoints, arrivals);
+        endpoints,
+        arrivals);
   }
 
   public DriverSettings with(
@@ -73,11 +76,21 @@ public record DriverSettings(
         attemptTimeout,
         drainTimeout,
         newPacer,
-        daxEndpoints, arrivals);
+        daxEndpoints,
+        arrivals);
   }
 
   /** Operations that are still retried one timeout after the last arrival are given up. */
   public DriverSettings withArrivals(Arrivals newArrivals) {
-    return new DriverSettings(routers, template, retries, expectsThrottling, attemptTimeout, attemptTimeout, null, daxEndpoints, newArrivals);
+    return new DriverSettings(
+        routers,
+        template,
+        retries,
+        expectsThrottling,
+        attemptTimeout,
+        attemptTimeout,
+        null,
+        daxEndpoints,
+        newArrivals);
   }
 }

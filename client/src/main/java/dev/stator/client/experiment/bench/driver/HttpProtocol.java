@@ -1,11 +1,11 @@
 package dev.stator.client.experiment.bench.driver;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON API over HTTP. */
 final class HttpProtocol implements LaneProtocol {
@@ -31,9 +31,9 @@ final class HttpProtocol implements LaneProtocol {
   @Override
   public ByteBuffer request(LaneOperation operation, long invocation, HostPort router) {
     if (receiving) { // The previous response was cut off.
- driver.spareParsers.push(parser());
- receiving = false;
-}
+      driver.spareParsers.push(parser());
+      receiving = false;
+    }
     var template = driver.template(operation.op);
     var request = driver.requestBuffer(template.length());
     template.setFurtherKeys(operation.transactionKeys);

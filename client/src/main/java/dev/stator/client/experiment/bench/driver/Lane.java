@@ -104,11 +104,11 @@ final class Lane {
     switch (phase) {
       case WAITING_TO_BEGIN, WAITING_TO_REPEAT -> attempt();
       case CONNECTING, AWAITING_ANSWER -> {
- operation.timedOut = true;
- driver.meter.timedOut();
-          connectionFailed(
-              "no response within " + driver.settings.attemptTimeout().toMillis() + " ms");
-}
+        operation.timedOut = true;
+        driver.meter.timedOut();
+        connectionFailed(
+            "no response within " + driver.settings.attemptTimeout().toMillis() + " ms");
+      }
       case IDLE, FINISHED -> {}
     }
   }
@@ -116,7 +116,7 @@ final class Lane {
   /** The run is over and this operation has timed out. */
   void abandon() {
     if (hasOperation()) {
- operation.timedOut = true;
+      operation.timedOut = true;
       disconnect();
       end(Result.ERROR, () -> "no response before the run ended");
     }
@@ -124,7 +124,7 @@ final class Lane {
 
   private void attempt() {
     operation.attempts++;
- operation.timedOut = false;
+    operation.timedOut = false;
     dueNanos = System.nanoTime() + driver.settings.attemptTimeout().toNanos();
     try {
       if (connection == null) {

@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.bench.driver;
 
 import dev.stator.client.support.http.ResponseParser;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -40,7 +40,7 @@ final class Meter {
   void ended(LaneOperation operation, Result result, long now, Work.Answer answer) {
     if (result == Result.ERROR) {
       if (!(testsOverload && operation.timedOut)) {
-      error(operation.op.operation() + ": " + answer.text());
+        error(operation.op.operation() + ": " + answer.text());
       }
       return;
     }

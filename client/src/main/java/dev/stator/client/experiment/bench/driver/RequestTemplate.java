@@ -73,8 +73,7 @@ public final class RequestTemplate {
   static RequestTemplate of(Op op, TemplateSettings settings) {
     String body = body(op, settings);
     String request = RequestHead.of(settings.host(), op.operation(), ID_GAP, body.length()) + body;
-    return new RequestTemplate(
-        op, request, settings.keys());
+    return new RequestTemplate(op, request, settings.keys());
   }
 
   /**
@@ -98,7 +97,8 @@ public final class RequestTemplate {
       ItemKeys keys,
       int fields,
       int requestItems,
-      boolean transactionUpdates, long expiryEpochSeconds) {
+      boolean transactionUpdates,
+      long expiryEpochSeconds) {
     long rows() {
       return keys.rows();
     }
@@ -132,7 +132,11 @@ public final class RequestTemplate {
 
   private static String item(TemplateSettings settings) {
     long expiry = settings.expiryEpochSeconds();
-    return "\"Item\":{" + key(settings) + ",\"s\":" + SEQUENCE + fields(settings.fields(), filler(settings))
+    return "\"Item\":{"
+        + key(settings)
+        + ",\"s\":"
+        + SEQUENCE
+        + fields(settings.fields(), filler(settings))
         + (expiry == 0 ? "}" : ",\"ttl\":{\"N\":\"" + expiry + "\"}}");
   }
 
@@ -205,11 +209,14 @@ public final class RequestTemplate {
             : "{\"Put\":" + body(Op.PUT, settings) + "}";
     return "{\"ClientRequestToken\":\""
         + ID_GAP
-        + "\",\"TransactItems\":" + array(Op.TRANSACT, settings, action) + "}";
+        + "\",\"TransactItems\":"
+        + array(Op.TRANSACT, settings, action)
+        + "}";
   }
 
   private static String readTransaction(TemplateSettings settings) {
-    String get = "{\"Get\":{\"TableName\":\"%s\",\"Key\":{%s}}}".formatted(settings.table(), key(settings));
+    String get =
+        "{\"Get\":{\"TableName\":\"%s\",\"Key\":{%s}}}".formatted(settings.table(), key(settings));
     return "{\"TransactItems\":" + array(Op.TRANSACT_GET, settings, get) + "}";
   }
 
@@ -217,13 +224,16 @@ public final class RequestTemplate {
     String requests =
         op.isWrite()
             ? array(op, settings, "{\"PutRequest\":{" + item(settings) + "}}")
-            : "{\"ConsistentRead\":%s,\"Keys\":%s}".formatted(settings.consistent(), array(op, settings, "{" + key(settings) + "}"));
+            : "{\"ConsistentRead\":%s,\"Keys\":%s}"
+                .formatted(settings.consistent(), array(op, settings, "{" + key(settings) + "}"));
     return "{\"RequestItems\":{\"" + settings.table() + "\":" + requests + "}}";
   }
 
   /** Returns a JSON array with one element for each item of the request. */
   private static String array(Op op, TemplateSettings settings, String element) {
-    return "[" + String.join(",", Collections.nCopies(op.items(settings.requestItems()), element)) + "]";
+    return "["
+        + String.join(",", Collections.nCopies(op.items(settings.requestItems()), element))
+        + "]";
   }
 
   /** Sets the keys of a transaction's items after the first, for the next {@link #write}. */

@@ -20,7 +20,8 @@ public enum Result {
   private static final Set<String> TEMPORARY_REASONS =
       Set.of("TransactionConflict", "ThrottlingError", "ProvisionedThroughputExceeded");
 
-  private static final Pattern UNPROCESSED = Pattern.compile("\"Unprocessed(Items|Keys)\"\\s*:\\s*\\{\\s*\"");
+  private static final Pattern UNPROCESSED =
+      Pattern.compile("\"Unprocessed(Items|Keys)\"\\s*:\\s*\\{\\s*\"");
 
   /** Returns whether the response to a batch lists unprocessed items or keys. */
   static boolean isPartial(String body) {

@@ -72,11 +72,21 @@ public final class HtmlReport {
 
   /** The same with a table of checks at the top. */
   public static String render(String title, List<Check> checks, String summary, Timeline timeline) {
-    return render(title, checks, summary, timeline, List.of(new Series("successful", "first", Sample::operations)));
+    return render(
+        title,
+        checks,
+        summary,
+        timeline,
+        List.of(new Series("successful", "first", Sample::operations)));
   }
 
   /** The same with other lines in the throughput chart. */
-  public static String render(String title, List<Check> checks, String summary, Timeline timeline, List<Series> throughput) {
+  public static String render(
+      String title,
+      List<Check> checks,
+      String summary,
+      Timeline timeline,
+      List<Series> throughput) {
     var out = new Markup().add(HEAD, title).add("<h1>%s</h1>", title);
     checks(checks, out);
     out.add("<pre>%s</pre>", summary.strip());
@@ -123,10 +133,7 @@ public final class HtmlReport {
   }
 
   private static void charts(LineChart chart, List<Series> throughput) {
-    chart.draw(
-        "Throughput",
-        "operations per second",
-        false, throughput);
+    chart.draw("Throughput", "operations per second", false, throughput);
     chart.draw(
         "Throttling and failures",
         "per second",

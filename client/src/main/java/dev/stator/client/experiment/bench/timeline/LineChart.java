@@ -2,7 +2,6 @@ package dev.stator.client.experiment.bench.timeline;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 
 /** Draws series of a timeline as an SVG chart, with a vertical line for each event. */
 final class LineChart {

@@ -34,10 +34,7 @@ public final class TransactOptions {
   public @Nullable TransactionSettings settings(boolean isTransactWorkload, int items) {
     if (isTransactWorkload) {
       return new TransactionSettings(
-          items,
-          placement(),
-          contention == null ? 0 : contention,
-          tokenPlacement());
+          items, placement(), contention == null ? 0 : contention, tokenPlacement());
     }
     if (placement != null || tokenPlacement != null || contention != null) {
       throw CommandFailure.usage(

@@ -75,9 +75,9 @@ public record OperationMix(Map<Op, Integer> weights) {
 
   Op pick(RandomGenerator random) {
     int sum = 0;
- for (int weight : weights.values()) {
- sum += weight;
-}
+    for (int weight : weights.values()) {
+      sum += weight;
+    }
     int ticket = weights.size() == 1 ? 0 : random.nextInt(sum);
     for (var entry : weights.entrySet()) {
       ticket -= entry.getValue();

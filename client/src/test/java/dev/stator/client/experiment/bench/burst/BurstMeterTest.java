@@ -15,7 +15,8 @@ class BurstMeterTest {
   private static final long SECOND = 1_000_000_000;
   private static final BurstPlan PLAN = new BurstPlan(0.5, 3, 1, 12, null);
 
-  private final BurstMeter meter = new BurstMeter(new Preload(0), PLAN, 20, 0, Duration.ofSeconds(2));
+  private final BurstMeter meter =
+      new BurstMeter(new Preload(0), PLAN, 20, 0, Duration.ofSeconds(2));
 
   private void count(int operations, int second, int latencySeconds, Result result) {
     for (int i = 0; i < operations; i++) {
@@ -59,7 +60,8 @@ class BurstMeterTest {
     count(5, BurstPlan.START_SECOND, 0, Result.THROTTLED);
     count(5, BurstPlan.START_SECOND, 0, Result.ERROR);
     String text = meter.result(0, 0).text().replaceAll(" +", " ");
-    assertTrue(text.contains("during burst offered 60/s sent 30/s goodput 16/s (0.80 of capacity)"), text);
+    assertTrue(
+        text.contains("during burst offered 60/s sent 30/s goodput 16/s (0.80 of capacity)"), text);
     assertTrue(text.contains("Only 50% of the burst was sent"), text);
   }
 }

@@ -75,13 +75,17 @@ class RequestTemplateTest {
   @ParameterizedTest
   @EnumSource(names = {"BATCH_PUT", "BATCH_GET", "TRANSACT_GET"})
   void consecutiveItemsWrapAroundTheTable(Op op) throws IOException {
-    var settings = new RequestTemplate.TemplateSettings("h", "t", 100, false, true, new ItemKeys(100, 10), 1, 3, false, 77);
+    var settings =
+        new RequestTemplate.TemplateSettings(
+            "h", "t", 100, false, true, new ItemKeys(100, 10), 1, 3, false, 77);
     String request = write(RequestTemplate.of(op, settings), 1, 98, 0);
     var body = new ObjectMapper().readTree(request.substring(request.indexOf("\r\n\r\n")));
     assertEquals(
         LongStream.of(9, 9, 0).mapToObj(RequestTemplate::partitionKey).toList(),
         body.findValues("pk").stream().map(key -> key.path("S").asText()).toList());
-    assertEquals(List.of(8, 9, 0), body.findValues("sk").stream().map(key -> key.path("S").asInt()).toList());
+    assertEquals(
+        List.of(8, 9, 0),
+        body.findValues("sk").stream().map(key -> key.path("S").asInt()).toList());
     assertEquals(Collections.nCopies(op.isWrite() ? 3 : 0, "77"), body.findValuesAsText("N"));
   }
 
