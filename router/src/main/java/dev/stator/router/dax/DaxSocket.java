@@ -8,9 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PushbackInputStream;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,14 +45,13 @@ final class DaxSocket implements CallReader.Source, ReplyBuffer.Sink {
   static DaxSocket open(Socket socket, ClientConnection client, @Nullable ProcessTls processTls)
       throws IOException {
     socket.setTcpNoDelay(true);
-    var in = new PushbackInputStream(socket.getInputStream(), READ_BYTES);
-    client.setCloseCheck(() -> hasEnded(socket, in));
-    int first = in.read();
+    var in = new LookaheadInput(socket);
+    client.setCloseCheck(in::hasEnded);
+    int first = in.peek();
     boolean startsTls = TlsStream.startsRecord(first);
     if (first < 0 || (startsTls && processTls == null)) {
       throw new EOFException("The client sent nothing, or uses TLS on a plain port");
     }
-    in.unread(first);
     if (!startsTls || processTls == null) {
       return new DaxSocket(socket, client, in, null);
     }
@@ -62,28 +59,6 @@ final class DaxSocket implements CallReader.Source, ReplyBuffer.Sink {
     var tls = new TlsStream(processTls.apiEngine(), in, socket.getOutputStream());
     var _ = tls.handshake();
     return new DaxSocket(socket, client, in, tls);
-  }
-
-  /** Reads ahead to see whether the client has closed its side. Waits for about a millisecond. */
-  private static boolean hasEnded(Socket socket, PushbackInputStream in) {
-    var ahead = new byte[READ_BYTES];
-    int length = 0;
-    try {
-      socket.setSoTimeout(1);
-      try {
-        // A read of several bytes would lose those that were pushed back if it timed out.
-        for (int next; length < ahead.length && (next = in.read()) >= 0; ) {
-          ahead[length++] = (byte) next;
-          length += in.read(ahead, length, Math.min(in.available(), ahead.length - length));
-        }
-        return length < ahead.length;
-      } finally {
-        in.unread(ahead, 0, length);
-        socket.setSoTimeout(0);
-      }
-    } catch (IOException e) {
-      return !(e instanceof SocketTimeoutException);
-    }
   }
 
   boolean isTls() {

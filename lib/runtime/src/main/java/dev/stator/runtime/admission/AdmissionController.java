@@ -143,7 +143,8 @@ public final class AdmissionController {
     long nowNanos = nanoClock.getAsLong();
     if (nowNanos - tickNanos >= TICK_NANOS) {
       tickNanos = nowNanos;
-      limit.adjust(waitedSinceTick && !cpuSaturated.getAsBoolean(), nowNanos);
+      boolean needsMore = waitedSinceTick || limit.isNearlyReached();
+      limit.adjust(waitedSinceTick, needsMore && !cpuSaturated.getAsBoolean(), nowNanos);
       waitedSinceTick = false;
     }
     dispatch();

@@ -2,6 +2,7 @@ package dev.stator.runtime.admission;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,10 @@ final class InFlightLimit {
 
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final double GROWTH = 1.5;
-  private static final double DECAY = 0.9;
+  private static final double DECAY = 0.96;
+
+  /** One request cannot keep many cores busy, however large it is. */
+  private static final long COUNTED_COST_MAX = 1 << 20;
 
   /** Small requests can use this fraction of the limit, whatever large ones have in flight. */
   private static final int SMALL_RESERVE_DIVISOR = 4;
@@ -32,16 +36,17 @@ final class InFlightLimit {
   static final class Period {
     private final AtomicLong small = new AtomicLong();
     private final AtomicLong large = new AtomicLong();
+    private final LongAdder started = new LongAdder();
     private volatile @Nullable Object tenant;
     private volatile boolean tenantIsSmall;
     private volatile boolean mixed;
 
     void add(long cost) {
-      (Cost.isSmall(cost) ? small : large).addAndGet(cost);
+      (Cost.isSmall(cost) ? small : large).addAndGet(Math.min(cost, COUNTED_COST_MAX));
     }
 
     void subtract(long cost) {
-      (Cost.isSmall(cost) ? small : large).addAndGet(-cost);
+      (Cost.isSmall(cost) ? small : large).addAndGet(-Math.min(cost, COUNTED_COST_MAX));
     }
   }
 
@@ -68,11 +73,16 @@ final class InFlightLimit {
       period.mixed = true;
     }
     period.add(cost);
+    period.started.add(cost);
     return period;
   }
 
   boolean hasRoom() {
     return inFlight() < limit;
+  }
+
+  boolean isNearlyReached() {
+    return inFlight() > limit / 4 * 3;
   }
 
   boolean hasReservedRoom() {
@@ -92,9 +102,10 @@ final class InFlightLimit {
   }
 
   /**
-   * @param grow whether work has waited although a core was idle
+   * @param contended whether work has waited since the last call
+   * @param grow whether the limit was nearly reached although a core was idle
    */
-  void adjust(boolean grow, long nowNanos) {
+  void adjust(boolean contended, boolean grow, long nowNanos) {
     long elapsedNanos = nowNanos - periodStartNanos;
     if (elapsedNanos >= PERIOD_NANOS) {
       periodStartNanos = nowNanos;
@@ -102,7 +113,17 @@ final class InFlightLimit {
       current = new Period();
     }
     boolean wasIdle = elapsedNanos >= 2 * PERIOD_NANOS && inFlight() == 0;
-    long perCore = current.mixed || previous.mixed ? MIXED_MIN_PER_CORE : UNIFORM_MIN_PER_CORE;
-    limit = Math.max(cores * perCore, wasIdle ? 0 : (long) (limit * (grow ? GROWTH : DECAY)));
+
+    limit = Math.max(minimum(contended), wasIdle ? 0 : (long) (limit * (grow ? GROWTH : DECAY)));
+  }
+
+  private long minimum(boolean contended) {
+    long low = cores * MIXED_MIN_PER_CORE;
+    long high = cores * UNIFORM_MIN_PER_CORE;
+    if (current.mixed || previous.mixed) {
+      return low;
+    }
+    // A slow machine gets only what it finishes in a quarter of a period.
+    return contended ? Math.clamp(previous.started.sum() / 4, low, high) : high;
   }
 }

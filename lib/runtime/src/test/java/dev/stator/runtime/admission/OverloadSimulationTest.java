@@ -48,6 +48,17 @@ class OverloadSimulationTest {
   }
 
   @Test
+  void aSlowMachineAdmitsLessAtATime() {
+    server.costPerSecond /= 10;
+    var load = server.add(QUERY, 0.3 * QUERIES_PER_SECOND);
+    load.timeoutMillis = 1_000;
+    server.run(3);
+    server.run(10);
+
+    assertAtLeast(0.9 * QUERIES_PER_SECOND, load.answered);
+  }
+
+  @Test
   void anOverloadedTableTakesOnlyWhatOthersLeave() {
     var scans = server.add(SCAN, 200);
     var queries = server.add(QUERY, QUERIES_PER_SECOND / 4.0);

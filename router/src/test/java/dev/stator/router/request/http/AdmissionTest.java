@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.timing.SlowRequestQuery;
 import dev.stator.router.request.operation.TestRouter;
 import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.router.support.admission.RouterAdmission;
@@ -99,6 +100,26 @@ class AdmissionTest {
     finishOthers();
 
     assertThrottled(socket);
+  }
+
+  @Test
+  void theSlowRequestLogNamesTheTableAndTheReason() throws Exception {
+    var socket = queue("GetItem " + GET);
+    Await.throughout(
+        "the request waits", Duration.ofMillis(150), () -> controller.waiting() == 101);
+    nanos.addAndGet(AdmissionQueue.SHORT_QUEUE_WAIT_NANOS_MAX);
+    finishOthers();
+    assertThrottled(socket);
+
+    var entry =
+        router
+            .runner
+            .reporter()
+            .slowRequests()
+            .read(SlowRequestQuery.recent(1))
+            .requests()
+            .getFirst();
+    assertEquals("Music router_busy", entry.table() + " " + entry.throttleReason());
   }
 
   @Test

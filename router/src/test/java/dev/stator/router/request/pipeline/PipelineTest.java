@@ -17,6 +17,7 @@ import dev.stator.router.request.legacy.ComparisonOperator;
 import dev.stator.router.request.legacy.LegacyCondition;
 import dev.stator.router.request.operation.TestRouter;
 import dev.stator.router.request.plan.BatchPlan;
+import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.plan.GetPlan;
 import dev.stator.router.request.plan.ReturnValues;
 import dev.stator.router.request.plan.TableStatsPlan;
@@ -25,6 +26,7 @@ import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.plan.WriteResult;
 import dev.stator.router.security.access.ItemAction;
 import dev.stator.router.security.auth.Principal;
+import dev.stator.runtime.admission.Cost;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +78,23 @@ class PipelineTest {
     assertEquals(2, metric("ConsumedWriteCapacityUnits_total"));
     assertEquals(2, metric("ConsumedReadCapacityUnits_total"));
     assertEquals(1, metric("ReturnedItemCount_total"));
+  }
+
+  @Test
+  void costEstimatesFollowTheResultsOfEachOperation() {
+    var costs = new PlanCosts();
+    var scan = RangeCompiler.scan(table, ScanSegment.ALL, ALL_ITEMS);
+    assertEquals(Cost.CALL + (100 << 10), costs.of(scan));
+    costs.observe(scan, pipeline.execute(scan, request));
+
+    costs.observe(get("a", 1), new GetPlan.Result(null, 100, ConsumedUnits.NONE));
+    assertEquals(Cost.CALL + 100, costs.of(get("b", 2)));
+    for (int i = 0; i < 30; i++) {
+      costs.observe(get("a", 1), new GetPlan.Result(null, 400_000, ConsumedUnits.NONE));
+    }
+
+    assertEquals(800_000, (double) costs.ofBatch(List.of(get("b", 1), get("b", 2))), 100_000);
+    assertEquals(Cost.CALL, costs.of(scan));
   }
 
   @Test
