@@ -205,8 +205,12 @@ public final class PartitionReads {
     return continueAsScan(
             source, first.itemBytes(), rest.consistent(), () -> scanStep(source, rest))
         .thenApply(reply ->
-            new StorageReply.Ranged(
-                reply instanceof StorageReply.Ranged(var next) ? first.and(next) : first));
+            switch (reply) {
+              case StorageReply.Ranged(var next) -> new StorageReply.Ranged(first.and(next));
+              // A step over deleted rows resumes where it began.
+              case StorageReply.Overloaded _ when first.scanned() == 0 -> reply;
+              default -> new StorageReply.Ranged(first);
+            });
   }
 
   /**

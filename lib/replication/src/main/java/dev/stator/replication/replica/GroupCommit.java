@@ -215,12 +215,14 @@ final class GroupCommit<R> {
     sendDue();
     List<QueuedCommand<R>> refused;
     long lastRound;
+    boolean lacksMemory;
     synchronized (this) {
       refused = queue.takeRefused();
       lastRound = round;
+      lacksMemory = awaitsMemory;
     }
     for (var each : refused) {
-      boolean stalled = each.round == lastRound && !each.isAbandoned();
+      boolean stalled = each.round == lastRound && !lacksMemory && !each.isAbandoned();
       each.future.complete(stalled ? new Proposal.NotLeader<>(null) : new Proposal.Overloaded<>());
     }
   }

@@ -159,6 +159,15 @@ class GroupCommitTest {
   }
 
   @Test
+  void aLogWithoutMemoryIsOverloadedAndNotStalled() {
+    hasMemory = false;
+    var large = write("x".repeat(20_000), options("t", 20_000));
+    nowNanos += AdmissionQueue.SHORT_QUEUE_WAIT_NANOS_MAX;
+    timers.removeFirst().run();
+    assertEquals(new Proposal.Overloaded<String>(), large.getNow(null));
+  }
+
+  @Test
   void anAbandonedCommandIsNotSent() {
     commit.hold(true);
     var abandoned = write("abandoned", new ProposalOptions("t", Priority.REQUEST, 1, () -> true));

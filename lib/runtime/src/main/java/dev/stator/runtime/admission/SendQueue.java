@@ -9,25 +9,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that wait for a stream. Small ones take no lock. Large ones wait in an {@link
- * AdmissionQueue}, and a batch takes them after the small ones. Thread-safe. The owner bounds the
- * bytes.
+ * The messages that wait for a stream. Small ones take no lock, and are first in the next batch.
+ * Large ones, and small ones that did not fit into their batch, wait in an {@link AdmissionQueue}.
+ * Thread-safe. The owner bounds the bytes.
  */
 public final class SendQueue<T extends AdmissionQueue.Entry> {
   private static final long SMALL_BYTES_MAX = 8 << 10;
   private static final int BATCH_MESSAGES_MAX = 512;
 
-  /** A batch has this many bytes of each size, and exceeds that by at most one message of each. */
+  /** A batch has this many bytes from each queue, and exceeds that by at most one message each. */
   private static final long BATCH_BYTES = 256 << 10;
 
   private final Queue<T> small = new ConcurrentLinkedQueue<>();
   private final Queue<T> refused = new ConcurrentLinkedQueue<>();
-  private final AdmissionQueue<T> large = new AdmissionQueue<>((entry, _) -> refused.add(entry));
+  private final AdmissionQueue<T> backlog = new AdmissionQueue<>((entry, _) -> refused.add(entry));
   private final Consumer<T> onRefused;
-  private volatile boolean hasLarge;
+  private volatile boolean hasBacklog;
 
   /**
-   * @param onRefused receives each large message that is dropped, and may call this queue
+   * @param onRefused receives each message that is dropped, and may call this queue
    */
   public SendQueue(Consumer<T> onRefused) {
     this.onRefused = onRefused;
@@ -43,9 +43,9 @@ public final class SendQueue<T extends AdmissionQueue.Entry> {
       small.add(message);
       return;
     }
-    synchronized (large) {
-      large.add(message, System.nanoTime());
-      hasLarge = true;
+    synchronized (backlog) {
+      backlog.add(message, System.nanoTime());
+      hasBacklog = true;
     }
     reportRefused();
   }
@@ -53,26 +53,35 @@ public final class SendQueue<T extends AdmissionQueue.Entry> {
   /** Removes the messages to send together. */
   public List<T> nextBatch() {
     var batch = new ArrayList<T>();
-    fill(batch, small::poll);
-    if (hasLarge) {
-      synchronized (large) {
-        fill(batch, () -> large.poll(System.nanoTime()));
-        hasLarge = !large.isEmpty();
+    boolean full = fill(batch, small::poll);
+    if (full || hasBacklog) {
+      synchronized (backlog) {
+        hasBacklog = true;
+        long nowNanos = System.nanoTime();
+        T next;
+        while (full && (next = small.poll()) != null) {
+          backlog.add(next, nowNanos);
+        }
+        fill(batch, () -> backlog.poll(nowNanos));
+        hasBacklog = !backlog.isEmpty();
       }
       reportRefused();
     }
     return batch;
   }
 
-  private void fill(List<T> batch, Supplier<@Nullable T> source) {
+  /** Returns whether a limit was reached before the source was empty. */
+  private boolean fill(List<T> batch, Supplier<@Nullable T> source) {
     long bytes = 0;
-    T next;
-    for (int i = 0;
-        i < BATCH_MESSAGES_MAX && bytes < BATCH_BYTES && (next = source.get()) != null;
-        i++) {
+    for (int i = 0; i < BATCH_MESSAGES_MAX && bytes < BATCH_BYTES; i++) {
+      var next = source.get();
+      if (next == null) {
+        return false;
+      }
       batch.add(next);
       bytes += next.cost;
     }
+    return true;
   }
 
   private void reportRefused() {
@@ -83,6 +92,6 @@ public final class SendQueue<T extends AdmissionQueue.Entry> {
   }
 
   public boolean isEmpty() {
-    return small.isEmpty() && !hasLarge;
+    return small.isEmpty() && !hasBacklog;
   }
 }

@@ -3,11 +3,14 @@ package dev.stator.router.request.routing;
 import dev.stator.model.cluster.PartitionRecord;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The last known leader of each partition. It is only a hint. Thread-safe. */
 final class LeaderCache {
+  private static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final Map<Long, Leader> leaders = new ConcurrentHashMap<>();
 
   /**
@@ -15,8 +18,9 @@ final class LeaderCache {
    *
    * @param answered whether any node has answered as the partition's leader
    * @param confirmed whether this node has, and no call to it has failed since
+   * @param confirmedNanos about when it last answered, if it is confirmed
    */
-  private record Leader(String nodeId, boolean answered, boolean confirmed) {}
+  private record Leader(String nodeId, boolean answered, boolean confirmed, long confirmedNanos) {}
 
   /** The node to ask first. */
   String of(PartitionRecord partition) {
@@ -32,6 +36,12 @@ final class LeaderCache {
     return leader != null && leader.confirmed ? leader.nodeId : null;
   }
 
+  /** Whether the confirmed leader has answered since a {@link System#nanoTime}. */
+  boolean hasAnsweredSince(PartitionRecord partition, long nanos) {
+    var leader = leaders.get(partition.partitionId());
+    return leader != null && leader.confirmed && leader.confirmedNanos - nanos > 0;
+  }
+
   /** Whether no node has answered as the leader yet, as for a new partition. */
   boolean isNew(PartitionRecord partition) {
     var leader = leaders.get(partition.partitionId());
@@ -41,8 +51,12 @@ final class LeaderCache {
   /** {@code nodeId} answered as the leader. */
   void learn(long partitionId, String nodeId) {
     var known = leaders.get(partitionId);
-    if (known == null || !known.confirmed || !nodeId.equals(known.nodeId)) {
-      leaders.put(partitionId, new Leader(nodeId, true, true));
+    long nowNanos = System.nanoTime();
+    if (known == null
+        || !known.confirmed
+        || nowNanos - known.confirmedNanos > RESOLUTION_NANOS
+        || !nodeId.equals(known.nodeId)) {
+      leaders.put(partitionId, new Leader(nodeId, true, true, nowNanos));
     }
   }
 
@@ -56,9 +70,9 @@ final class LeaderCache {
           partition.partitionId(),
           (id, known) -> {
             if (known == null) {
-              return new Leader(next, false, false);
+              return new Leader(next, false, false, 0);
             }
-            return nodeId.equals(known.nodeId) ? new Leader(next, known.answered, false) : known;
+            return nodeId.equals(known.nodeId) ? new Leader(next, known.answered, false, 0) : known;
           });
     }
   }

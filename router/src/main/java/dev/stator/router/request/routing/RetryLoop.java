@@ -197,7 +197,6 @@ final class RetryLoop {
       if (partition == null) {
         recordUnsent(0, "", "no partition");
         pause(false);
-        stopIfAbandoned();
         continue;
       }
       if (node == null || partition.partitionId() != askedPartition) {
@@ -521,7 +520,12 @@ final class RetryLoop {
       if (nowNanos - silentNanos < 0) {
         return false;
       }
-      memory.releaseAdmission();
+      if (anyReplica == null) {
+        if (client.leaders.hasAnsweredSince(partition, nowNanos - attemptNanos() / 2)) {
+          return false; // it is busy, and the followers would only name it again
+        }
+        memory.releaseAdmission();
+      }
       boolean allowed =
           anyReplica == null
               ? client.budget.rounds(partition).tryStart()

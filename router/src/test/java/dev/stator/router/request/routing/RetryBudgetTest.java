@@ -143,6 +143,29 @@ class RetryBudgetTest extends StorageClientFixture {
   }
 
   @Test
+  void aLeaderThatAnswersOtherRequestsIsNotSilent() {
+    client = client(limits(1_000, 1, 20));
+    var reply = new CompletableFuture<StorageReply>();
+    nodes.when("n1", _ -> reply);
+    nodes.answers("n2", new StorageReply.NotLeader("n1"));
+    var checks = new AtomicInteger();
+    var loop =
+        new RetryLoop(
+            client,
+            image -> {
+              client.leaders.learn(7, "n1");
+              if (checks.incrementAndGet() == 45) {
+                reply.complete(WRITTEN);
+              }
+              return image.partitionOf(KEY);
+            },
+            true,
+            client.deadlineNanos());
+    assertEquals(WRITTEN, loop.run(id -> new StorageCall.Write(id, COMMAND), true));
+    assertEquals(List.of("n1"), nodes.asked);
+  }
+
+  @Test
   void aCopyOfAWriteWithAnUnknownOutcomeIsUrgentAndTheFirstIsCancelled() {
     client = client(limits(1, 1, 20));
     nodes.isSilent("n1");
