@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -62,6 +63,21 @@ class LoadCommandsTest {
                       .at("/tables/0/bytes")
                       .asLong()
                   >= 100_000);
+    }
+  }
+
+  @Test
+  void theServerAcceptsEveryWorkloadOfSeveralItems() throws Exception {
+    try (var cluster =
+        new LocalCluster(
+            data, LocalConfig.onFreePort(1, /* durable= */ false), new CollectorRegistry())) {
+      Await.until("the cluster is ready", cluster::ready);
+      String options =
+          " --items=5 --rows=5 --keys=20 --conns=1 --seconds=1 --warmup=0 --table=Posts --json --endpoint="
+              + cluster.address();
+      for (String workload : List.of("batch-put --expired", "batch-get", "transact-get", "query")) {
+        assertEquals(0, run(new BenchCommand(), workload + options).path("errors").asInt(-1));
+      }
     }
   }
 

@@ -386,7 +386,7 @@ class BenchRunTest {
   }
 
   private static BenchReport burst(TinyDynamo server, String options) throws InterruptedException {
-    String all = "put --burst --capacity=100 --burst-seconds=1 --seconds=7 " + options;
+    String all = "put --burst --burst-seconds=1 --seconds=7 " + options;
     return new BenchRun(plan(List.of(server.address()), all.split(" ")), line -> {}, work -> work)
         .execute();
   }
@@ -394,7 +394,7 @@ class BenchRunTest {
   @Test
   void aBurstFindsServerErrorsThatRetriesHide() throws IOException, InterruptedException {
     try (var server = new TinyDynamo(TinyDynamo.Flaw.FAILS_FIRST)) {
-      var report = burst(server, "--check --conns=64");
+      var report = burst(server, "--capacity=100 --check --conns=64");
       var json = new ObjectMapper().readTree(BenchJson.of(report)).path("burst");
 
       assertEquals("[50,50,50,300,50,50,50]", json.path("offered").toString());
@@ -410,9 +410,23 @@ class BenchRunTest {
 
   @Test
   @Soak
+  void aBurstIsAMultipleOfTheMeasuredCapacity() throws IOException, InterruptedException {
+    try (var server = new TinyDynamo(TinyDynamo.Flaw.NONE)) {
+      var report = burst(server, "--warmup=1 --check --threads=2");
+
+      assertEquals(
+          Math.ceil(3 * report.burst().capacity()),
+          (double) report.burst().seconds().get(3).offered());
+      assertEquals(server.writes(), report.acknowledged());
+      assertTrue(findings(report).none(), report.text());
+    }
+  }
+
+  @Test
+  @Soak
   void aServerThatOnlyTimesOutHasNotRecovered() throws IOException, InterruptedException {
     try (var server = new TinyDynamo(TinyDynamo.Flaw.IGNORES_WRITES)) {
-      var report = burst(server, "--no-retries --attempt-timeout-ms=200");
+      var report = burst(server, "--capacity=100 --no-retries --attempt-timeout-ms=200");
 
       assertTrue(report.burst().timeouts() > report.plan().connections(), report.text());
       assertEquals(0, report.retries());
