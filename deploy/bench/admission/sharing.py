@@ -93,7 +93,7 @@ def ttl(testbed: Testbed, options: Options, results: Results) -> None:
     def expired() -> float:
         return sum(testbed.metric("partition_items_expired_total").values()) / 3  # Each replica counts.
 
-    with testbed.start(f"{puts} --expired --seed=1000 --rate={capacity / 2} --warmup={options.seconds} {UNTIL_STOPPED}") as generator:
+    with testbed.start(f"{puts} --expired --seed=1000 --rate={capacity / 2} --warmup={options.seconds} --seconds={2 * options.seconds}") as generator:
         generator.await_progress(f"{options.seconds:4} s ")
         before, began = expired(), time.monotonic()
         time.sleep(2 * options.seconds)
