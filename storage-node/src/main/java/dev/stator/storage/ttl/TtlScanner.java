@@ -44,6 +44,7 @@ public final class TtlScanner {
     return due(DEFAULT_ITEMS);
   }
 
+  @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
   LogCommand.@Nullable Expire due(int itemsMax) {
     // In this order, a bound is never set from a store that a snapshot has replaced.
     var nextExpiry = feature.nextExpiry();
@@ -69,6 +70,9 @@ public final class TtlScanner {
         oldestSeconds = Math.min(oldestSeconds, next.seconds());
         last = next;
         items.add(new LogCommand.Expiring(next.rowKey(), next.seconds()));
+        if (items.size() % DEFAULT_ITEMS == 0) {
+          Thread.yield(); // Reads from the disk occupy the carrier thread.
+        }
       }
       if (last == null) {
         nextExpiry.foundNothingDue(clockMillis, cursor.earliestLaterSeconds());
