@@ -1,5 +1,8 @@
 package dev.stator.replication.replica;
 
+import dev.stator.replication.DeferredRead;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -70,6 +73,31 @@ class StrongReadsTest {
     nanos += TimeUnit.MINUTES.toNanos(1);
     replica.expireReads();
     assertInstanceOf(Reading.NotLeader.class, read.getNow(null));
+  }
+
+  @Test
+  void aWaitingReadContinuesInItsCallersQueueUnlessItIsAbandoned() {
+    var left = new AtomicBoolean();
+    var deferred = new DeferredRead<String>() {
+      @Override
+      public CompletableFuture<String> start() {
+        return CompletableFuture.completedFuture("queued");
+      }
+
+      @Override
+      public boolean isAbandoned() {
+        return left.get();
+      }
+    };
+    var first = replica.read(() -> "direct", deferred);
+    commitSlowly(0);
+    assertEquals(new Reading.Value<>("queued"), first.getNow(null));
+
+    var second = replica.read(() -> "direct", deferred);
+    assertFalse(second.isDone());
+    left.set(true);
+    replica.expireReads();
+    assertInstanceOf(Reading.NotLeader.class, second.getNow(null));
   }
 
   private void commitSlowly(int index) {
