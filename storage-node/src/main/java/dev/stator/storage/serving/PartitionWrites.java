@@ -244,6 +244,7 @@ final class PartitionWrites {
           case LogCommand.WriteItem _,
               TransactionCommand.Prepare _,
               TransactionCommand.Execute _,
+              TransactionCommand.Claim _,
               ReplicaCommand.Replicate _ ->
               write.context.isUrgent() ? Priority.CONTROL : Priority.REQUEST;
           case LoadRows _, PutItems _, RepairIndex _ -> Priority.BACKGROUND;

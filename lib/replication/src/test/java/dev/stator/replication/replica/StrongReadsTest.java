@@ -1,12 +1,10 @@
 package dev.stator.replication.replica;
 
-import dev.stator.replication.DeferredRead;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.stator.replication.DeferredRead;
 import dev.stator.replication.ListState;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Reading;
@@ -17,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Reads on a leader whose log commits only when the test says so. */
@@ -78,17 +78,18 @@ class StrongReadsTest {
   @Test
   void aWaitingReadContinuesInItsCallersQueueUnlessItIsAbandoned() {
     var left = new AtomicBoolean();
-    var deferred = new DeferredRead<String>() {
-      @Override
-      public CompletableFuture<String> start() {
-        return CompletableFuture.completedFuture("queued");
-      }
+    var deferred =
+        new DeferredRead<String>() {
+          @Override
+          public CompletableFuture<String> start() {
+            return CompletableFuture.completedFuture("queued");
+          }
 
-      @Override
-      public boolean isAbandoned() {
-        return left.get();
-      }
-    };
+          @Override
+          public boolean isAbandoned() {
+            return left.get();
+          }
+        };
     var first = replica.read(() -> "direct", deferred);
     commitSlowly(0);
     assertEquals(new Reading.Value<>("queued"), first.getNow(null));

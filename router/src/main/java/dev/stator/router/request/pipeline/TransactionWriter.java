@@ -66,8 +66,8 @@ final class TransactionWriter {
   private Protocol protocol = Protocol.TWO_PHASE;
 
   /**
-   * Why the router could not send a Prepare or an Execute, or check the commit condition. The
-   * request fails with this error after its locks are discarded.
+   * Why the router could not send a Claim, a Prepare or an Execute, or check the commit condition.
+   * The request fails with this error after its locks are discarded.
    */
   private @Nullable RequestException failure;
 
@@ -154,6 +154,7 @@ final class TransactionWriter {
         && !commitConditionFailed
         && (result instanceof TransactionResult.Aborted
             || (waitsForToken && result instanceof TransactionResult.InProgress))
+        && !memory.isAbandoned()
         && TransactionClient.pause(
             backoff.nextWithJitter(), deadlineNanos, request.memory().timeline())) {
       result = attempt(ledgerKey, fingerprint);
@@ -189,6 +190,10 @@ final class TransactionWriter {
     if (requests.getFirst().command() instanceof TransactionCommand.Execute execute) {
       protocol = execute.id().hasPrefix() ? Protocol.TWO_ROUNDS : Protocol.ONE_ROUND;
       return Collections.<@Nullable Outcome>singletonList(execute(requests.getFirst()));
+    }
+    if (requests.getFirst().command() instanceof TransactionCommand.Claim) {
+      return Collections.<@Nullable Outcome>singletonList(
+          client.claim(requests.getFirst(), deadlineNanos, memory, error -> failure = error));
     }
     if (requests.getFirst().command() instanceof TransactionCommand.Prepare) {
       protocol = Protocol.TWO_PHASE;
@@ -294,6 +299,10 @@ final class TransactionWriter {
               "The transaction with the given request token is already in progress.");
       case TransactionResult.Aborted _ when commitConditionFailed ->
           TransactResult.Cancelled.by(0, CancellationReason.conditionFailed(null), parts.size());
+      case TransactionResult.Aborted _ when isUnderOverload() ->
+          throw RequestException.overloaded(
+              OverloadCause.NODE_BUSY,
+              "The transaction was aborted because its partitions are busy. Try again later.");
       case TransactionResult.Aborted(var why) ->
           throw new RequestException(
               ErrorCode.INTERNAL_SERVER_ERROR,
@@ -303,6 +312,12 @@ final class TransactionWriter {
               ErrorCode.INTERNAL_SERVER_ERROR,
               "Whether the transaction took effect is unknown. Retry it with the same ClientRequestToken.");
     };
+  }
+
+  /** Recovery aborts an attempt whose Prepare commands wait long in queues. */
+  private boolean isUnderOverload() {
+    var permit = memory.permit();
+    return permit != null && (permit.isUnderOverload() || permit.isAbandoned());
   }
 
   /** The item is charged twice, and its index rows once. */

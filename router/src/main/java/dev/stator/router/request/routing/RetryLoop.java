@@ -279,8 +279,9 @@ final class RetryLoop {
       lastOverload = OverloadCause.NODE_BUSY;
       return anyReplica.next(partition, asked, overdue::isSilent);
     }
-    if (needsLeader && rejection instanceof StorageReply.Overloaded && backoff.hasPaused()) {
-      client.leaders.learn(partition.partitionId(), asked); // other requests may wait for a leader
+    // Only a leader gives these refusals, and it may give no other reply to end the search for it.
+    if (needsLeader && rejection instanceof StorageReply.Overloaded && !isBusy(rejection)) {
+      client.leaders.learn(partition.partitionId(), asked);
     }
     String named = recordRejection(rejection, asked);
     if (isElsewhere(partition)) {
@@ -521,7 +522,8 @@ final class RetryLoop {
         return false;
       }
       if (anyReplica == null) {
-        if (client.leaders.hasAnsweredSince(partition, nowNanos - attemptNanos() / 2)) {
+        if (needsLeader
+            && client.leaders.hasAnsweredSince(partition, nowNanos - attemptNanos() / 2)) {
           return false; // it is busy, and the followers would only name it again
         }
         memory.releaseAdmission();

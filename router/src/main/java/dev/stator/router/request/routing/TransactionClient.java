@@ -205,7 +205,23 @@ public final class TransactionClient implements Partitioner {
   }
 
   /**
-   * Sends the commands that evaluate no writes. Other requests wait for the locks that these
+   * Sends a Claim command. It starts a transaction, so it is queued like other requests.
+   *
+   * @param throttled receives the error behind a Rejected outcome
+   */
+  public @Nullable Outcome claim(
+      Request request,
+      long deadlineNanos,
+      RequestMemory memory,
+      Consumer<RequestException> throttled) {
+    var loop = loop(request.routingKey(), true, deadlineNanos, memory);
+    var outcome = prepareOutcome(() -> loop.run(write(request.encode()), true), throttled);
+    client.learnClock(request.routingKey(), outcome);
+    return outcome;
+  }
+
+  /**
+   * Sends the commands that complete a transaction. Other requests wait for the locks that these
    * release, so they get at least half a request timeout after the deadline, are retried when
    * throttled, and are never refused memory. An outcome is Expired only if no copy of its command
    * can take effect.
@@ -248,11 +264,8 @@ public final class TransactionClient implements Partitioner {
               ? outcome
               : null;
         }
-        // Stale means that the leader has not raised its partition to the cluster version yet. A
-        // Claim need not wait for that, because two-phase commit can replace it.
-        if (!(outcome instanceof Outcome.Stale)
-            || request.command() instanceof TransactionCommand.Claim
-            || !backoff.pause(false)) {
+        // Stale means that the leader has not raised its partition to the cluster version yet.
+        if (!(outcome instanceof Outcome.Stale) || !backoff.pause(false)) {
           return outcome;
         }
       } catch (RequestException e) {

@@ -101,6 +101,11 @@ public final class RequestPermit implements AutoCloseable {
     return ticket == null && admission.isOverloaded();
   }
 
+  /** Whether the router or a node has recently been too busy for a request. */
+  public boolean isUnderOverload() {
+    return admission.isOverloaded();
+  }
+
   /** Returns the capacity. The request may continue. */
   public synchronized void release() {
     if (ticket != null) {

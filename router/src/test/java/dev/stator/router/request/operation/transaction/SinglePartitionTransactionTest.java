@@ -116,6 +116,14 @@ class SinglePartitionTransactionTest {
   }
 
   @Test
+  void aRefusedClaimThrottlesItsTransaction() {
+    encrypt();
+    router.cluster.script(_ -> new StorageReply.Overloaded());
+    String reply = write("Music");
+    assertTrue(reply.contains("#ThrottlingException"), reply);
+  }
+
+  @Test
   void aThrottledReplayIsNotCancelled() {
     overloadedReplay = true;
     assertEquals("{}", write("Music"));
