@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class AdmissionController {
       CompletableFuture.completedFuture(true);
 
   private final LongSupplier nanoClock;
-  private final BooleanSupplier cpuSaturated;
+  private final DoubleSupplier cpuBusy;
   private final Executor timer;
   private final InFlightLimit limit;
   private final ReentrantLock lock = new ReentrantLock();
@@ -35,12 +35,13 @@ public final class AdmissionController {
   private boolean timerSet;
 
   /**
-   * @param timer runs a task about 50 ms later
+   * @param cpuBusy from 0 to 1
+ * @param timer runs a task about 50 ms later
    */
   public AdmissionController(
-      int cores, LongSupplier nanoClock, BooleanSupplier cpuSaturated, Executor timer) {
+      int cores, LongSupplier nanoClock, DoubleSupplier cpuBusy, Executor timer) {
     this.nanoClock = nanoClock;
-    this.cpuSaturated = cpuSaturated;
+    this.cpuBusy = cpuBusy;
     this.timer = timer;
     this.tickNanos = nanoClock.getAsLong();
     this.limit = new InFlightLimit(cores, tickNanos);
@@ -50,7 +51,7 @@ public final class AdmissionController {
     return new AdmissionController(
         Runtime.getRuntime().availableProcessors(),
         System::nanoTime,
-        new CpuPressure()::isSaturated,
+        new CpuPressure()::busyShare,
         CompletableFuture.delayedExecutor(
             TICK_NANOS, TimeUnit.NANOSECONDS, Thread::startVirtualThread));
   }
@@ -86,14 +87,15 @@ public final class AdmissionController {
     /** Closes an admitted ticket whose client left during the wait. */
     public void abandon() {
       locked(() -> queue.markOverloaded(this, nanoClock.getAsLong()));
-      close();
+resize(0); // It does not count as finished work.
+close();
     }
 
     @Override
     public void close() {
       if (period != null) {
-        period.subtract(heldCost);
-        period = null;
+        limit.finish(period, heldCost);
+period = null;
         if (waiting > 0) {
           locked(AdmissionController.this::dispatch);
         }
@@ -143,8 +145,7 @@ public final class AdmissionController {
     long nowNanos = nanoClock.getAsLong();
     if (nowNanos - tickNanos >= TICK_NANOS) {
       tickNanos = nowNanos;
-      boolean needsMore = waitedSinceTick || limit.isNearlyReached();
-      limit.adjust(waitedSinceTick, needsMore && !cpuSaturated.getAsBoolean(), nowNanos);
+      limit.adjust(waitedSinceTick, queue.size() <= MODEST_QUEUE_MAX, cpuBusy, nowNanos);
       waitedSinceTick = false;
     }
     dispatch();

@@ -14,31 +14,31 @@ public final class CpuPressure {
   private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   private static final long SCHEDULER_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final double BUSY_MIN = 0.95;
+  static final double SATURATED_BUSY_MIN = 0.95;
 
   private final MachineCpu machine = MachineCpu.ofProcess();
   private final ReentrantLock sampling = new ReentrantLock();
   private volatile long sampledNanos = System.nanoTime();
-  private volatile boolean saturated;
+  private volatile double busy;
   private volatile boolean probeWaits;
   private volatile long probeDelayNanos;
 
-  /** Returns the state between the last two samples. */
-  public boolean isSaturated() {
+  public boolean isSaturated() { return busyShare() >= SATURATED_BUSY_MIN; }
+
+/** Returns the busy share of the cores between the last two samples; 1 if virtual threads queue. */
+double busyShare() {
     long nowNanos = System.nanoTime();
     if (nowNanos - sampledNanos >= SAMPLE_NANOS && sampling.tryLock()) {
       try {
         sampledNanos = nowNanos;
-        saturated =
-            machine.measure() >= BUSY_MIN
-                || probeWaits
-                || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX;
+        double measured = machine.measure();
+busy = probeWaits || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX ? 1 : measured;
         probeScheduler();
       } finally {
         sampling.unlock();
       }
     }
-    return saturated;
+    return busy;
   }
 
   private void probeScheduler() {

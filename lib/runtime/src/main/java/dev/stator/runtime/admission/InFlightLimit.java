@@ -1,5 +1,6 @@
 package dev.stator.runtime.admission;
 
+import java.util.function.DoubleSupplier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -23,8 +24,14 @@ final class InFlightLimit {
   static final long UNIFORM_MIN_PER_CORE = 4 * MIXED_MIN_PER_CORE;
 
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final double GROWTH = 1.5;
-  private static final double DECAY = 0.96;
+
+/** At each adjustment, the limit grows if the cores are less busy than this, or else decays. */
+private record Target(double busy, double growth, double decay) {}
+
+private static final Target THROUGHPUT = new Target(CpuPressure.SATURATED_BUSY_MIN, 1.5, 0.96);
+
+/** Leaves idle time for one tenant's small requests beside another's large ones. Also used when admitted work would take more than a period, because some workloads never keep all cores busy. */
+private static final Target LATENCY = new Target(0.75, 1.25, 0.8);
 
   /** One request cannot keep many cores busy, however large it is. */
   private static final long COUNTED_COST_MAX = 1 << 20;
@@ -36,10 +43,10 @@ final class InFlightLimit {
   static final class Period {
     private final AtomicLong small = new AtomicLong();
     private final AtomicLong large = new AtomicLong();
-    private final LongAdder started = new LongAdder();
     private volatile @Nullable Object tenant;
     private volatile boolean tenantIsSmall;
-    private volatile boolean mixed;
+    private volatile boolean severalTenants;
+private volatile boolean bothSizes;
 
     void add(long cost) {
       (Cost.isSmall(cost) ? small : large).addAndGet(Math.min(cost, COUNTED_COST_MAX));
@@ -51,10 +58,12 @@ final class InFlightLimit {
   }
 
   private final int cores;
+private final LongAdder finished = new LongAdder();
   private volatile Period current = new Period();
   private volatile Period previous = new Period();
   private volatile long limit;
   private long periodStartNanos;
+private long finishedInPrevious;
 
   InFlightLimit(int cores, long nowNanos) {
     this.cores = cores;
@@ -68,20 +77,20 @@ final class InFlightLimit {
     if (period.tenant == null) {
       period.tenantIsSmall = Cost.isSmall(cost);
       period.tenant = tenant;
-    } else if (!period.mixed
-        && (!tenant.equals(period.tenant) || period.tenantIsSmall != Cost.isSmall(cost))) {
-      period.mixed = true;
-    }
+    } 
+if (!period.severalTenants && !tenant.equals(period.tenant)) { period.severalTenants = true; }
+if (!period.bothSizes && period.tenantIsSmall != Cost.isSmall(cost)) { period.bothSizes = true; }
     period.add(cost);
-    period.started.add(cost);
     return period;
   }
 
-  boolean hasRoom() {
+  void finish(Period period, long cost) { period.subtract(cost); finished.add(Math.min(cost, COUNTED_COST_MAX)); }
+
+boolean hasRoom() {
     return inFlight() < limit;
   }
 
-  boolean isNearlyReached() {
+  private boolean isNearlyReached() {
     return inFlight() > limit / 4 * 3;
   }
 
@@ -103,27 +112,35 @@ final class InFlightLimit {
 
   /**
    * @param contended whether work has waited since the last call
-   * @param grow whether the limit was nearly reached although a core was idle
+   * @param modestQueue whether so little waits that none of it will be refused
    */
-  void adjust(boolean contended, boolean grow, long nowNanos) {
+  void adjust(boolean contended, boolean modestQueue, DoubleSupplier cpuBusy, long nowNanos) {
     long elapsedNanos = nowNanos - periodStartNanos;
     if (elapsedNanos >= PERIOD_NANOS) {
       periodStartNanos = nowNanos;
-      previous = current;
+      finishedInPrevious = finished.sumThenReset();
+previous = current;
       current = new Period();
     }
     boolean wasIdle = elapsedNanos >= 2 * PERIOD_NANOS && inFlight() == 0;
 
-    limit = Math.max(minimum(contended), wasIdle ? 0 : (long) (limit * (grow ? GROWTH : DECAY)));
+    boolean slow = limit > finishedInPrevious;
+var target = slow || (modestQueue && hasSeveralTenants() && hasBothSizes()) ? LATENCY : THROUGHPUT;
+boolean grow = (contended || isNearlyReached()) && cpuBusy.getAsDouble() < target.busy;
+limit = Math.max(minimum(contended), wasIdle ? 0 : (long) (limit * (grow ? target.growth : target.decay)));
   }
 
-  private long minimum(boolean contended) {
+  private boolean hasSeveralTenants() { return current.severalTenants || previous.severalTenants; }
+
+private boolean hasBothSizes() { return current.bothSizes || previous.bothSizes; }
+
+private long minimum(boolean contended) {
     long low = cores * MIXED_MIN_PER_CORE;
     long high = cores * UNIFORM_MIN_PER_CORE;
-    if (current.mixed || previous.mixed) {
+    if (hasSeveralTenants() || hasBothSizes()) {
       return low;
     }
     // A slow machine gets only what it finishes in a quarter of a period.
-    return contended ? Math.clamp(previous.started.sum() / 4, low, high) : high;
+    return contended ? Math.clamp(finishedInPrevious / 4, low, high) : high;
   }
 }

@@ -72,6 +72,30 @@ class OverloadSimulationTest {
   }
 
   @Test
+void fewScansRunBesideAnotherTablesGetsAlthoughCoresAreBrieflyIdle() {
+server.busyShareMax = 0.9;
+var scans = server.add(SCAN, 0);
+scans.closedLoopClients = 16;
+server.run(2);
+assertEquals(0, server.controller.waiting());
+
+server.add(Cost.CALL, 50);
+server.run(2);
+assertAtLeast(13, server.controller.waiting());
+assertEquals(0, scans.failed);
+assertAtLeast(0.75 * 2 * server.costPerSecond / SCAN, scans.answered);
+}
+
+@Test
+void goodputSurvivesABurstAlthoughCoresAreBrieflyIdle() {
+server.busyShareMax = 0.9;
+var load = server.add(QUERY, 3 * QUERIES_PER_SECOND);
+server.run(6);
+
+assertAtLeast(0.8 * 6 * QUERIES_PER_SECOND, load.answered);
+}
+
+@Test
   void theLimitGrowsUntilDistantNodesKeepTheCpuBusy() {
     var scans = server.add(SCAN, 0);
     scans.ioMillis = 300;

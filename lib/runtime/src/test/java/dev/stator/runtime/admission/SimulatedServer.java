@@ -50,7 +50,11 @@ final class SimulatedServer {
 
   double costPerSecond;
   boolean othersUseAllCpu;
-  int cpuSamples;
+  
+/** Locks and garbage collection can leave cores idle at full load. */
+double busyShareMax = 1;
+
+int cpuSamples;
   final AdmissionController controller;
 
   private final Random random;
@@ -70,7 +74,7 @@ final class SimulatedServer {
         new AdmissionController(
             2,
             () -> nowMillis * MILLISECOND,
-            this::isSaturated,
+            this::busyShare,
             task -> {
               timer = task;
               timerMillis = nowMillis + AdmissionController.TICK_NANOS / MILLISECOND;
@@ -160,11 +164,11 @@ final class SimulatedServer {
     load.slowestMillis = Math.max(load.slowestMillis, nowMillis - request.sentMillis);
   }
 
-  private boolean isSaturated() {
-    boolean saturated = busyMillis >= 0.95 * (nowMillis - sampledMillis);
+  private double busyShare() {
+    double busy = busyMillis / (double) (nowMillis - sampledMillis);
     cpuSamples++;
     busyMillis = 0;
     sampledMillis = nowMillis;
-    return saturated || othersUseAllCpu;
+    return othersUseAllCpu ? 1 : busy * busyShareMax;
   }
 }

@@ -41,7 +41,7 @@ class AdmissionTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final AdmissionController controller =
-      new AdmissionController(1, nanos::get, () -> true, _ -> {});
+      new AdmissionController(1, nanos::get, () -> 1, _ -> {});
   private final RouterAdmission admission = new RouterAdmission(controller, nanos::get);
   private final TestRouter router =
       new TestRouter(new SignatureV4("000000000000", "us-east-1"), admission).withMusic();
