@@ -36,7 +36,7 @@ public final class AdmissionController {
 
   /**
    * @param cpuBusy from 0 to 1
- * @param timer runs a task about 50 ms later
+   * @param timer runs a task about 50 ms later
    */
   public AdmissionController(
       int cores, LongSupplier nanoClock, DoubleSupplier cpuBusy, Executor timer) {
@@ -87,15 +87,15 @@ public final class AdmissionController {
     /** Closes an admitted ticket whose client left during the wait. */
     public void abandon() {
       locked(() -> queue.markOverloaded(this, nanoClock.getAsLong()));
-resize(0); // It does not count as finished work.
-close();
+      resize(0); // It does not count as finished work.
+      close();
     }
 
     @Override
     public void close() {
       if (period != null) {
         limit.finish(period, heldCost);
-period = null;
+        period = null;
         if (waiting > 0) {
           locked(AdmissionController.this::dispatch);
         }

@@ -27,6 +27,11 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
 
   private static final int REQUEST_TO_BACKGROUND_RATIO = 8;
 
+  /**
+   * Hedges are cancelled at any load. So many in a row, in a long queue, indicate client timeouts.
+   */
+  private static final int ABANDONED_RUN_MIN = 8;
+
   /** Queued work. Entries are compared by identity, and are in one queue at a time. */
   public static class Entry {
     final Object tenant;
@@ -137,7 +142,8 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
       if (entry == null) {
         return;
       }
-      refuse(entry, Refusal.QUEUE_DELAY, nowNanos);
+      refuse(entry, Refusal.QUEUE_DELAY);
+      markOverloaded(entry, nowNanos);
     }
   }
 
@@ -180,13 +186,16 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
     if (!control.isEmpty()) {
       return control.peek();
     }
-    while (true) {
+    for (int run = 1; ; run++) {
       var lane = smallOnly ? small : earlier(earlier(small, large), background);
       var entry = lane.peek(nowNanos);
       if (entry == null || !entry.isAbandoned(nowNanos)) {
         return entry;
       }
-      refuse(entry, Refusal.ABANDONED, nowNanos);
+      refuse(entry, Refusal.ABANDONED);
+      if (run >= ABANDONED_RUN_MIN && requestsByAge.size() > SHORT_QUEUE_MAX) {
+        markOverloaded(entry, nowNanos);
+      }
     }
   }
 
@@ -196,9 +205,8 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
         : first;
   }
 
-  private void refuse(T entry, Refusal refusal, long nowNanos) {
+  private void refuse(T entry, Refusal refusal) {
     remove(entry);
-    markOverloaded(entry, nowNanos);
     onRefused.accept(entry, refusal);
   }
 

@@ -23,16 +23,20 @@ public final class CpuPressure {
   private volatile boolean probeWaits;
   private volatile long probeDelayNanos;
 
-  public boolean isSaturated() { return busyShare() >= SATURATED_BUSY_MIN; }
+  public boolean isSaturated() {
+    return busyShare() >= SATURATED_BUSY_MIN;
+  }
 
-/** Returns the busy share of the cores between the last two samples; 1 if virtual threads queue. */
-double busyShare() {
+  /**
+   * Returns the busy share of the cores between the last two samples; 1 if virtual threads queue.
+   */
+  double busyShare() {
     long nowNanos = System.nanoTime();
     if (nowNanos - sampledNanos >= SAMPLE_NANOS && sampling.tryLock()) {
       try {
         sampledNanos = nowNanos;
         double measured = machine.measure();
-busy = probeWaits || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX ? 1 : measured;
+        busy = probeWaits || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX ? 1 : measured;
         probeScheduler();
       } finally {
         sampling.unlock();

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Shares turns among tenants by cost, with self-clocked fair queueing. A tenant without entries has
  * no state. Not thread-safe.
  *
- * <p>A tenant's entries run in order until one is refused. In that order, every later entry would
- * also run just as its client gives up. So the newest runs first, until the tenant's backlog is
- * small enough to be served in time.
+ * <p>A tenant's entries run in order until one has waited too long. In that order, every later
+ * entry would also run just as its client gives up. So the newest runs first, until the tenant's
+ * backlog is small enough to be served in time.
  */
 final class FairLane<T extends AdmissionQueue.Entry> {
   private static final long OVERLOAD_PERIOD_NANOS = AdmissionQueue.WAIT_NANOS_MAX / 2;

@@ -1,9 +1,9 @@
 package dev.stator.runtime.admission;
 
-import java.util.function.DoubleSupplier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,13 +25,16 @@ final class InFlightLimit {
 
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-/** At each adjustment, the limit grows if the cores are less busy than this, or else decays. */
-private record Target(double busy, double growth, double decay) {}
+  /** At each adjustment, the limit grows if the cores are less busy than this, or else decays. */
+  private record Target(double busy, double growth, double decay) {}
 
-private static final Target THROUGHPUT = new Target(CpuPressure.SATURATED_BUSY_MIN, 1.5, 0.96);
+  private static final Target THROUGHPUT = new Target(CpuPressure.SATURATED_BUSY_MIN, 1.5, 0.96);
 
-/** Leaves idle time for one tenant's small requests beside another's large ones. Also used when admitted work would take more than a period, because some workloads never keep all cores busy. */
-private static final Target LATENCY = new Target(0.75, 1.25, 0.8);
+  /**
+   * Leaves idle time for one tenant's small requests beside another's large ones. Also used when
+   * admitted work would take more than a period, because some workloads never keep all cores busy.
+   */
+  private static final Target LATENCY = new Target(0.75, 1.25, 0.8);
 
   /** One request cannot keep many cores busy, however large it is. */
   private static final long COUNTED_COST_MAX = 1 << 20;
@@ -46,7 +49,7 @@ private static final Target LATENCY = new Target(0.75, 1.25, 0.8);
     private volatile @Nullable Object tenant;
     private volatile boolean tenantIsSmall;
     private volatile boolean severalTenants;
-private volatile boolean bothSizes;
+    private volatile boolean bothSizes;
 
     void add(long cost) {
       (Cost.isSmall(cost) ? small : large).addAndGet(Math.min(cost, COUNTED_COST_MAX));
@@ -58,12 +61,12 @@ private volatile boolean bothSizes;
   }
 
   private final int cores;
-private final LongAdder finished = new LongAdder();
+  private final LongAdder finished = new LongAdder();
   private volatile Period current = new Period();
   private volatile Period previous = new Period();
   private volatile long limit;
   private long periodStartNanos;
-private long finishedInPrevious;
+  private long finishedInPrevious;
 
   InFlightLimit(int cores, long nowNanos) {
     this.cores = cores;
@@ -77,16 +80,23 @@ private long finishedInPrevious;
     if (period.tenant == null) {
       period.tenantIsSmall = Cost.isSmall(cost);
       period.tenant = tenant;
-    } 
-if (!period.severalTenants && !tenant.equals(period.tenant)) { period.severalTenants = true; }
-if (!period.bothSizes && period.tenantIsSmall != Cost.isSmall(cost)) { period.bothSizes = true; }
+    }
+    if (!period.severalTenants && !tenant.equals(period.tenant)) {
+      period.severalTenants = true;
+    }
+    if (!period.bothSizes && period.tenantIsSmall != Cost.isSmall(cost)) {
+      period.bothSizes = true;
+    }
     period.add(cost);
     return period;
   }
 
-  void finish(Period period, long cost) { period.subtract(cost); finished.add(Math.min(cost, COUNTED_COST_MAX)); }
+  void finish(Period period, long cost) {
+    period.subtract(cost);
+    finished.add(Math.min(cost, COUNTED_COST_MAX));
+  }
 
-boolean hasRoom() {
+  boolean hasRoom() {
     return inFlight() < limit;
   }
 
@@ -119,22 +129,30 @@ boolean hasRoom() {
     if (elapsedNanos >= PERIOD_NANOS) {
       periodStartNanos = nowNanos;
       finishedInPrevious = finished.sumThenReset();
-previous = current;
+      previous = current;
       current = new Period();
     }
     boolean wasIdle = elapsedNanos >= 2 * PERIOD_NANOS && inFlight() == 0;
 
     boolean slow = limit > finishedInPrevious;
-var target = slow || (modestQueue && hasSeveralTenants() && hasBothSizes()) ? LATENCY : THROUGHPUT;
-boolean grow = (contended || isNearlyReached()) && cpuBusy.getAsDouble() < target.busy;
-limit = Math.max(minimum(contended), wasIdle ? 0 : (long) (limit * (grow ? target.growth : target.decay)));
+    var target =
+        slow || (modestQueue && hasSeveralTenants() && hasBothSizes()) ? LATENCY : THROUGHPUT;
+    boolean grow = (contended || isNearlyReached()) && cpuBusy.getAsDouble() < target.busy;
+    limit =
+        Math.max(
+            minimum(contended),
+            wasIdle ? 0 : (long) (limit * (grow ? target.growth : target.decay)));
   }
 
-  private boolean hasSeveralTenants() { return current.severalTenants || previous.severalTenants; }
+  private boolean hasSeveralTenants() {
+    return current.severalTenants || previous.severalTenants;
+  }
 
-private boolean hasBothSizes() { return current.bothSizes || previous.bothSizes; }
+  private boolean hasBothSizes() {
+    return current.bothSizes || previous.bothSizes;
+  }
 
-private long minimum(boolean contended) {
+  private long minimum(boolean contended) {
     long low = cores * MIXED_MIN_PER_CORE;
     long high = cores * UNIFORM_MIN_PER_CORE;
     if (hasSeveralTenants() || hasBothSizes()) {

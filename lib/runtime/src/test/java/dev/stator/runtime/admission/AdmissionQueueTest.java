@@ -117,14 +117,25 @@ class AdmissionQueueTest {
   @Test
   void anOverloadedTenantRunsNewestFirstUntilItsBacklogIsSmall() {
     var all = requests(10, "a", Cost.CALL);
-    all.get(1).abandoned = true;
+    poll(2);
+    queue.markOverloaded(all.get(1), now);
 
-    assertEquals(List.of(all.get(0), all.get(9)), poll(2));
-    assertEquals(Map.of(all.get(1), Refusal.ABANDONED), refused);
+    assertEquals(List.of(all.get(9)), poll(1));
     now += SECOND / 2;
     assertEquals(all.subList(5, 9).reversed(), poll(4));
     now += SECOND / 2;
     assertEquals(all.subList(2, 5), poll(3));
+  }
+
+  @Test
+  void onlyManyAbandonedRequestsChangeTheOrder() {
+    var all = requests(200, "a", Cost.CALL);
+    all.getFirst().abandoned = true;
+    assertEquals(List.of(all.get(1)), poll(1));
+    assertEquals(Map.of(all.getFirst(), Refusal.ABANDONED), refused);
+
+    all.subList(2, 10).forEach(work -> work.abandoned = true);
+    assertEquals(List.of(all.getLast()), poll(1));
   }
 
   @Test

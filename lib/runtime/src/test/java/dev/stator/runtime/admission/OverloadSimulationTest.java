@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.testing.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link AdmissionController} in simulated time. */
@@ -72,40 +73,41 @@ class OverloadSimulationTest {
   }
 
   @Test
-void fewScansRunBesideAnotherTablesGetsAlthoughCoresAreBrieflyIdle() {
-server.busyShareMax = 0.9;
-var scans = server.add(SCAN, 0);
-scans.closedLoopClients = 16;
-server.run(2);
-assertEquals(0, server.controller.waiting());
-
-server.add(Cost.CALL, 50);
-server.run(2);
-assertAtLeast(13, server.controller.waiting());
-assertEquals(0, scans.failed);
-assertAtLeast(0.75 * 2 * server.costPerSecond / SCAN, scans.answered);
-}
-
-@Test
-void goodputSurvivesABurstAlthoughCoresAreBrieflyIdle() {
-server.busyShareMax = 0.9;
-var load = server.add(QUERY, 3 * QUERIES_PER_SECOND);
-server.run(6);
-
-assertAtLeast(0.8 * 6 * QUERIES_PER_SECOND, load.answered);
-}
-
-@Test
-  void theLimitGrowsUntilDistantNodesKeepTheCpuBusy() {
+  void fewScansRunBesideAnotherTablesGetsAlthoughCoresAreBrieflyIdle() {
+    server.busyShareMax = 0.9;
     var scans = server.add(SCAN, 0);
-    scans.ioMillis = 300;
+    scans.closedLoopClients = 16;
+    server.run(2);
+    assertEquals(0, server.controller.waiting());
+
+    server.add(Cost.CALL, 50);
+    server.run(2);
+    assertAtLeast(13, server.controller.waiting());
+    assertEquals(0, scans.failed);
+    assertAtLeast(0.75 * 2 * server.costPerSecond / SCAN, scans.answered);
+  }
+
+  @Test
+  void goodputSurvivesABurstAlthoughCoresAreBrieflyIdle() {
+    server.busyShareMax = 0.9;
+    var load = server.add(QUERY, 3 * QUERIES_PER_SECOND);
+    server.run(6);
+
+    assertAtLeast(0.8 * 6 * QUERIES_PER_SECOND, load.answered);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, 0.85", "300, 0.75"}) // Slow work has the lower CPU target.
+  void theLimitGrowsUntilDistantNodesKeepTheCpuBusy(int ioMillis, double share) {
+    var scans = server.add(SCAN, 0);
+    scans.ioMillis = ioMillis;
     scans.timeoutMillis = 5_000;
     scans.closedLoopClients = 50;
     server.run(2);
     server.run(10);
 
     assertEquals(0, scans.failed);
-    assertAtLeast(0.85 * 10 * server.costPerSecond / SCAN, scans.answered);
+    assertAtLeast(share * 10 * server.costPerSecond / SCAN, scans.answered);
   }
 
   @Test

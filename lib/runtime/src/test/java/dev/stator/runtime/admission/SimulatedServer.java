@@ -50,11 +50,11 @@ final class SimulatedServer {
 
   double costPerSecond;
   boolean othersUseAllCpu;
-  
-/** Locks and garbage collection can leave cores idle at full load. */
-double busyShareMax = 1;
 
-int cpuSamples;
+  /** Locks and garbage collection can leave cores idle at full load. */
+  double busyShareMax = 1;
+
+  int cpuSamples;
   final AdmissionController controller;
 
   private final Random random;

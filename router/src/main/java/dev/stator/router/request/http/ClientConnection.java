@@ -51,6 +51,7 @@ public final class ClientConnection {
 
   private volatile boolean keepAlive = true;
   private volatile BooleanSupplier closedByClient = () -> false;
+  private volatile boolean closeCheckBlocks;
   private @Nullable RequestPermit permit;
   private Phase phase = Phase.IDLE;
   private long phaseStartNanos;
@@ -88,7 +89,8 @@ public final class ClientConnection {
   }
 
   /** Sets how to tell that the client has closed its side, while nothing else uses the socket. */
-  public void setCloseCheck(BooleanSupplier check) {
+  public void setCloseCheck(BooleanSupplier check, boolean blocks) {
+    closeCheckBlocks = blocks;
     closedByClient = check;
   }
 
@@ -162,7 +164,7 @@ public final class ClientConnection {
   public synchronized RequestMemory beginRequest() {
     enter(Phase.PROCESSING);
     timeline = new RequestTimeline(phaseStartNanos);
-    permit = new RequestPermit(admission, closedByClient, timeline);
+    permit = new RequestPermit(admission, closedByClient, closeCheckBlocks, timeline);
     var memory = new RequestMemory(account, limits.memoryWait(), timeline, permit);
     request = memory;
     clientWaitNanos = 0;

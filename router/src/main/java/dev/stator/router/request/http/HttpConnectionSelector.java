@@ -72,7 +72,7 @@ final class HttpConnectionSelector implements ServerConnectionSelector {
     var socket = context.serverSocket();
     var client = connections.opened(socket::close);
     var input = new SocketInput(socket);
-    client.setCloseCheck(input::hasEnded);
+    client.setCloseCheck(input::hasEnded, /* blocks= */ false);
     var https = tls == null ? null : new HttpsSocket(socket, input, tls.apiEngine(), client);
     var stream = https == null ? socket : https;
     var reader = new Http10Reader(https == null ? input::next : https::get, client);

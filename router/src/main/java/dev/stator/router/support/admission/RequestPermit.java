@@ -20,6 +20,7 @@ public final class RequestPermit implements AutoCloseable {
 
   private final RouterAdmission admission;
   private final BooleanSupplier closedByClient;
+  private final boolean checkBlocks;
   private final RequestTimeline timeline;
   private AdmissionController.@Nullable Ticket ticket;
   private long checkedNanos;
@@ -28,9 +29,14 @@ public final class RequestPermit implements AutoCloseable {
 
   /**
    * @param closedByClient is not called after {@link #close}
+   * @param checkBlocks whether that call waits, so that only {@link #acquire} may make it
    */
   public RequestPermit(
-      RouterAdmission admission, BooleanSupplier closedByClient, RequestTimeline timeline) {
+      RouterAdmission admission,
+      BooleanSupplier closedByClient,
+      boolean checkBlocks,
+      RequestTimeline timeline) {
+    this.checkBlocks = checkBlocks;
     this.admission = admission;
     this.closedByClient = closedByClient;
     this.timeline = timeline;
@@ -57,7 +63,7 @@ public final class RequestPermit implements AutoCloseable {
     if (!admitted) {
       throw throttled();
     }
-    if (waits ? hasClientLeft() : isAbandoned()) {
+    if ((waits || isUnderLoad()) && hasClientLeft()) {
       submitted.abandon();
       throw throttled();
     }
@@ -78,10 +84,15 @@ public final class RequestPermit implements AutoCloseable {
 
   /**
    * Whether the client has left. A client can also close only its output and wait for the response,
-   * which looks the same. So this is false unless dropping the request would help others.
+   * which looks the same. So this is false unless dropping the request would help others. Never
+   * waits for the socket.
    */
   public boolean isAbandoned() {
-    return (admission.isContended() || admission.isOverloaded()) && hasClientLeft();
+    return !checkBlocks && isUnderLoad() && hasClientLeft();
+  }
+
+  private boolean isUnderLoad() {
+    return admission.isContended() || admission.isOverloaded();
   }
 
   private synchronized boolean hasClientLeft() {

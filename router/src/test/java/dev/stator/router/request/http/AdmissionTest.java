@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.timing.SlowRequestQuery;
 import dev.stator.router.request.operation.TestRouter;
 import dev.stator.router.security.auth.SignatureV4;
+import dev.stator.router.support.admission.RequestPermit;
 import dev.stator.router.support.admission.RouterAdmission;
+import dev.stator.router.support.timing.RequestTimeline;
 import dev.stator.runtime.admission.AdmissionController;
 import dev.stator.runtime.admission.AdmissionQueue;
 import dev.stator.runtime.admission.Cost;
@@ -141,6 +143,15 @@ class AdmissionTest {
 
     assertTrue(response(socket).startsWith("HTTP/1.1 200"));
     assertEquals(0, controller.inFlightCost());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pollingNeverMakesACheckThatBlocks(boolean blocks) {
+    var permit = new RequestPermit(admission, () -> true, blocks, RequestTimeline.NONE);
+    nanos.addAndGet(Duration.ofMillis(200).toNanos());
+
+    assertEquals(!blocks, permit.isAbandoned());
   }
 
   @Test

@@ -89,7 +89,7 @@ class RetryBudgetTest extends StorageClientFixture {
   private static RequestMemory departedClient() {
     var clock = new AtomicLong();
     var admission = new RouterAdmission(AdmissionController.ofProcess(), clock::get);
-    var permit = new RequestPermit(admission, () -> true, RequestTimeline.NONE);
+    var permit = new RequestPermit(admission, () -> true, false, RequestTimeline.NONE);
     clock.set(1_000_000_000);
     admission.markOverloaded();
     return new RequestMemory(
