@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * answered, or if it is repeatedly faster. They return after 64 good rounds, or when the relay
  * fails. This class repeats no call: those on the abandoned path fail, and their callers retry as
  * after any broken connection.
+ *
+ * <p>Every link of a busy cluster is late, and each tunnel costs a TLS handshake. A relay is
+ * therefore tried only if its link is in a better state than this one, and tunnels are rate-limited.
  */
 final class PeerLink {
   static final int PROBE_CONNECTION = -1;
@@ -41,6 +44,9 @@ final class PeerLink {
   /** The delay before an unneeded tunnel closes, so that its calls can finish. */
   private static final int TUNNEL_DRAIN_TICKS = 60;
 
+  private static final int TICKS_PER_TUNNEL = 20;
+  private static final int TUNNEL_BURST = 4;
+
   private final PeerRoutes routes;
   private final String address;
   private final PingHistory history = new PingHistory();
@@ -48,6 +54,8 @@ final class PeerLink {
   private volatile boolean used;
   private volatile boolean degraded;
   private volatile boolean oftenLate;
+  private volatile boolean prompt = true;
+  private volatile boolean answering = true;
   private volatile @Nullable Detour active;
   private volatile @Nullable Fault fault;
 
@@ -58,6 +66,7 @@ final class PeerLink {
   private long usedTick = -IDLE_TICKS;
   private long comparedTick;
   private long disconnectTick;
+  private long nextTunnelTick = Long.MIN_VALUE;
 
   private record Detour(String relay, Tunnel tunnel) {}
 
@@ -93,6 +102,15 @@ final class PeerLink {
     return active != null || oftenLate;
   }
 
+  /** Whether this link is better than one that is silent, or than one that is only late. */
+  boolean isBetterThan(boolean silent) {
+    boolean better = silent ? answering : prompt;
+    if (!better && silent) {
+      markUsed(); // An unused link would not notice its recovery.
+    }
+    return better;
+  }
+
   /** Reads first, so that request threads do not contend for the cache line. */
   private void markUsed() {
     if (!used) {
@@ -125,7 +143,6 @@ final class PeerLink {
     }
     if (isDue()) {
       probe();
-      oftenLate = history.isOftenLate();
     }
     if (tick - comparedTick > TUNNEL_DRAIN_TICKS) {
       closeTunnel();
@@ -145,20 +162,16 @@ final class PeerLink {
   private void probe() {
     var channel = routes.channels.to(address, PROBE_CONNECTION);
     if (active == null && !history.isSuspect()) {
-      history.add(ping(channel, FIRST_TIMEOUT).join(), null);
+      record(ping(channel, FIRST_TIMEOUT).join(), null);
       degraded = history.isDegraded();
       if (history.failuresInARow() == 0) {
         return;
       }
     }
-    comparedTick = tick;
-    if (candidate != null && routes.hasBetterRelay(address, candidate.relay)) {
-      closeTunnel();
-    }
-    var detour = openTunnel();
+    var detour = detourToCompare();
     var direct = ping(channel, TIMEOUT);
     var relayed = detour == null ? null : ping(detour.tunnel.channel(), TIMEOUT).join();
-    history.add(direct.join(), relayed);
+    record(direct.join(), relayed);
     if (Thread.currentThread().isInterrupted()) {
       return;
     }
@@ -167,6 +180,32 @@ final class PeerLink {
     }
     degraded = active != null || history.isDegraded();
     updateFault();
+  }
+
+  private void record(Ping direct, @Nullable Ping relayed) {
+    history.add(direct, relayed);
+    answering = direct.answered();
+    prompt = history.isPrompt();
+    oftenLate = history.isOftenLate();
+  }
+
+  private @Nullable Detour detourToCompare() {
+    var relays = routes.relaysFor(address, !answering);
+    if (!relays.isEmpty() && tick >= nextTunnelTick && !Thread.currentThread().isInterrupted()) {
+      if (candidate != null
+          && routes.isPoorRelay(candidate.relay)
+          && !relays.contains(candidate.relay)) {
+        closeTunnel();
+      }
+      if (candidate == null) {
+        openTunnel(relays.get(Math.floorMod(nextRelay++, relays.size())));
+      }
+    }
+    if (relays.isEmpty() && active == null) {
+      return null;
+    }
+    comparedTick = tick;
+    return candidate;
   }
 
   private CompletableFuture<Ping> ping(Channel channel, Duration timeout) {
@@ -236,21 +275,14 @@ final class PeerLink {
     }
   }
 
-  /** Each new tunnel tries the next relay. Returns null if there is none, or after a close. */
-  private @Nullable Detour openTunnel() {
-    if (candidate == null && !Thread.currentThread().isInterrupted()) {
-      var relays = routes.relaysFor(address);
-      if (!relays.isEmpty()) {
-        String relay = relays.get(Math.floorMod(nextRelay++, relays.size()));
-        var carrier = routes.channels.to(relay);
-        candidate =
-            new Detour(
-                relay,
-                routes.channels.tunnel(
-                    address, received -> routes.service.dial(carrier, address, received)));
-      }
-    }
-    return candidate;
+  private void openTunnel(String relay) {
+    nextTunnelTick =
+        Math.max(nextTunnelTick, tick - (TUNNEL_BURST - 1L) * TICKS_PER_TUNNEL) + TICKS_PER_TUNNEL;
+    var carrier = routes.channels.to(relay);
+    var tunnel =
+        routes.channels.tunnel(
+            address, received -> routes.service.dial(carrier, address, received));
+    candidate = new Detour(relay, tunnel);
   }
 
   void closeTunnel() {

@@ -143,15 +143,16 @@ public final class PeerRoutes implements AutoCloseable {
     return namesByAddress.getOrDefault(address, address);
   }
 
-  boolean hasBetterRelay(String target, String relay) {
+  boolean isPoorRelay(String relay) {
     var current = links.get(relay);
-    return (current == null || current.link.isPoorRelay()) && !relaysFor(target).contains(relay);
+    return current == null || current.link.isPoorRelay();
   }
 
-  /** Returns the other servers with a good link, or all others if there is none. */
-  List<String> relaysFor(String target) {
+  /** Returns the other servers with a better link. Degraded ones count only if all are. */
+  List<String> relaysFor(String target, boolean silent) {
     var others = new TreeMap<>(links);
     others.remove(target);
+    others.values().removeIf(other -> !other.link.isBetterThan(silent));
     if (!others.values().stream().allMatch(other -> other.link.isDegraded())) {
       others.values().removeIf(other -> other.link.isDegraded());
     }

@@ -61,6 +61,11 @@ final class PingHistory {
     return failuresInARow() > 0 || Long.bitCount(late) >= 2;
   }
 
+  /** Whether the last ping was answered in time, and the earlier ones raise no suspicion. */
+  boolean isPrompt() {
+    return (late & 1) == 0 && !isSuspect();
+  }
+
   /** Whether the server is silent or often late, whatever the cause. */
   boolean isDegraded() {
     return failuresInARow() > 0 || isOftenLate();

@@ -1,5 +1,6 @@
 package dev.stator.rpc.relay;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -56,6 +57,7 @@ class PeerRoutesTest {
 
   private final Closing closing = new Closing();
   private final Set<String> callerRoles = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger tunnels = new AtomicInteger();
   private GrpcServer target;
   private GrpcServer relay;
   private FaultyLink link;
@@ -171,6 +173,26 @@ class PeerRoutesTest {
     assertEquals(Set.of(), callerRoles);
   }
 
+  @Test
+  void fewTunnelsAreOpenedToAServerThatIsDown() throws Exception {
+    start(Security.NONE, Security.NONE);
+    servers = Map.of(addressOf(relay), "n2");
+    Await.until("n1 is not probed", () -> !routes.nameOf(link.address()).equals("n1"));
+    link.close();
+    target.close();
+    tunnels.set(0);
+
+    var down = new PeerLink(routes, link.address());
+    for (int i = 0; i < 200; i++) {
+      down.relayedChannel();
+      down.tick();
+    }
+    down.closeTunnel();
+
+    assertEquals(LinkProblem.Kind.UNREACHABLE, down.problem().kind());
+    assertTrue(tunnels.get() < 25, tunnels + " tunnels");
+  }
+
   private void awaitProblem(LinkProblem.Kind kind, String through) {
     Await.until(
         kind + " through " + through,
@@ -230,6 +252,9 @@ class PeerRoutesTest {
         @Override
         @SuppressWarnings("unchecked")
         public void onMessage(Q message) {
+          if (message instanceof TunnelChunk first && !first.getTarget().isEmpty()) {
+            tunnels.incrementAndGet();
+          }
           super.onMessage(
               message instanceof TunnelChunk chunk && chunk.getTarget().equals(link.address())
                   ? (Q) chunk.toBuilder().setTarget(addressOf(target)).build()
