@@ -51,6 +51,7 @@ public final class ClockConfirmer implements AutoCloseable {
       guard.confirm(asked);
     } else if (verdict == PeerClocks.Verdict.DISAGREE && !warned) {
       warned = true;
+      guard.distrust("differs from those of most other nodes");
       LOG.warn(
           "This node's clock differs from those of most other nodes, so it leads no partitions. Run 'stator doctor'");
     }

@@ -47,6 +47,7 @@ public final class ClockGuard {
   /** A reading from before any jump that has not settled yet. */
   private @Nullable Reading settled;
 
+  private volatile boolean disputed;
   private long objectionEndMillis = Long.MIN_VALUE;
   private long approvals;
 
@@ -111,6 +112,7 @@ public final class ClockGuard {
     } else {
       LOG.info("This node's clock is trusted again");
     }
+    disputed = false;
     long jumpMillis = settled.jumpMillis(now);
     trust = new Trust(now, now, jumpMillis > SLEEP_MILLIS_MAX ? jumpMillis : 0);
   }
@@ -147,12 +149,18 @@ public final class ClockGuard {
     return current;
   }
 
-  private synchronized void distrust(String reason) {
+  synchronized void distrust(String reason) {
+    disputed = true;
     if (trust != null) {
       trust = null;
       LOG.warn(
           "This node's clock {}. It rejects writes until other nodes confirm its time", reason);
     }
+  }
+
+  /** Whether there is evidence against the clock. A slow confirmation after the start is none. */
+  boolean disputed() {
+    return disputed;
   }
 
   public boolean trusted() {

@@ -32,6 +32,7 @@ public final class NodeMonitor implements AutoCloseable {
 
   private final DiskGuard disk;
   private final ClockGuard clock;
+  private final ClockTransferSchedule clockTransfers;
   private final Replicas replicas;
   private final ReopenSchedule reopens = new ReopenSchedule(System::nanoTime);
   private final BackgroundLoop loop = new BackgroundLoop("node-monitor", this::check);
@@ -41,12 +42,12 @@ public final class NodeMonitor implements AutoCloseable {
       new SpaceReclaimer(CoreFamilies.ITEM, new KeyRange(RowFamily.START_OF_KEYSPACE, null));
   private long revivedNanos = System.nanoTime();
   private long nextDiskTransferNanos = System.nanoTime();
-  private boolean ledUntrusted;
   private long attempts;
 
   public NodeMonitor(DiskGuard disk, ClockGuard clock, Replicas replicas) {
     this.disk = disk;
     this.clock = clock;
+    this.clockTransfers = new ClockTransferSchedule(clock);
     this.replicas = replicas;
   }
 
@@ -61,11 +62,9 @@ public final class NodeMonitor implements AutoCloseable {
     boolean leadsUntrusted =
         !clock.trusted()
             && replicas.all().stream().anyMatch(each -> each.partition().log().servingTerm() != 0);
-    // A correct clock is usually confirmed before the second check.
-    if (leadsUntrusted && ledUntrusted) {
+    if (clockTransfers.isDue(leadsUntrusted)) {
       transferLeaderships(/* onlyToFit= */ false);
     }
-    ledUntrusted = leadsUntrusted;
     transferIfExhausted();
     if (disk.full()) {
       flushDeletions();
