@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from .assertions import TIMEOUT_SECONDS, Json, expect, wait_until
 from .signing import Administrator
 
+ATTEMPTS = 4
 STREAM_OPERATIONS = {"ListStreams", "DescribeStream", "GetShardIterator", "GetRecords"}
 SCALING_OPERATIONS = {"RegisterScalableTarget", "DescribeScalableTargets", "PutScalingPolicy", "DescribeScalingPolicies"}
 
@@ -70,7 +71,11 @@ class Api:
         return request(self.port, method, path, headers, body, self.admin.tls)
 
     def call(self, operation: str, **members: Any) -> Json:
-        response = self.attempt(operation, **members)
+        """Like an SDK, repeats a request that gets ServiceUnavailable."""
+        for _ in range(ATTEMPTS):
+            response = self.attempt(operation, **members)
+            if response.status != http.client.SERVICE_UNAVAILABLE:
+                break
         expect(response.status == 200, f"{operation} {members!r:.200}: {response}")
         return parse(response.body or "{}")
 

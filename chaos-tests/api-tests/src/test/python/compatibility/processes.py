@@ -89,7 +89,10 @@ class Stator:
         log = Path(f"{next(self.log_numbers)}-{arguments.split()[0]}.log")
         command = [str(self.launcher), *shlex.split(arguments)]
         with log.open("wb") as out:
-            process = subprocess.Popen(command, env=self.environment, stdout=out, stderr=out, start_new_session=True)
+            # Not a new session: Linux can give a whole session as little CPU as one thread of another test.
+            process = subprocess.Popen(
+                command, env=self.environment, stdin=subprocess.DEVNULL, stdout=out, stderr=out, preexec_fn=os.setpgrp
+            )
         return Server(process, log)
 
     def run(self, arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:

@@ -21,6 +21,7 @@ final class ClockTransferSchedule {
   /** Call it on each of {@link NodeMonitor}'s checks. */
   boolean isDue(boolean leadsUntrusted) {
     checks = leadsUntrusted ? checks + 1 : 0;
-    return checks >= CHECKS_IF_DISPUTED && (clock.disputed() || checks % CHECKS_IF_UNCONFIRMED == 0);
+    return checks >= CHECKS_IF_DISPUTED
+        && (clock.disputed() || checks % CHECKS_IF_UNCONFIRMED == 0);
   }
 }

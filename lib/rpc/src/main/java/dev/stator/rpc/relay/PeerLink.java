@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * after any broken connection.
  *
  * <p>Every link of a busy cluster is late, and each tunnel costs a TLS handshake. A relay is
- * therefore tried only if its link is in a better state than this one, and tunnels are rate-limited.
+ * therefore tried only if its link is in a better state than this one, and tunnels are
+ * rate-limited.
  */
 final class PeerLink {
   static final int PROBE_CONNECTION = -1;
