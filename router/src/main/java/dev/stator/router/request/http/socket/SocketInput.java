@@ -13,11 +13,15 @@ public final class SocketInput {
   /** Enough for TLS closure alerts. A client that has sent more is pipelining requests. */
   private static final int AHEAD_BYTES_MAX = 512;
 
+  /** Without this, every write of a client with a skewed clock would cost a system call. */
+  private static final long CHECK_INTERVAL_NANOS = 100_000_000;
+
   /** Helidon has only blocking reads, and does not expose the channel. */
   private static final Field CHANNEL = channelField();
 
   private final HelidonSocket socket;
   private volatile @Nullable ByteBuffer ahead;
+  private long nextCheckNanos = System.nanoTime();
 
   public SocketInput(HelidonSocket socket) {
     this.socket = socket;
@@ -37,9 +41,14 @@ public final class SocketInput {
 
   /**
    * Whether the client has closed its side. Does not block. Any thread may call this between the
-   * end of a request and the start of its response, when nothing else uses the socket.
+   * end of a request and the start of its response, when nothing else uses the socket. It may
+   * miss a close in the last 100 ms.
    */
   public synchronized boolean hasEnded() {
+    long now = System.nanoTime();
+    if (now - nextCheckNanos < 0) {
+      return false;
+    }
     var buffer = ahead;
     if (buffer == null) {
       buffer = ByteBuffer.allocate(AHEAD_BYTES_MAX);
@@ -53,6 +62,9 @@ public final class SocketInput {
         do {
           count = channel.read(buffer);
         } while (count > 0);
+        if (count == 0) {
+          nextCheckNanos = now + CHECK_INTERVAL_NANOS;
+        }
         return count < 0;
       } finally {
         channel.configureBlocking(true);
