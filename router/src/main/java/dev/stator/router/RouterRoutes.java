@@ -7,6 +7,7 @@ import dev.stator.rpc.relay.PeerRoutes;
 import dev.stator.rpc.relay.RelayService;
 import dev.stator.runtime.grpc.GrpcChannels;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,7 +33,8 @@ record RouterRoutes(
   /**
    * Starts probing. The map does not list the members of every cluster.
    *
-   * @param isInProcess whether the node with an ID is in this process, and so has no link to probe
+   * @param isInProcess whether the node with an ID is in this process, and so has no link to probe.
+   *     The control plane is then in this process too.
    */
   void start(
       Supplier<ClusterImage> map, ControlPlaneClient controlPlane, Predicate<String> isInProcess) {
@@ -42,6 +44,7 @@ record RouterRoutes(
       return remote;
     });
     members.start(() ->
+        map.get().nodes().keySet().stream().anyMatch(isInProcess) ? Map.of() :
         controlPlane.calledAddresses().stream()
             .collect(Collectors.toMap(address -> address, address -> address)));
   }

@@ -34,7 +34,7 @@ class RouterRoutesTest {
   }
 
   @Test
-  void aNodeInThisProcessIsNotProbed() throws IOException {
+  void serversInThisProcessAreNotProbed() throws IOException {
     var local = unreachableNode("n1");
     var remote = unreachableNode("n2");
     var map =
@@ -48,9 +48,11 @@ class RouterRoutesTest {
           () -> {
             var _ = routes.nodes().to(local.serviceAddress());
             var _ = routes.nodes().to(remote.serviceAddress());
+            var _ = routes.members().to(remote.serviceAddress());
             return !routes.nodes().problems().isEmpty();
           });
       assertFalse(routes.nodes().shouldAvoid(local.serviceAddress()));
+      assertFalse(routes.members().shouldAvoid(remote.serviceAddress()));
     }
   }
 

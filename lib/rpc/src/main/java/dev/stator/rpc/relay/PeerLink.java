@@ -36,7 +36,7 @@ final class PeerLink {
   private static final Duration CONFIRM_TIMEOUT = Duration.ofMillis(500);
   private static final int RELAY_TIMEOUTS_MAX = 3;
 
-  /** The time between the pings of an unused link, or to a server that is down. */
+  /** The time between the pings of an unused link that does not sleep, or to a server that is down. */
   private static final int IDLE_TICKS = 8;
 
   /** The grace period for calls on a slow direct link after a relay has taken over. */
@@ -53,6 +53,7 @@ final class PeerLink {
   private final PingHistory history = new PingHistory();
 
   private volatile boolean used;
+  private volatile @Nullable Runnable onUse;
   private volatile boolean degraded;
   private volatile boolean oftenLate;
   private volatile boolean prompt = true;
@@ -116,7 +117,23 @@ final class PeerLink {
   private void markUsed() {
     if (!used) {
       used = true;
+      var wake = onUse;
+      if (wake != null) {
+        wake.run();
+      }
     }
+  }
+
+  /**
+   * Returns whether the link is unused and healthy, so that its next tick can wait. If so, {@code
+   * wake} runs as soon as the link is used. Call this after {@link #tick}.
+   */
+  boolean trySleep(Runnable wake) {
+    if (tick % IDLE_TICKS != 0 || tick - usedTick < IDLE_TICKS || !prompt || candidate != null) {
+      return false;
+    }
+    onUse = wake; // before used is read, so that no use is missed
+    return !used;
   }
 
   @Nullable LinkProblem problem() {
@@ -134,7 +151,8 @@ final class PeerLink {
 
   /** Runs a round of pings if one is due. Blocks until they end. */
   void tick() {
-    tick++;
+    tick += onUse == null ? 1 : IDLE_TICKS; // A sleep counts as one idle interval.
+    onUse = null;
     if (used) {
       used = false;
       usedTick = tick;

@@ -23,6 +23,9 @@ public final class PeerRoutes implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(250);
   private static final int REFRESH_TICKS = 4;
 
+  /** The time between the pings of a link that is unused and healthy. */
+  private static final int SLEEP_TICKS = 24;
+
   final RelayService service;
   final GrpcChannels channels;
   final boolean probesIdleLinks;
@@ -32,7 +35,25 @@ public final class PeerRoutes implements AutoCloseable {
   private @Nullable BackgroundLoop refresher;
   private boolean closed;
 
-  private record Monitored(PeerLink link, BackgroundLoop loop) {}
+  private final class Monitored implements BackgroundLoop.Task {
+    final PeerLink link;
+    final BackgroundLoop loop = BackgroundLoop.virtual("link-probe", this);
+
+    Monitored(PeerLink link) {
+      this.link = link;
+    }
+
+    @Override
+    public Duration run() {
+      link.tick();
+      return link.trySleep(loop::wake) ? tick.multipliedBy(SLEEP_TICKS) : tick;
+    }
+
+    @Override
+    public void stopped() {
+      link.closeTunnel();
+    }
+  }
 
   /**
    * @param probesIdleLinks whether links without calls are probed too, so that they can be reported
@@ -88,29 +109,11 @@ public final class PeerRoutes implements AutoCloseable {
     });
     for (String address : servers.keySet()) {
       if (!links.containsKey(address) && !channels.isInProcess(address)) {
-        links.put(address, monitor(new PeerLink(this, address)));
+        var monitored = new Monitored(new PeerLink(this, address));
+        links.put(address, monitored);
+        monitored.loop.start();
       }
     }
-  }
-
-  private Monitored monitor(PeerLink link) {
-    var loop =
-        BackgroundLoop.virtual(
-            "link-probe",
-            new BackgroundLoop.Task() {
-              @Override
-              public Duration run() {
-                link.tick();
-                return tick;
-              }
-
-              @Override
-              public void stopped() {
-                link.closeTunnel();
-              }
-            });
-    loop.start();
-    return new Monitored(link, loop);
   }
 
   /** Returns the channel for a call that starts now. Callers must not keep it. */

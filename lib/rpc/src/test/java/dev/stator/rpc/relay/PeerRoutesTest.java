@@ -2,6 +2,7 @@ package dev.stator.rpc.relay;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -191,6 +192,36 @@ class PeerRoutesTest {
 
     assertEquals(LinkProblem.Kind.UNREACHABLE, down.problem().kind());
     assertTrue(tunnels.get() < 25, tunnels + " tunnels");
+  }
+
+  @Test
+  void aLinkSleepsOnlyWhileItIsUnusedAndHealthy() throws Exception {
+    start(Security.NONE, Security.NONE);
+    var peer = new PeerLink(routes, link.address());
+    closing.add(peer::closeTunnel);
+    var wakeups = new AtomicInteger();
+    Runnable wake = wakeups::incrementAndGet;
+    Await.until("the link sleeps", () -> sleepsWithin(peer, 100, wake));
+
+    peer.relayedChannel();
+    assertEquals(1, wakeups.get());
+    assertFalse(sleepsWithin(peer, 8, wake));
+    Await.until("the link sleeps again", () -> sleepsWithin(peer, 100, wake));
+
+    link.close();
+    target.close();
+    assertFalse(sleepsWithin(peer, 40, wake));
+    assertEquals(LinkProblem.Kind.UNREACHABLE, peer.problem().kind());
+  }
+
+  private static boolean sleepsWithin(PeerLink peer, int ticks, Runnable wake) {
+    for (int i = 0; i < ticks; i++) {
+      peer.tick();
+      if (peer.trySleep(wake)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void awaitProblem(LinkProblem.Kind kind, String through) {

@@ -75,7 +75,10 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
     if (relayed != null) {
       return through(relayed, node);
     }
-    var streams = clients.computeIfAbsent(node.serviceAddress(), _ -> connect(node));
+    var streams = clients.get(node.serviceAddress());
+    if (streams == null) {
+      streams = clients.computeIfAbsent(node.serviceAddress(), _ -> connect(node));
+    }
     return streams.get(ThreadLocalRandom.current().nextInt(streams.size()));
   }
 
