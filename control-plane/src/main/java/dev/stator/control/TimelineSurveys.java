@@ -17,6 +17,8 @@ import java.util.List;
 final class TimelineSurveys implements BackgroundLoop.Task {
   static final Duration INTERVAL = Duration.ofSeconds(10);
 
+  private static final Duration QUIET_INTERVAL = Duration.ofSeconds(20);
+
   /** A survey reads the state of every replica, so large clusters are surveyed less often. */
   private static final long INTERVAL_MILLIS_PER_PARTITION = 5;
 
@@ -49,10 +51,11 @@ final class TimelineSurveys implements BackgroundLoop.Task {
       recordAsLeader();
     }
     recordOwnView();
+    boolean quiet = member.leadership().serving() && asLeader.isQuiet();
     return Duration.ofMillis(
         Math.clamp(
             member.image().partitions().size() * INTERVAL_MILLIS_PER_PARTITION,
-            INTERVAL.toMillis(),
+            (quiet ? QUIET_INTERVAL : INTERVAL).toMillis(),
             INTERVAL_MAX.toMillis()));
   }
 

@@ -44,9 +44,10 @@ record RouterRoutes(
       return remote;
     });
     members.start(() ->
-        map.get().nodes().keySet().stream().anyMatch(isInProcess) ? Map.of() :
-        controlPlane.calledAddresses().stream()
-            .collect(Collectors.toMap(address -> address, address -> address)));
+        map.get().nodes().keySet().stream().anyMatch(isInProcess)
+            ? Map.of()
+            : controlPlane.calledAddresses().stream()
+                .collect(Collectors.toMap(address -> address, address -> address)));
   }
 
   /** Returns the faulty links. Never blocks. */

@@ -25,12 +25,15 @@ public final class FindingRecorder {
   /** The same for a finding of an earlier term, which a new leader may need time to detect. */
   private static final Duration INHERITED_ABSENCE_MIN = Duration.ofSeconds(60);
 
+  private static final int QUIET_SURVEYS_MIN = 6;
+
   private final String observer;
   private final LoadHistory history;
   private final InstantSource clock;
   private final Map<String, Long> absentSinceMillis = new HashMap<>();
   private final Set<String> seenInTerm = new HashSet<>();
   private long term = -1;
+  private long quietSurveys;
 
   /**
    * @param observer empty for the leader's findings, or the ID of a member for those that it sees
@@ -48,6 +51,7 @@ public final class FindingRecorder {
       term = currentTerm;
       absentSinceMillis.clear();
       seenInTerm.clear();
+      quietSurveys = 0;
     }
     long now = clock.millis();
     var current = new LinkedHashMap<String, ClusterEvent>();
@@ -67,6 +71,12 @@ public final class FindingRecorder {
     latest.values().removeIf(event -> !FindingEvents.isStart(event));
     events.addAll(ends(latest, now));
     history.recordEvents(events);
+    quietSurveys = problems.isEmpty() && latest.isEmpty() ? quietSurveys + 1 : 0;
+  }
+
+  /** Whether the last several surveys were in one term, and no finding was open in any of them. */
+  public boolean isQuiet() {
+    return quietSurveys >= QUIET_SURVEYS_MIN;
   }
 
   private Map<String, ClusterEvent> latestEvents() {

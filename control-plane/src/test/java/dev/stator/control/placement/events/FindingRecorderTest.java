@@ -2,6 +2,7 @@ package dev.stator.control.placement.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.placement.history.EventCollector;
 import dev.stator.control.placement.history.LoadHistory;
@@ -63,6 +64,20 @@ class FindingRecorderTest {
     var file = new TimelineFile(directory, history, () -> clusterId);
     file.load();
     return file;
+  }
+
+  @Test
+  void aFindingOrANewTermEndsAQuietPeriod() {
+    survey(6);
+    assertTrue(recorder.isQuiet());
+    survey(1, disk(9, "n1"));
+    assertFalse(recorder.isQuiet());
+    survey(8); // the third one ends the finding
+    assertFalse(recorder.isQuiet());
+    survey(1);
+    assertTrue(recorder.isQuiet());
+    recorder.record(2, List.of(), ClusterImage.EMPTY);
+    assertFalse(recorder.isQuiet());
   }
 
   @Test

@@ -36,7 +36,9 @@ final class PeerLink {
   private static final Duration CONFIRM_TIMEOUT = Duration.ofMillis(500);
   private static final int RELAY_TIMEOUTS_MAX = 3;
 
-  /** The time between the pings of an unused link that does not sleep, or to a server that is down. */
+  /**
+   * The time between the pings of an unused link that does not sleep, or to a server that is down.
+   */
   private static final int IDLE_TICKS = 8;
 
   /** The grace period for calls on a slow direct link after a relay has taken over. */

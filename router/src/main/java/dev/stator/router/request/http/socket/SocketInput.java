@@ -41,8 +41,8 @@ public final class SocketInput {
 
   /**
    * Whether the client has closed its side. Does not block. Any thread may call this between the
-   * end of a request and the start of its response, when nothing else uses the socket. It may
-   * miss a close in the last 100 ms.
+   * end of a request and the start of its response, when nothing else uses the socket. It may miss
+   * a close in the last 100 ms.
    */
   public synchronized boolean hasEnded() {
     long now = System.nanoTime();
