@@ -91,7 +91,12 @@ class Stator:
         with log.open("wb") as out:
             # Not a new session: Linux can give a whole session as little CPU as one thread of another test.
             process = subprocess.Popen(
-                command, env=self.environment, stdin=subprocess.DEVNULL, stdout=out, stderr=out, preexec_fn=os.setpgrp
+                command,
+                env=self.environment,
+                stdin=subprocess.DEVNULL,
+                stdout=out,
+                stderr=out,
+                preexec_fn=os.setpgrp,  # noqa: PLW1509 (it takes no lock, and process_group needs Python 3.11)
             )
         return Server(process, log)
 
