@@ -493,6 +493,12 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     replica.expireReads();
     if (!alive()) {
       stop(new Faults.ClosedByRatisException());
+    } else if (!log.notices().isStopping()) {
+      try {
+        DivisionBridge.campaignAfterLostMajority(log.division());
+      } catch (IOException closed) {
+        // The next check stops the replica.
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import org.apache.ratis.server.impl.LostMajority;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -77,6 +78,18 @@ class StalledReplicaTest {
     Futures.runAsync(cluster.log(leader)::renew); // this thread waits for the monitor
     Await.until("the former leader stops serving", () -> !cluster.log(leader).status().serving());
     assertReplaced(leader);
+  }
+
+  @Test
+  void aLeaderThatLostItsMajorityCampaignsBeforeItsElectionTimerExpires() throws Exception {
+    cluster = new LoopbackCluster(dir, 1, false).startWithStableLeader();
+    long term = cluster.log("n1").status().term();
+    LostMajority.stepDown(division("n1"));
+    Await.until(
+        "n1 campaigns",
+        LoopbackCluster.LONG_ELECTION_TIMEOUT.dividedBy(2),
+        Await.POLL_INTERVAL,
+        () -> cluster.log("n1").status().term() > term);
   }
 
   @Test

@@ -38,6 +38,28 @@ public final class DivisionBridge {
     }
   }
 
+  /**
+   * Starts a pre-vote if this member has just stepped down because its followers were silent. Ratis
+   * would wait five seconds. If one follower is faulty and the other was only paused, this member
+   * usually has the longest log, so that nobody else can win meanwhile.
+   */
+  public static void campaignAfterLostMajority(RaftServer.Division division) {
+    var server = (RaftServerImpl) division;
+    if (waitsAfterLostMajority(server)) {
+      synchronized (server) {
+        if (waitsAfterLostMajority(server)) {
+          campaign(server, /* deposes= */ false);
+        }
+      }
+    }
+  }
+
+  private static boolean waitsAfterLostMajority(RaftServerImpl server) {
+    var leader = server.getState().getLeaderId();
+    return (leader == null || leader.equals(server.getId()))
+        && server.getRole().getFollowerState().filter(FollowerState::lostMajorityHeartbeatsRecently).isPresent();
+  }
+
   /** Whether this member is running and is a voter that is neither joining nor leaving. */
   public static boolean isElectable(RaftServer.Division division) {
     var server = (RaftServerImpl) division;
