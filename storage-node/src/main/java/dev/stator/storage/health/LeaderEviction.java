@@ -3,26 +3,31 @@ package dev.stator.storage.health;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Transfers every leadership of this node while it is slow, including those that it wins meanwhile.
- * This needs no job in the control plane's log, so hundreds of partitions move within seconds.
+ * This needs no job in the control plane's log.
  *
  * <p>A stalled read does not wait for the control plane's verdict, because Raft does not notice it.
  * The node is unfit to lead before it transfers, so a stall that all nodes share moves nothing.
  */
 public final class LeaderEviction implements BackgroundLoop.Task {
   private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration BACKLOG_INTERVAL = Duration.ofMillis(50);
 
-  /** Limits the elections that the other nodes hold at once. */
-  private static final int TRANSFERS_PER_ROUND = 50;
+  /**
+   * Dozens of elections at once can make a healthy node miss the heartbeats of its other groups.
+   */
+  private static final int TRANSFERS_MAX = 8;
 
   /** A failed attempt interrupts its partition for an election timeout. */
   private static final int RETRY_ELECTION_TIMEOUTS = 4;
@@ -35,7 +40,13 @@ public final class LeaderEviction implements BackgroundLoop.Task {
   private final Supplier<Duration> writeLatency;
   private final Supplier<List<? extends ReplicatedLog<?>>> logs;
   private final LongSupplier nanoTime;
-  private final Map<UUID, Long> retryNanos = new HashMap<>();
+  private final Map<UUID, Attempt> attempts = new HashMap<>();
+
+  private record Attempt(CompletableFuture<Boolean> result, long retryNanos) {
+    boolean hasExpired(long nowNanos) {
+      return nowNanos - retryNanos >= 0;
+    }
+  }
 
   public LeaderEviction(
       BooleanSupplier slow,
@@ -60,19 +71,28 @@ public final class LeaderEviction implements BackgroundLoop.Task {
   @Override
   public Duration run() {
     long now = nanoTime.getAsLong();
-    retryNanos.values().removeIf(due -> now - due >= 0);
-    if (slow.getAsBoolean() || readLatency.get().compareTo(READ_STALLED) >= 0) {
-      var led =
-          logs.get().stream()
-              .filter(log -> log.servingTerm() != 0 && !retryNanos.containsKey(log.groupId()))
-              .limit(TRANSFERS_PER_ROUND)
-              .toList();
-      for (var log : led) {
-        retryNanos.put(
-            log.groupId(), now + RETRY_ELECTION_TIMEOUTS * log.contactLimitMillis() * 1_000_000);
-        log.handOver();
-      }
+    if (!slow.getAsBoolean() && readLatency.get().compareTo(READ_STALLED) < 0) {
+      attempts.values().removeIf(attempt -> attempt.hasExpired(now));
+      return INTERVAL;
     }
-    return INTERVAL;
+    long running =
+        attempts.values().stream()
+            .filter(attempt -> !attempt.result.isDone() && !attempt.hasExpired(now))
+            .count();
+    var due =
+        logs.get().stream()
+            .filter(log -> log.servingTerm() != 0 && nanosUntilDue(log, now) <= 0)
+            .sorted(Comparator.comparingLong(log -> nanosUntilDue(log, now)))
+            .toList();
+    for (var log : due.subList(0, Math.clamp(TRANSFERS_MAX - running, 0, due.size()))) {
+      long retryNanos = now + RETRY_ELECTION_TIMEOUTS * log.contactLimitMillis() * 1_000_000;
+      attempts.put(log.groupId(), new Attempt(log.handOver(), retryNanos));
+    }
+    return due.isEmpty() ? INTERVAL : BACKLOG_INTERVAL;
+  }
+
+  private long nanosUntilDue(ReplicatedLog<?> log, long nowNanos) {
+    var last = attempts.get(log.groupId());
+    return last == null ? Long.MIN_VALUE : last.retryNanos - nowNanos;
   }
 }

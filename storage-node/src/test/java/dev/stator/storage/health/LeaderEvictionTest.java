@@ -8,6 +8,7 @@ import dev.stator.storage.feature.ControlPlaneContact;
 import dev.stator.storage.fixture.TestLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,24 @@ class LeaderEvictionTest {
     assertTrue(attempts > 300);
     assertEquals(attempts, attemptsAfter(60));
     assertFalse(eviction.isUnfitToLead());
+  }
+
+  @Test
+  void furtherTransfersWaitForThoseThatRun() {
+    var result = new CompletableFuture<Boolean>();
+    logs.forEach(log -> log.endHandOversWith(result));
+    readLatency = Duration.ofSeconds(2);
+    assertEquals(8, attemptsAfter(1));
+    result.complete(true);
+    assertEquals(300, attemptsAfter(2));
+  }
+
+  @Test
+  void transfersThatHangKeepNoPartitionFromItsFirstAttempt() {
+    logs.forEach(log -> log.endHandOversWith(new CompletableFuture<>()));
+    readLatency = Duration.ofSeconds(2);
+    attemptsAfter(300);
+    assertTrue(logs.stream().allMatch(log -> log.handOvers() > 0));
   }
 
   @Test

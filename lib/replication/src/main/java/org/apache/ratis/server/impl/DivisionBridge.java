@@ -57,7 +57,11 @@ public final class DivisionBridge {
   private static boolean waitsAfterLostMajority(RaftServerImpl server) {
     var leader = server.getState().getLeaderId();
     return (leader == null || leader.equals(server.getId()))
-        && server.getRole().getFollowerState().filter(FollowerState::lostMajorityHeartbeatsRecently).isPresent();
+        && server
+            .getRole()
+            .getFollowerState()
+            .filter(FollowerState::lostMajorityHeartbeatsRecently)
+            .isPresent();
   }
 
   /** Whether this member is running and is a voter that is neither joining nor leaving. */
