@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.impl.LostMajority;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,18 @@ class StalledReplicaTest {
     Futures.runAsync(cluster.log(leader)::renew); // this thread waits for the monitor
     Await.until("the former leader stops serving", () -> !cluster.log(leader).status().serving());
     assertReplaced(leader);
+  }
+
+  @Test
+  void aLeaderThatLostItsMajorityCampaignsBeforeItsElectionTimerExpires() throws Exception {
+    cluster = new LoopbackCluster(dir, 1, false).startWithStableLeader();
+    long term = cluster.log("n1").status().term();
+    LostMajority.stepDown(division("n1"));
+    Await.until(
+        "n1 campaigns",
+        LoopbackCluster.LONG_ELECTION_TIMEOUT.dividedBy(2),
+        Await.POLL_INTERVAL,
+        () -> cluster.log("n1").status().term() > term);
   }
 
   @Test

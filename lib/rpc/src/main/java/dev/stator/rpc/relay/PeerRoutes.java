@@ -23,6 +23,9 @@ public final class PeerRoutes implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(250);
   private static final int REFRESH_TICKS = 4;
 
+  /** The time between the pings of a link that is unused and healthy. */
+  private static final int SLEEP_TICKS = 24;
+
   final RelayService service;
   final GrpcChannels channels;
   final boolean probesIdleLinks;
@@ -32,7 +35,25 @@ public final class PeerRoutes implements AutoCloseable {
   private @Nullable BackgroundLoop refresher;
   private boolean closed;
 
-  private record Monitored(PeerLink link, BackgroundLoop loop) {}
+  private final class Monitored implements BackgroundLoop.Task {
+    final PeerLink link;
+    final BackgroundLoop loop = BackgroundLoop.virtual("link-probe", this);
+
+    Monitored(PeerLink link) {
+      this.link = link;
+    }
+
+    @Override
+    public Duration run() {
+      link.tick();
+      return link.trySleep(loop::wake) ? tick.multipliedBy(SLEEP_TICKS) : tick;
+    }
+
+    @Override
+    public void stopped() {
+      link.closeTunnel();
+    }
+  }
 
   /**
    * @param probesIdleLinks whether links without calls are probed too, so that they can be reported
@@ -88,29 +109,11 @@ public final class PeerRoutes implements AutoCloseable {
     });
     for (String address : servers.keySet()) {
       if (!links.containsKey(address) && !channels.isInProcess(address)) {
-        links.put(address, monitor(new PeerLink(this, address)));
+        var monitored = new Monitored(new PeerLink(this, address));
+        links.put(address, monitored);
+        monitored.loop.start();
       }
     }
-  }
-
-  private Monitored monitor(PeerLink link) {
-    var loop =
-        BackgroundLoop.virtual(
-            "link-probe",
-            new BackgroundLoop.Task() {
-              @Override
-              public Duration run() {
-                link.tick();
-                return tick;
-              }
-
-              @Override
-              public void stopped() {
-                link.closeTunnel();
-              }
-            });
-    loop.start();
-    return new Monitored(link, loop);
   }
 
   /** Returns the channel for a call that starts now. Callers must not keep it. */
@@ -143,15 +146,16 @@ public final class PeerRoutes implements AutoCloseable {
     return namesByAddress.getOrDefault(address, address);
   }
 
-  boolean hasBetterRelay(String target, String relay) {
+  boolean isPoorRelay(String relay) {
     var current = links.get(relay);
-    return (current == null || current.link.isPoorRelay()) && !relaysFor(target).contains(relay);
+    return current == null || current.link.isPoorRelay();
   }
 
-  /** Returns the other servers with a good link, or all others if there is none. */
-  List<String> relaysFor(String target) {
+  /** Returns the other servers with a better link. Degraded ones count only if all are. */
+  List<String> relaysFor(String target, boolean silent) {
     var others = new TreeMap<>(links);
     others.remove(target);
+    others.values().removeIf(other -> !other.link.isBetterThan(silent));
     if (!others.values().stream().allMatch(other -> other.link.isDegraded())) {
       others.values().removeIf(other -> other.link.isDegraded());
     }

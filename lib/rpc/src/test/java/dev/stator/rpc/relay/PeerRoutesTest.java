@@ -2,6 +2,7 @@ package dev.stator.rpc.relay;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +58,7 @@ class PeerRoutesTest {
 
   private final Closing closing = new Closing();
   private final Set<String> callerRoles = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger tunnels = new AtomicInteger();
   private GrpcServer target;
   private GrpcServer relay;
   private FaultyLink link;
@@ -171,6 +174,56 @@ class PeerRoutesTest {
     assertEquals(Set.of(), callerRoles);
   }
 
+  @Test
+  void fewTunnelsAreOpenedToAServerThatIsDown() throws Exception {
+    start(Security.NONE, Security.NONE);
+    servers = Map.of(addressOf(relay), "n2");
+    Await.until("n1 is not probed", () -> !routes.nameOf(link.address()).equals("n1"));
+    link.close();
+    target.close();
+    tunnels.set(0);
+
+    var down = new PeerLink(routes, link.address());
+    for (int i = 0; i < 200; i++) {
+      down.relayedChannel();
+      down.tick();
+    }
+    down.closeTunnel();
+
+    assertEquals(LinkProblem.Kind.UNREACHABLE, down.problem().kind());
+    assertTrue(tunnels.get() < 25, tunnels + " tunnels");
+  }
+
+  @Test
+  void aLinkSleepsOnlyWhileItIsUnusedAndHealthy() throws Exception {
+    start(Security.NONE, Security.NONE);
+    var peer = new PeerLink(routes, link.address());
+    closing.add(peer::closeTunnel);
+    var wakeups = new AtomicInteger();
+    Runnable wake = wakeups::incrementAndGet;
+    Await.until("the link sleeps", () -> sleepsWithin(peer, 100, wake));
+
+    peer.relayedChannel();
+    assertEquals(1, wakeups.get());
+    assertFalse(sleepsWithin(peer, 8, wake));
+    Await.until("the link sleeps again", () -> sleepsWithin(peer, 100, wake));
+
+    link.close();
+    target.close();
+    assertFalse(sleepsWithin(peer, 40, wake));
+    assertEquals(LinkProblem.Kind.UNREACHABLE, peer.problem().kind());
+  }
+
+  private static boolean sleepsWithin(PeerLink peer, int ticks, Runnable wake) {
+    for (int i = 0; i < ticks; i++) {
+      peer.tick();
+      if (peer.trySleep(wake)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void awaitProblem(LinkProblem.Kind kind, String through) {
     Await.until(
         kind + " through " + through,
@@ -230,6 +283,9 @@ class PeerRoutesTest {
         @Override
         @SuppressWarnings("unchecked")
         public void onMessage(Q message) {
+          if (message instanceof TunnelChunk first && !first.getTarget().isEmpty()) {
+            tunnels.incrementAndGet();
+          }
           super.onMessage(
               message instanceof TunnelChunk chunk && chunk.getTarget().equals(link.address())
                   ? (Q) chunk.toBuilder().setTarget(addressOf(target)).build()

@@ -77,6 +77,10 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
     if (relayed != null) {
       return through(relayed, node);
     }
+    var existing = streams.get(node.serviceAddress());
+    if (existing != null) {
+      return existing;
+    }
     return streams.computeIfAbsent(
         node.serviceAddress(),
         _ -> new NodeStreams(connect(node, 0), connect(node, STREAMS_PER_NODE)));
