@@ -47,6 +47,7 @@ record AlertRule(String name, String text) {
             .flatMap(list -> Stream.of(list.split(", ")));
     return Stream.concat(grouped, printedLabels().stream())
         .filter(label -> !Set.of("cluster", "namespace").contains(label))
+        .filter(label -> Traffic.setsLabel(expression(), label))
         .toList();
   }
 }

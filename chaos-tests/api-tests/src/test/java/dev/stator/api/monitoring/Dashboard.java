@@ -62,7 +62,10 @@ record Dashboard(JsonNode json) {
             .flatMap(panel -> Prometheus.elements(panel.path("targets")).stream())
             .toList()) {
       String query = expand(target.path("expr").asText());
-      var labels = AlertRule.find("\\{\\{(\\w+)}}", target.path("legendFormat").asText());
+      var labels =
+          AlertRule.find("\\{\\{(\\w+)}}", target.path("legendFormat").asText()).stream()
+              .filter(label -> Traffic.setsLabel(query, label))
+              .toList();
       // Without this, a default value would hide a misspelled metric.
       boolean hasData =
           prometheus.query(query.replace(" or vector(0)", "")).stream()

@@ -26,6 +26,14 @@ final class Traffic {
         """);
   }
 
+  /**
+   * Whether these requests give a label of a query a value. They overload no table, and Prometheus
+   * drops empty labels. The router's AdmissionTest checks that label.
+   */
+  static boolean setsLabel(String query, String label) {
+    return !(query.contains("stator_router_overload_throttles_total") && label.equals("table"));
+  }
+
   private void create(String table, String settings) {
     String keys =
         """
