@@ -21,6 +21,8 @@ FAMILIES = {
     "update": ITEMS,
     "batch-put": ITEMS,
     "transact": "--table=Accounts --keys=200000 --partitions=3 --placement=any",
+    "stream": "--table=Changes --keys=2000 --size=1000 --items=100",
+    "vector": "--table=Vectors --keys=5000",
 }
 ROWS = ["scans", "batches", "backfill", "ttl", "burst", "zone", "secure", "peak"]
 RETRIES = ["none", "sdk"]

@@ -78,6 +78,10 @@ class LoadCommandsTest {
       for (String workload : List.of("batch-put --expired", "batch-get", "transact-get", "query")) {
         assertEquals(0, run(new BenchCommand(), workload + options).path("errors").asInt(-1));
       }
+      String newTable = options.replace(" --rows=5", "").replace(" --table=Posts", "");
+      for (String workload : List.of("stream", "vector")) {
+        assertEquals(0, run(new BenchCommand(), workload + newTable).path("errors").asInt(-1));
+      }
     }
   }
 

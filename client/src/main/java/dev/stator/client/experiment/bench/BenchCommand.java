@@ -15,6 +15,7 @@ import dev.stator.client.experiment.bench.timeline.ReportFile;
 import dev.stator.client.experiment.bench.transact.TransactOptions;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.client.experiment.bench.workload.OperationMix;
+import dev.stator.client.experiment.bench.workload.VectorSearches;
 import dev.stator.client.experiment.bench.workload.YcsbWorkload;
 import dev.stator.client.experiment.fault.Fault;
 import dev.stator.client.support.cluster.StartupSettingOptions;
@@ -70,6 +71,7 @@ public final class BenchCommand implements Callable<Integer> {
           "put, get, update, cput (conditional put), delete, mix (see --mix), query (first items"
               + " of an item collection), scan (one page from a random key), select (get with PartiQL),"
               + " rmw (get, then update), batch-get, batch-put, transact-get,"
+              + " stream (GetRecords), vector (SearchVectors),"
               + " transact (TransactWriteItems; see --items), churn (insert every"
               + " item, then delete all but the last 10 of each collection), or a YCSB workload:"
               + " ycsb-a (50%% updates), ycsb-b (5%% updates), ycsb-c (only reads), ycsb-d (read latest),"
@@ -87,7 +89,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--items",
       paramLabel = "N",
       description =
-          "Items per request (default: 3 for transactions, 10 for query, 25 for batches).")
+          "Items per request (default: 3 for transactions, 10 for query and vector, 25 for batches, 100 for stream).")
   private @Nullable Integer items;
 
   @Mixin private final TransactOptions transactOptions = new TransactOptions();
@@ -243,7 +245,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--attempt-header",
       description =
-          "Number each attempt in the header amz-sdk-request, like the AWS SDKs. The cache stores only writes that are known to be first attempts.")
+          "Number each attempt in the header amz-sdk-request, like the AWS SDKs (always on with --burst). The cache stores only writes that are known to be first attempts.")
   private boolean attemptHeader;
 
   @Option(
@@ -324,7 +326,7 @@ public final class BenchCommand implements Callable<Integer> {
     boolean checked = check || !faults.isEmpty();
     var burst = burstOptions.plan(givenSeconds);
     var timing = burst == null ? timing(faults) : timing(burst);
-    int connections = connections(burst != null);
+    int connections = requireNonNullElse(givenConnections, burst == null ? 64 : 4_000);
     long keyCount = keys == null ? defaultKeyCount(operations) : keys;
     long rowCount = rowCount(operations, keyCount);
     var ycsb = YcsbWorkload.named(workload);
@@ -365,7 +367,7 @@ public final class BenchCommand implements Callable<Integer> {
             requestItems(),
             insertOnly,
             !eventual,
-            retryPolicy()),
+            retryPolicy(burst != null)),
         timing,
         checked,
         reportPath == null ? null : new ReportFile(reportPath));
@@ -385,17 +387,17 @@ public final class BenchCommand implements Callable<Integer> {
     BenchPlan.require(
         !(operations().has(Op.PUT) && operations().has(Op.DELETE)),
         "--burst cannot be used with churn, or with a mix of put and delete.");
+    BenchPlan.require(
+        warmUpSeconds == null || (warmUpSeconds >= 0 && warmUpSeconds <= 86_400),
+        "With --burst, --warmup must be between 0 and 86400.");
+    BenchPlan.require(
+        attemptTimeoutMillis == null
+            || (attemptTimeoutMillis >= 1 && attemptTimeoutMillis <= 3_600_000),
+        "With --burst, --attempt-timeout-ms must be between 1 and 3600000.");
     return new BenchPlan.Timing(
         duration(requireNonNullElse(warmUpSeconds, 30.0)),
         duration(burst.seconds()),
         Duration.ofMillis(requireNonNullElse(attemptTimeoutMillis, 2_000L)));
-  }
-
-  private int connections(boolean isBurst) {
-    if (givenConnections != null) {
-      return givenConnections;
-    }
-    return isBurst ? Math.clamp(requireNonNullElse(keys, Long.MAX_VALUE), 1, 4_000) : 64;
   }
 
   private int requestItems() {
@@ -409,8 +411,8 @@ public final class BenchCommand implements Callable<Integer> {
     return Math.ceilDiv(100_000, collection) * collection;
   }
 
-  private RetryPolicy retryPolicy() {
-    var policy = RetryPolicy.SDK.withNumberedAttempts(attemptHeader);
+  private RetryPolicy retryPolicy(boolean isBurst) {
+    var policy = RetryPolicy.SDK.withNumberedAttempts(attemptHeader || isBurst);
     if (noRetries) {
       return policy.withoutRetries();
     }
@@ -429,6 +431,10 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private int itemSize(boolean isYcsb, long rowCount) {
+    if (operations().has(Op.SEARCH_VECTORS)) {
+      BenchPlan.require(itemBytes == null, "vector cannot be used with --size.");
+      return VectorSearches.ITEM_BYTES;
+    }
     if (itemBytes != null) {
       return itemBytes;
     }

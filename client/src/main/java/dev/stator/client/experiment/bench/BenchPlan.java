@@ -107,8 +107,8 @@ record BenchPlan(
         traffic.drivers() > 0 && traffic.drivers() <= traffic.connections(),
         "--threads must be between 1 and --conns.");
     require(timing.duration().isPositive(), "--seconds must be more than 0.");
-    require(table.keys() >= traffic.connections(), "--keys must be at least --conns.");
-    require(table.keys() <= 200_000_000, "--keys must be at most 200000000.");
+    require(
+        burst != null || table.keys() >= traffic.connections(), "--keys must be at least --conns.");
     require(table.itemBytes() <= 400_000, "--size must be at most 400000 bytes.");
     require(
         cluster.controlPlaneMembers() == 1 || cluster.controlPlaneMembers() == 3,
@@ -161,19 +161,46 @@ record BenchPlan(
   private static void validateOperations(
       OperationMix workload, Table table, Traffic traffic, boolean check) {
     require(
+        table.keys() >= 1 && table.keys() <= 200_000_000,
+        "--keys must be between 1 and 200000000.");
+    if (!workload.usesKeys()) {
+      require(
+          table.rows() == 1
+              && !table.expired()
+              && traffic.distribution().kind() == KeyDistribution.Kind.UNIFORM,
+          "stream and vector cannot be used with --rows, --expired or --distribution.");
+      require(
+          table.partitions() == 1 || !workload.has(Op.SEARCH_VECTORS),
+          "vector needs an on-demand table, so it cannot be used with --partitions.");
+    }
+    require(
         !check || workload.isCheckable(),
-        "--kill and --check cannot be used with deletes, batches or transact-get.");
+        "--kill and --check cannot be used with deletes, batches, transact-get, stream or vector.");
     require(!check || !table.expired(), "--kill and --check cannot be used with --expired.");
     var ops = workload.weights().keySet();
     require(
         traffic.requestItems() == 0 || ops.stream().anyMatch(op -> op.items(0) > 1),
-        "--items applies only to transactions, batches and queries.");
+        "--items applies only to transactions, batches, queries, stream and vector.");
     for (var op : ops) {
-      long most = Math.min(table.keys(), op == Op.BATCH_PUT ? 25 : 100);
+      long most = itemsMax(op, table);
       require(
-          !op.namesConsecutiveItems() || op.items(traffic.requestItems()) <= most,
-          "With this workload and --keys, --items must be at most " + most + ".");
+          op.items(traffic.requestItems()) <= most,
+          "With this workload, --keys and --size, --items must be at most " + most + ".");
     }
+  }
+
+  /** A larger batch-get would always have unprocessed keys, and so count as throttled. */
+  private static long itemsMax(Op op, Table table) {
+    long keys = table.keys();
+    int itemBytes = Math.max(1, table.itemBytes());
+    return switch (op) {
+      case BATCH_PUT -> Math.min(keys, 25);
+      case BATCH_GET -> Math.min(keys, Math.min(100, 16_000_000 / itemBytes));
+      case TRANSACT_GET -> Math.min(keys, Math.min(100, (4 << 20) / itemBytes));
+      case SEARCH_VECTORS -> Math.min(keys, 100);
+      case GET_RECORDS -> Math.min(keys, 1_000);
+      default -> Long.MAX_VALUE;
+    };
   }
 
   static void require(boolean condition, String otherwise) {

@@ -21,8 +21,10 @@ import dev.stator.client.experiment.bench.timeline.EventKind;
 import dev.stator.client.experiment.bench.timeline.JobWatcher;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 import dev.stator.client.experiment.bench.transact.TransactWork;
+import dev.stator.client.experiment.bench.workload.OutageTimeout;
 import dev.stator.client.experiment.bench.workload.Preload;
 import dev.stator.client.experiment.bench.workload.RetryThrottled;
+import dev.stator.client.experiment.bench.workload.VectorSearches;
 import dev.stator.client.experiment.fault.Fault;
 import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.fault.TableFaultInjector;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -126,12 +129,7 @@ final class BenchRun {
     String given = plan.table().name();
     String name = given != null ? given : "bench-" + Long.toHexString(System.currentTimeMillis());
     try (var table =
-            BenchTable.open(
-                routers,
-                name,
-                plan.table().rows() > 1,
-                plan.table().partitions(),
-                given == null && cluster == null);
+            BenchTable.open(routers, name, plan, given == null && cluster == null, progress);
         var jobs = admin == null ? null : watchJobs(admin)) {
       var workload = prepare(routers, table.name());
       var injector =
@@ -160,6 +158,10 @@ final class BenchRun {
   /** Creates the workload, and loads the items that it needs. */
   Workload prepare(Routers routers, String table) throws InterruptedException {
     var settings = settings(routers, table, plan.traffic().consistentReads());
+    if (!plan.workload().usesKeys()) {
+      preload(settings);
+      return Workload.withoutKeys(plan, routers, table);
+    }
     var workload = Workload.of(plan, settings, recorder::elapsedNanos);
     preload(settings);
     return workload;
@@ -211,7 +213,11 @@ final class BenchRun {
       return;
     }
     progress.accept("loading " + Figures.count(plan.table().keys()) + " items");
-    var work = new RetryThrottled(new Preload(plan.table().keys()), plan.connections());
+    LongFunction<String> requests =
+        plan.workload().has(Op.SEARCH_VECTORS)
+            ? key -> VectorSearches.putRequest(settings.template().table(), key)
+            : null;
+    var work = new RetryThrottled(new Preload(plan.table().keys(), requests), plan.connections());
     var crew = phase(settings, work);
     if (crew.errors() > 0) {
       throw new CommandFailure(
@@ -227,8 +233,9 @@ final class BenchRun {
 
   /** Runs the work to completion without measuring it. */
   private LoadDriverPool phase(DriverSettings settings, Work work) throws InterruptedException {
+    var limited = new OutageTimeout(work, System::nanoTime);
     var crew =
-        LoadDriverPool.start(settings, work, plan.unmeasuredCrew(), now -> {}, Long.MAX_VALUE);
+        LoadDriverPool.start(settings, limited, plan.unmeasuredCrew(), now -> {}, Long.MAX_VALUE);
     long items = 0;
     while (!crew.await(PHASE_PROGRESS_INTERVAL)) {
       items += crew.takeLatencies().getTotalCount();
@@ -253,7 +260,11 @@ final class BenchRun {
     var settings =
         settings(routers, table, plan.traffic().consistentReads())
             .withDaxEndpoints(plan.target().daxEndpoints());
-    var work = limitWork.apply(workload.work());
+    var work =
+        limitWork.apply(
+            workload.isFinite()
+                ? new OutageTimeout(workload.work(), System::nanoTime)
+                : workload.work());
     var burst = plan.burst();
     if (burst == null) {
       long begin = System.nanoTime();
@@ -261,8 +272,9 @@ final class BenchRun {
       var paced = settings.with(plan.traffic().retries(), plan.expectsThrottling(), pacer);
       return measure(paced, work, workload, faults, begin + plan.timing().warmUp().toNanos());
     }
+    var probeRetries = RetryPolicy.SDK.withNumberedAttempts(true);
     double capacity =
-        new CapacityProbe(settings, work, plan.crew(), progress)
+        new CapacityProbe(settings.with(probeRetries, true, null), work, plan.crew(), progress)
             .capacity(burst, plan.timing().warmUp());
     long begin = System.nanoTime();
     var meter = new BurstMeter(work, burst, capacity, begin, plan.timing().attemptTimeout());

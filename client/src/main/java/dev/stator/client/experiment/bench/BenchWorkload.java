@@ -154,8 +154,7 @@ public final class BenchWorkload {
   }
 
   public void createTable(Routers routers) throws InterruptedException {
-    BenchTable.open(routers, table(), plan.table().rows() > 1, plan.table().partitions(), false)
-        .close();
+    BenchTable.open(routers, table(), plan, false, line -> {}).close();
   }
 
   /** Loads the initial items into the existing table, and measures the workload. */

@@ -16,6 +16,9 @@ import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.client.experiment.bench.workload.Churn;
 import dev.stator.client.experiment.bench.workload.InsertCounter;
 import dev.stator.client.experiment.bench.workload.PlainWork;
+import dev.stator.client.experiment.bench.workload.StreamReads;
+import dev.stator.client.experiment.bench.workload.VectorSearches;
+import dev.stator.client.support.discovery.Routers;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +71,16 @@ record Workload(Work generator, @Nullable Ledger ledger) {
           new Churn(plan.table().keys(), plan.table().rows(), plan.connections()), null);
     }
     return mixed(plan, firstSequence, elapsedNanos);
+  }
+
+  /** Returns the stream or vector workload for a table that is already loaded. */
+  static Workload withoutKeys(BenchPlan plan, Routers routers, String table) {
+    int items = plan.traffic().requestItems();
+    return new Workload(
+        plan.workload().has(Op.GET_RECORDS)
+            ? StreamReads.open(routers, table, Op.GET_RECORDS.items(items))
+            : new VectorSearches(table, Op.SEARCH_VECTORS.items(items)),
+        null);
   }
 
   private static Workload mixed(BenchPlan plan, long firstSequence, LongSupplier elapsedNanos) {

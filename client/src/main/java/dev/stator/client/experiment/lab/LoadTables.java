@@ -36,6 +36,7 @@ final class LoadTables {
     }
     String name = PREFIX + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
     DurableFile.replace(file, name.getBytes(StandardCharsets.UTF_8));
-    return BenchTable.open(routers, name, false, 1, false).name();
+    BenchTable.create(routers, name);
+    return name;
   }
 }

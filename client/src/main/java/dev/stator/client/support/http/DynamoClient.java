@@ -84,7 +84,7 @@ public final class DynamoClient {
    * @throws CommandFailure if no endpoint responds
    */
   public DynamoReply call(String operation, String body) {
-    return callTarget(RequestHead.DYNAMODB + operation, body);
+    return callTarget(RequestHead.target(operation), body);
   }
 
   /** Like {@link #call}, with the whole X-Amz-Target of an operation outside the DynamoDB API. */

@@ -11,12 +11,19 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 
 /** The header lines that an AWS SDK sends with an operation. */
 public final class RequestHead {
-  static final String DYNAMODB = "DynamoDB_20120810.";
-
   private static final DateTimeFormatter AMZ_DATE =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private RequestHead() {}
+
+  /** Returns the X-Amz-Target of an operation of DynamoDB or DynamoDB Streams. */
+  public static String target(String operation) {
+    return switch (operation) {
+      case "ListStreams", "DescribeStream", "GetShardIterator", "GetRecords" ->
+          "DynamoDBStreams_20120810." + operation;
+      default -> "DynamoDB_20120810." + operation;
+    };
+  }
 
   /**
    * Returns everything before the body, with a placeholder signature that only open routers accept.
@@ -25,7 +32,7 @@ public final class RequestHead {
    * @param invocationId the SDK's ID of the operation, the same in every attempt
    */
   public static String of(String host, String operation, String invocationId, int bodyBytes) {
-    return text(host, withPlaceholder(common(DYNAMODB + operation, invocationId)), bodyBytes);
+    return text(host, withPlaceholder(common(target(operation), invocationId)), bodyBytes);
   }
 
   /** Returns the headers other than Host and Content-Length, signed if the endpoint needs it. */

@@ -194,7 +194,11 @@ public final class TableClient {
    * @param partitions 1 for an on-demand table; more for a provisioned one that starts with as many
    */
   public boolean create(List<KeyAttribute> keys, int partitions) {
-    var request = request();
+    return create(request(), keys, partitions);
+  }
+
+  /** The same, with a {@link #request} that has further members of CreateTable. */
+  public boolean create(ObjectNode request, List<KeyAttribute> keys, int partitions) {
     if (partitions == 1) {
       request.put("BillingMode", "PAY_PER_REQUEST");
     } else {

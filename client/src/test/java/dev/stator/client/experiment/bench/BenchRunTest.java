@@ -175,6 +175,15 @@ class BenchRunTest {
         "put --burst --base-load=NaN",
         "put --burst --capacity=0",
         "churn --burst",
+        "put --burst --keys=0",
+        "put --burst --warmup=Infinity",
+        "put --burst --attempt-timeout-ms=0",
+        "batch-get --items=100 --size=200000",
+        "stream --check",
+        "stream --items=1001",
+        "vector --rows=2",
+        "vector --size=10",
+        "mix --mix=vector=1",
         "transact --items=101",
         "transact --contention=NaN",
         "transact --placement=x",
@@ -267,6 +276,13 @@ class BenchRunTest {
     assertEquals(
         "true", temporaryPlan("transact", "--balancer").startupSettings().get("balancer.enabled"));
     assertTrue(temporaryPlan("put").startupSettings().isEmpty());
+  }
+
+  @Test
+  void aBurstNumbersItsAttemptsAndCanHaveFewerKeysThanConnections() {
+    var plan = temporaryPlan("get", "--burst", "--keys=10");
+    assertTrue(plan.traffic().retries().numbersAttempts());
+    assertEquals(4_000, plan.connections());
   }
 
   private static BenchPlan temporaryPlan(String... arguments) {
@@ -432,6 +448,36 @@ class BenchRunTest {
       assertEquals(0, report.retries());
       assertEquals(0, report.errors());
       assertTrue(report.text().contains("NOT RECOVERED"), report.text());
+    }
+  }
+
+  @Test
+  @Soak
+  void anErrorInTheWarmUpFailsABurst() throws IOException {
+    try (var server = new TinyDynamo(TinyDynamo.Flaw.REFUSES)) {
+      assertThrows(CommandFailure.class, () -> burst(server, "--capacity=1 --warmup=5"));
+    }
+  }
+
+  @Test
+  @Soak
+  void aServerThatStopsInABurstIsReported() throws IOException, InterruptedException {
+    try (var server = new TinyDynamo(TinyDynamo.Flaw.NONE)) {
+      String options =
+          "put --burst --burst-seconds=1 --seconds=7 --capacity=10 --conns=100 --attempt-timeout-ms=1000";
+      Consumer<String> progress =
+          line -> {
+            if (line.equals("the burst begins")) {
+              server.stop();
+            }
+          };
+      var plan = plan(List.of(server.address()), options.split(" "));
+      var report = new BenchRun(plan, progress, work -> work).execute();
+
+      long failed =
+          report.burst().seconds().stream().mapToLong(each -> each.sent() - each.onTime()).sum();
+      assertTrue(report.errors() > failed / 2, report.text());
+      assertFalse(report.passed());
     }
   }
 

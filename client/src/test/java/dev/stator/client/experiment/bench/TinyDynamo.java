@@ -218,9 +218,13 @@ final class TinyDynamo implements AutoCloseable {
     exchange.close();
   }
 
+  void stop() {
+    server.stop(0);
+  }
+
   @Override
   public void close() {
-    server.stop(0);
+    stop();
     executor.shutdownNow();
   }
 }

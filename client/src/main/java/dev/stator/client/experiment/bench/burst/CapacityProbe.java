@@ -39,19 +39,26 @@ public record CapacityProbe(
             Math.clamp(lanes, LANES_MIN, LANES_PER_DRIVER_MAX * crew.drivers()),
             RAMP_UP,
             MEASUREMENT);
-    var errors = measured.pool().firstErrors();
-    if (measured.perSecond() == 0 || !errors.isEmpty()) {
-      throw new CommandFailure(
-          "Could not measure the capacity: "
-              + (errors.isEmpty() ? "no operation succeeded" : errors.getFirst())
-              + ".",
-          "Check the endpoint and the table, or raise --attempt-timeout-ms.");
+    if (measured.perSecond() == 0) {
+      throw failure("no operation succeeded");
     }
     progress.accept("capacity " + Figures.rate(measured.perSecond()) + "/s");
+    if (measured.throttled() > 0) {
+      progress.accept(
+          "warning: "
+              + Figures.count(measured.throttled())
+              + " requests were throttled, so the real capacity may be higher");
+    }
     return measured.perSecond();
   }
 
-  private record Throughput(double perSecond, LoadDriverPool pool) {}
+  private static CommandFailure failure(String cause) {
+    return new CommandFailure(
+        "The workload fails before the burst: " + cause + ".",
+        "Check the endpoint and the table, or raise --attempt-timeout-ms.");
+  }
+
+  private record Throughput(double perSecond, long throttled) {}
 
   private Throughput run(long lanes, Duration ignored, Duration measured)
       throws InterruptedException {
@@ -66,6 +73,9 @@ public record CapacityProbe(
     pool.await(Duration.ofNanos(stopAt - from));
     double perSecond = pool.takeLatencies().getTotalCount() * 1e9 / (System.nanoTime() - from);
     pool.await();
-    return new Throughput(perSecond, pool);
+    if (pool.errors() > 0) {
+      throw failure(pool.firstErrors().getFirst());
+    }
+    return new Throughput(perSecond, pool.throttledRequests());
   }
 }

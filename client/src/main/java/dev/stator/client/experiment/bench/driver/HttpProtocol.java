@@ -1,8 +1,10 @@
 package dev.stator.client.experiment.bench.driver;
 
 import dev.stator.client.HostPort;
+import dev.stator.client.support.http.RequestHead;
 import dev.stator.client.support.http.ResponseParser;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -34,19 +36,38 @@ final class HttpProtocol implements LaneProtocol {
       driver.spareParsers.push(parser());
       receiving = false;
     }
+    String body = operation.body;
+    var bytes =
+        body == null
+            ? fromTemplate(operation, invocation, router)
+            : fromBody(operation.op, body, invocation, router);
+    return driver.settings.retries().numbersAttempts()
+        ? RequestTemplate.withAttempt(bytes, operation.attempts)
+        : bytes;
+  }
+
+  private ByteBuffer fromTemplate(LaneOperation operation, long invocation, HostPort router) {
     var template = driver.template(operation.op);
     var request = driver.requestBuffer(template.length());
     template.setFurtherKeys(operation.transactionKeys);
     template.setFieldAndLimit(operation.field, operation.limit);
     template.write(
         request, driver.idHigh, idLow(operation, invocation), operation.key, operation.sequence);
-    var bytes =
-        driver.settings.routers().security().signs(router)
-            ? template.signed(driver.signer, router, operation.op)
-            : request.flip();
-    return driver.settings.retries().numbersAttempts()
-        ? RequestTemplate.withAttempt(bytes, operation.attempts)
-        : bytes;
+    return driver.settings.routers().security().signs(router)
+        ? template.signed(driver.signer, router, operation.op)
+        : request.flip();
+  }
+
+  private ByteBuffer fromBody(Op op, String body, long invocation, HostPort router) {
+    String id = new UUID(driver.idHigh, invocation).toString();
+    byte[] json = body.getBytes(StandardCharsets.UTF_8);
+    if (driver.settings.routers().security().signs(router)) {
+      return driver.signer.request(router, op.operation(), id, ByteBuffer.wrap(json));
+    }
+    byte[] head =
+        RequestHead.of(router.toString(), op.operation(), id, json.length)
+            .getBytes(StandardCharsets.UTF_8);
+    return driver.requestBuffer(head.length + json.length).put(head).put(json).flip();
   }
 
   /** Varies the top byte of the invocation until its token is accepted, or no value is left. */

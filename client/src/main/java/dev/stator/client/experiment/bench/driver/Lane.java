@@ -33,6 +33,9 @@ final class Lane {
   private int endpoint;
   private @Nullable LaneConnection connection;
 
+  /** Why the latest attempt failed; null if it is in progress, was served or was throttled. */
+  private @Nullable String failure;
+
   Lane(LoadDriver driver, int number) {
     this.driver = driver;
     this.number = number;
@@ -64,7 +67,8 @@ final class Lane {
     }
     operation.intendedNanos = intended;
     beginRequest();
-    if (intended > now) {
+    // A connection can fail at once. Without retries, a closed loop would then recurse endlessly.
+    if (intended > now || (failure != null && driver.settings.arrivals() == null)) {
       waitUntil(intended, Phase.WAITING_TO_BEGIN);
     } else {
       attempt();
@@ -113,18 +117,20 @@ final class Lane {
     }
   }
 
-  /** The run is over and this operation has timed out. */
+  /** Ends the operation because the run is over. It has timed out unless it failed otherwise. */
   void abandon() {
     if (hasOperation()) {
-      operation.timedOut = true;
+      operation.timedOut |= failure == null;
+      String cause = failure == null ? "" : "; last error: " + failure;
       disconnect();
-      end(Result.ERROR, () -> "no response before the run ended");
+      end(Result.ERROR, () -> "no response before the run ended" + cause);
     }
   }
 
   private void attempt() {
     operation.attempts++;
     operation.timedOut = false;
+    failure = null;
     dueNanos = System.nanoTime() + driver.settings.attemptTimeout().toNanos();
     try {
       if (connection == null) {
@@ -249,6 +255,7 @@ final class Lane {
 
   private void repeat(String reason) {
     operation.hadAmbiguousAttempt = true;
+    failure = reason;
     if (driver.settings.retries().mayRepeat(operation.attempts)) {
       scheduleRetry();
     } else {

@@ -9,6 +9,9 @@ public final class LaneOperation {
   public long key;
   public long sequence;
 
+  /** The JSON of the request; null to use the {@link RequestTemplate}. */
+  public @Nullable String body;
+
   /** All keys of a transaction. The first is also {@link #key}. */
   public long[] transactionKeys = {};
 
@@ -38,6 +41,7 @@ public final class LaneOperation {
     op = newOp;
     key = newKey;
     sequence = newSequence;
+    body = null;
     continues = false;
   }
 

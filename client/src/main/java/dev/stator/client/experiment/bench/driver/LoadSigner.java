@@ -1,6 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
 import dev.stator.client.HostPort;
+import dev.stator.client.support.http.RequestHead;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -70,8 +71,8 @@ final class LoadSigner {
             + date
             + "\n"
             + token
-            + "x-amz-target:DynamoDB_20120810."
-            + operation
+            + "x-amz-target:"
+            + RequestHead.target(operation)
             + "\n";
     String names =
         "amz-sdk-invocation-id;content-length;content-type;host;x-amz-content-sha256;x-amz-date;"

@@ -24,7 +24,11 @@ public enum Op {
   RANGE_QUERY("Query", false),
 
   /** One page, starting at a random key. */
-  SCAN("Scan", false);
+  SCAN("Scan", false),
+
+  GET_SHARD_ITERATOR("GetShardIterator", false),
+  GET_RECORDS("GetRecords", false),
+  SEARCH_VECTORS("SearchVectors", false);
 
   private final String operation;
   private final boolean write;
@@ -53,7 +57,8 @@ public enum Op {
     int standard =
         switch (this) {
           case TRANSACT, TRANSACT_GET -> 3;
-          case QUERY -> 10;
+          case QUERY, SEARCH_VECTORS -> 10;
+          case GET_RECORDS -> 100;
           case BATCH_PUT, BATCH_GET -> 25;
           default -> 1;
         };

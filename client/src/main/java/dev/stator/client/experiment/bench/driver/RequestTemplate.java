@@ -198,6 +198,8 @@ public final class RequestTemplate {
               + SORT_GAP
               + "\"}}}";
       case SCAN -> table + consistent + "\"ExclusiveStartKey\":{" + key + "}}";
+      case GET_SHARD_ITERATOR, GET_RECORDS, SEARCH_VECTORS ->
+          throw new IllegalArgumentException(op + " has no template");
     };
   }
 

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  */
 public record OperationMix(Map<Op, Integer> weights) {
   private static final String NAMES =
-      "put, get, update, cput, delete, query, scan, select, rmw, batch-get, batch-put, transact-get, transact, churn, ycsb-a to ycsb-f, or mix with --mix get=80,put=20";
+      "put, get, update, cput, delete, query, scan, select, rmw, batch-get, batch-put, transact-get, transact, stream, vector, churn, ycsb-a to ycsb-f, or mix with --mix get=80,put=20";
 
   public OperationMix {
     weights = new EnumMap<>(weights);
@@ -27,6 +27,8 @@ public record OperationMix(Map<Op, Integer> weights) {
     return switch (name) {
       case "mix" -> mixed(mix);
       case "transact" -> new OperationMix(Map.of(Op.TRANSACT, 1));
+      case "stream" -> new OperationMix(Map.of(Op.GET_RECORDS, 1));
+      case "vector" -> new OperationMix(Map.of(Op.SEARCH_VECTORS, 1));
       case "churn" -> new OperationMix(Map.of(Op.PUT, 1, Op.DELETE, 1));
       default -> new OperationMix(Map.of(op(name), 1));
     };
@@ -65,9 +67,9 @@ public record OperationMix(Map<Op, Integer> weights) {
       case "batch-put" -> Op.BATCH_PUT;
       case "transact-get" -> Op.TRANSACT_GET;
       case "rmw" -> Op.READ_MODIFY_WRITE;
-      case "transact" ->
+      case "transact", "stream", "vector" ->
           throw CommandFailure.usage(
-              "Transactions cannot be part of --mix.", "Use: stator bench transact");
+              "The workload " + name + " cannot be part of --mix.", "Use: stator bench " + name);
       default ->
           throw CommandFailure.usage("Unknown workload '" + name + "'.", "Use " + NAMES + ".");
     };
@@ -96,9 +98,16 @@ public record OperationMix(Map<Op, Integer> weights) {
     return weights.containsKey(op);
   }
 
+  /** Returns whether requests name items by their keys. */
+  public boolean usesKeys() {
+    return !has(Op.GET_RECORDS) && !has(Op.SEARCH_VECTORS);
+  }
+
   /** Returns whether a ledger can check the results. */
   public boolean isCheckable() {
-    return !has(Op.DELETE) && weights.keySet().stream().noneMatch(Op::namesConsecutiveItems);
+    return usesKeys()
+        && !has(Op.DELETE)
+        && weights.keySet().stream().noneMatch(Op::namesConsecutiveItems);
   }
 
   /** A mix of only puts needs no initial items. */

@@ -5,13 +5,20 @@ import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Puts the items 0 to keys - 1, each once, with the sequence 0. */
 public final class Preload implements Work {
   private final long keys;
+  private final @Nullable LongFunction<String> requests;
   private final AtomicLong taken = new AtomicLong();
 
-  public Preload(long keys) {
+  /**
+   * @param requests returns the request for a key; null for standard items
+   */
+  public Preload(long keys, @Nullable LongFunction<String> requests) {
+    this.requests = requests;
     this.keys = keys;
   }
 
@@ -19,6 +26,7 @@ public final class Preload implements Work {
   public boolean next(int lane, LaneOperation operation) {
     long key = taken.getAndIncrement();
     operation.set(Op.PUT, key, 0);
+    operation.body = requests == null ? null : requests.apply(key);
     return key < keys;
   }
 

@@ -16,7 +16,7 @@ class BurstMeterTest {
   private static final BurstPlan PLAN = new BurstPlan(0.5, 3, 1, 12, null);
 
   private final BurstMeter meter =
-      new BurstMeter(new Preload(0), PLAN, 20, 0, Duration.ofSeconds(2));
+      new BurstMeter(new Preload(0, null), PLAN, 20, 0, Duration.ofSeconds(2));
 
   private void count(int operations, int second, int latencySeconds, Result result) {
     for (int i = 0; i < operations; i++) {

@@ -32,7 +32,7 @@ class RequestTemplateTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Op.class)
+  @EnumSource(value = Op.class, to = "SCAN")
   void isAWholeRequestWithValidJson(Op op) throws IOException {
     String request = write(RequestTemplate.of(op, SETTINGS), 7, 42, 99);
     int bodyAt = request.indexOf("\r\n\r\n") + 4;

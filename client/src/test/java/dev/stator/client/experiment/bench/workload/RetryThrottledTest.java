@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RetryThrottledTest {
-  private final RetryThrottled work = new RetryThrottled(new Preload(10), 1);
+  private final RetryThrottled work = new RetryThrottled(new Preload(10, null), 1);
   private final LaneOperation operation = new LaneOperation();
 
   private long run(Result result) {
