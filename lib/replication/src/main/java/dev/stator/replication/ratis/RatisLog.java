@@ -39,7 +39,7 @@ final class RatisLog implements EntryLog {
   private final RatisCalls calls;
   private final Executor executor;
   private final LogMemory memory;
-  private final BooleanSupplier cpuPressure;
+  private final BooleanSupplier cpuShortage;
   private final FollowerPacing pacing;
   private final FailoverElection failoverElection = new FailoverElection(this);
   private final FollowerNotices notices = new FollowerNotices();
@@ -61,10 +61,10 @@ final class RatisLog implements EntryLog {
       RatisCalls calls,
       Executor executor,
       LogMemory memory,
-      BooleanSupplier cpuPressure,
+      BooleanSupplier cpuShortage,
       BooleanSupplier contended) {
-    this.cpuPressure = cpuPressure;
-    this.pacing = new FollowerPacing(cpuPressure, contended);
+    this.cpuShortage = cpuShortage;
+    this.pacing = new FollowerPacing(cpuShortage, contended);
     this.server = server;
     this.electionTimeout =
         Duration.ofMillis(Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS));
@@ -336,7 +336,7 @@ final class RatisLog implements EntryLog {
 
   @Override
   public boolean isShortOfCpu() {
-    return cpuPressure.getAsBoolean();
+    return cpuShortage.getAsBoolean();
   }
 
   @Override

@@ -15,7 +15,7 @@ import dev.stator.replication.ratis.election.StallTimer;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.internals.RatisCheck;
 import dev.stator.replication.ratis.message.RatisCalls;
-import dev.stator.replication.ratis.monitor.CpuPressure;
+import dev.stator.replication.ratis.monitor.CpuShortage;
 import dev.stator.replication.ratis.monitor.StallDetector;
 import dev.stator.replication.replica.Replica;
 import dev.stator.replication.replica.ReplicaContext;
@@ -88,7 +88,7 @@ public final class RatisProcess implements AutoCloseable {
       new ScheduledThreadPoolExecutor(
           1, Thread.ofPlatform().daemon().name("replication-timer").factory());
 
-  private final CpuPressure cpuPressure = CpuPressure.ofMachine();
+  private final CpuShortage cpuShortage = CpuShortage.ofMachine();
   private final StallDetector stalls = new StallDetector(System::nanoTime);
   private final BackgroundLoop progress = new BackgroundLoop("raft-progress", this::checkProgress);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
@@ -125,7 +125,7 @@ public final class RatisProcess implements AutoCloseable {
             scheduler::after,
             new SecureRandom()::nextLong,
             new SharedLinger(
-                cpuPressure::concurrentRounds,
+                cpuShortage::concurrentRounds,
                 System::nanoTime,
                 scheduler::after,
                 scheduler::runTogether));
@@ -172,7 +172,7 @@ public final class RatisProcess implements AutoCloseable {
     }
     var id = RatisCalls.id(groupId);
     var log =
-        new RatisLog(server, id, calls, reads, memory, cpuPressure, context.linger()::isContended);
+        new RatisLog(server, id, calls, reads, memory, cpuShortage, context.linger()::isContended);
     log.peers().reject(nodeId -> recovery.rejects(groupId, nodeId));
     var replica = new Replica<>(state, log, context);
     var group =
@@ -331,7 +331,7 @@ public final class RatisProcess implements AutoCloseable {
     if (closing) {
       return;
     }
-    cpuPressure.sample();
+    cpuShortage.sample();
     checkStorage();
     var statuses = new HashMap<UUID, GroupStatus>();
     for (var group : groups.values()) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.stator.replication.LoopbackCluster;
 import dev.stator.replication.Peer;
 import dev.stator.replication.memory.TestMemory;
-import dev.stator.replication.ratis.monitor.CpuPressure;
+import dev.stator.replication.ratis.monitor.CpuShortage;
 import dev.stator.replication.transport.PeerClient;
 import dev.stator.replication.transport.PeerServer;
 import dev.stator.testing.Await;
@@ -66,7 +66,7 @@ class PacedReplicationTest {
   }
 
   private void start(Path dir) throws IOException {
-    System.setProperty(CpuPressure.OVERRIDE_PROPERTY, "true");
+    System.setProperty(CpuShortage.OVERRIDE_PROPERTY, "true");
     cluster = new LoopbackCluster(dir, 3, false);
     var proxied = new ArrayList<Peer>();
     for (var peer : cluster.peers()) {
@@ -101,7 +101,7 @@ class PacedReplicationTest {
 
   @AfterEach
   void close() throws IOException {
-    System.clearProperty(CpuPressure.OVERRIDE_PROPERTY);
+    System.clearProperty(CpuShortage.OVERRIDE_PROPERTY);
     cluster.close();
     onward.close();
     for (var proxy : proxies) {

@@ -29,7 +29,7 @@ public final class FollowerPacing {
   private static final int ROUND_TRIPS_PER_INTERVAL = 8;
   private static final int AVERAGED_ROUND_TRIPS = 8;
 
-  private final BooleanSupplier cpuPressure;
+  private final BooleanSupplier cpuShortage;
   private final BooleanSupplier contended;
   private volatile @Nullable RaftPeerId preferred;
   private volatile long roundTripNanos;
@@ -39,9 +39,9 @@ public final class FollowerPacing {
   /**
    * @param contended whether groups wait for their turn
    */
-  public FollowerPacing(BooleanSupplier cpuPressure, BooleanSupplier contended) {
+  public FollowerPacing(BooleanSupplier cpuShortage, BooleanSupplier contended) {
     this.contended = contended;
-    this.cpuPressure = cpuPressure;
+    this.cpuShortage = cpuShortage;
   }
 
   /** Records that a voter has stored the log of {@code term}'s leader through {@code index}. */
@@ -68,7 +68,7 @@ public final class FollowerPacing {
     if (shared > 0) {
       return shared;
     }
-    return cpuPressure.getAsBoolean()
+    return cpuShortage.getAsBoolean()
         ? Math.clamp(
             ROUND_TRIPS_PER_INTERVAL * roundTripNanos, INTERVAL_NANOS_MIN, INTERVAL_NANOS_MAX)
         : 0;

@@ -8,7 +8,7 @@ import java.util.function.DoubleSupplier;
  * Whether the machine, or the container, is short of CPU. Replication then batches more, and
  * otherwise sends everything at once for the lowest latency. Thread-safe.
  */
-public final class CpuPressure implements BooleanSupplier {
+public final class CpuShortage implements BooleanSupplier {
   /** A system property that replaces the measurement with {@code true} or {@code false}. */
   public static final String OVERRIDE_PROPERTY = "stator.raft.shortOfCpu";
 
@@ -34,19 +34,19 @@ public final class CpuPressure implements BooleanSupplier {
   /**
    * @param load the share of CPU recently in use, or a negative number if unknown
    */
-  CpuPressure(DoubleSupplier load, int cores) {
+  CpuShortage(DoubleSupplier load, int cores) {
     this.load = load;
     this.roundsMin = Math.max(1, cores / 2); // a round keeps about two threads busy
     this.rounds = roundsMin;
   }
 
-  public static CpuPressure ofMachine() {
+  public static CpuShortage ofMachine() {
     String fixed = System.getProperty(OVERRIDE_PROPERTY);
     int cores = Runtime.getRuntime().availableProcessors();
     if (fixed != null) {
-      return new CpuPressure(Boolean.parseBoolean(fixed) ? () -> 1 : () -> 0, cores);
+      return new CpuShortage(Boolean.parseBoolean(fixed) ? () -> 1 : () -> 0, cores);
     }
-    return new CpuPressure(SystemCpuLoad.SHARED::get, cores);
+    return new CpuShortage(SystemCpuLoad.SHARED::get, cores);
   }
 
   @Override

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CpuPressureTest {
+class CpuShortageTest {
   private double load;
   private int measurements;
-  private final CpuPressure pressure =
-      new CpuPressure(
+  private final CpuShortage pressure =
+      new CpuShortage(
           () -> {
             measurements++;
             return load;
