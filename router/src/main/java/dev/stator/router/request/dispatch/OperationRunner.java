@@ -3,7 +3,6 @@ package dev.stator.router.request.dispatch;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
-import dev.stator.model.timing.Stage;
 import dev.stator.router.request.fault.FaultInjector;
 import dev.stator.router.request.fault.RequestFaults;
 import dev.stator.router.request.json.JsonSyntax;
@@ -24,12 +23,10 @@ import dev.stator.router.security.auth.Principal;
 import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.timing.RequestReporter;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
-import dev.stator.runtime.memory.MemoryBudget;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Gauge;
 import java.util.IdentityHashMap;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class OperationRunner {
   private static final Logger LOG = LoggerFactory.getLogger(OperationRunner.class);
-
-  /** Parsing one huge string takes up to seven times its size for a moment. */
-  private static final int LARGE_BODY_BYTES = 2 << 20;
-
-  private static final long HEAP_BYTES_PER_LARGE_PARSE = 1L << 30;
 
   public static final String FAILED_MESSAGE =
       "Internal server error. See the router's log for the cause.";
@@ -61,8 +53,7 @@ public final class OperationRunner {
       new IdentityHashMap<>();
   private final AbandonedAttempts abandoned = new AbandonedAttempts();
   private final LongAdder inFlight = new LongAdder();
-  private final Semaphore largeParses =
-      new Semaphore((int) Math.max(1, MemoryBudget.heapBytes() / HEAP_BYTES_PER_LARGE_PARSE));
+  private final ParseLimit parses = ParseLimit.ofProcess();
 
   private volatile Supplier<@Nullable String> blockedBecause = () -> null;
 
@@ -344,18 +335,11 @@ public final class OperationRunner {
     }
 
     private Members parse(Shape.Structure input) {
-      boolean large = body.length > LARGE_BODY_BYTES;
-      if (large) {
-        long startNanos = System.nanoTime();
-        largeParses.acquireUninterruptibly();
-        request.memory().timeline().addWait(Stage.ADMISSION, startNanos);
-      }
+      parses.enter(body.length, request.memory().timeline());
       try {
         return RequestReader.read(body, body.length, input, request.memory()::use);
       } finally {
-        if (large) {
-          largeParses.release();
-        }
+        parses.leave(body.length);
       }
     }
 

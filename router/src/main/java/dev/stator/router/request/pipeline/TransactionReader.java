@@ -40,7 +40,8 @@ final class TransactionReader {
     for (int attempt = 1; ; attempt++) {
       var round =
           (attempt == 1 ? firstRound : client)
-              .observe(rowKeys, Limits.TRANSACTION_BYTES_MAX + 1L, deadlineNanos, memory);
+              .observe(
+                  rowKeys, Limits.TRANSACTION_BYTES_MAX + 1L, attempt == 1, deadlineNanos, memory);
       var first = round.observations();
       if (first.stream().mapToLong(Observation::size).sum() > Limits.TRANSACTION_BYTES_MAX) {
         throw RequestException.validation(
@@ -50,7 +51,7 @@ final class TransactionReader {
           parts.size() == 1
                   || (round.onePartition() && ReadValidation.isSnapshotOfOnePartition(first))
               ? first
-              : client.observe(rowKeys, 0, deadlineNanos, memory).observations();
+              : client.observe(rowKeys, 0, false, deadlineNanos, memory).observations();
       var conflicts = ReadValidation.conflicts(first, second);
       if (conflicts.isEmpty()) {
         return new TransactResult.Completed<>(

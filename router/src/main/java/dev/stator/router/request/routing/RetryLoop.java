@@ -33,7 +33,11 @@ final class RetryLoop {
     /** A later step of a read. Giving it up wastes the earlier steps, so it needs no budget. */
     CONTINUATION,
     /** Ends a transaction, even if its client has left. */
-    COMPLETION
+    COMPLETION;
+
+    static Purpose ofReadStep(boolean first) {
+      return first ? REQUEST : CONTINUATION;
+    }
   }
 
   private final StorageClient client;

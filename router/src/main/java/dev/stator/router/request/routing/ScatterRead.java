@@ -41,7 +41,7 @@ public final class ScatterRead {
       StorageClient client, List<KeyRange> ranges, RequestMemory memory, Reader reader) {
     long deadlineNanos = client.deadlineNanos();
     var pending = new ArrayDeque<>(PartitionWalk.byPartition(client, ranges));
-    while (!pending.isEmpty()) {
+    for (boolean first = true; !pending.isEmpty(); first = false) {
       int count = Math.min(pending.size(), CONCURRENCY);
       var groups = new ArrayList<List<KeyRange>>(count);
       var calls = new ConcurrentCalls(client.timeouts);
@@ -50,7 +50,8 @@ public final class ScatterRead {
         var start = group.getFirst().start();
         groups.add(group);
         var loop =
-            new RetryLoop(client, image -> image.partitionOf(start), false, deadlineNanos, memory);
+            new RetryLoop(client, image -> image.partitionOf(start), false, deadlineNanos, memory)
+                .withPurpose(RetryLoop.Purpose.ofReadStep(first));
         if (!client.readsFromLeaders()) {
           loop.useAnyReplica(client.searchReplicas);
         }

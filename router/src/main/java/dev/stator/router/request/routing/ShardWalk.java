@@ -130,7 +130,10 @@ final class ShardWalk {
   }
 
   private StorageReply.Shards ask(Bytes from) {
-    var attempts = new RetryLoop(client, image -> image.partitionOf(from), false, deadlineNanos);
+    boolean first = replies.isEmpty() && floorMin == 0; // Only a second walk has a floor.
+    var attempts =
+        new RetryLoop(client, image -> image.partitionOf(from), false, deadlineNanos)
+            .withPurpose(RetryLoop.Purpose.ofReadStep(first));
     var reply =
         attempts.run(
             partitionId ->

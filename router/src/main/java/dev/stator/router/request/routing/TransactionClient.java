@@ -19,6 +19,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.TransactionCommand;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.timing.RequestTimeline;
+import dev.stator.rpc.node.CallContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,6 +45,14 @@ public final class TransactionClient implements Partitioner {
 
   /** The cluster version from which each Prepare has a deadline by its own partition's clock. */
   private static final int PREPARE_DEADLINES_VERSION = 3;
+
+  private static final CallContext URGENT =
+      new CallContext() {
+        @Override
+        public boolean isUrgent() {
+          return true;
+        }
+      };
 
   private final StorageClient client;
 
@@ -193,7 +202,7 @@ public final class TransactionClient implements Partitioner {
       Consumer<RequestException> throttled) {
     var command = request.encode();
     memory.use(command.length());
-    var loop = loop(request.routingKey(), true, deadlineNanos, memory);
+    var loop = loop(request.routingKey(), true, extend(deadlineNanos), memory);
     var outcome = prepareOutcome(() -> loop.run(write(command), true), throttled);
     memory.release(command.length());
     client.learnClock(request.routingKey(), outcome);
@@ -228,12 +237,7 @@ public final class TransactionClient implements Partitioner {
    */
   public List<@Nullable Outcome> resolve(
       List<Request> requests, long deadlineNanos, RequestMemory memory) {
-    long now = System.nanoTime();
-    long untilNanos =
-        now
-            + Math.max(
-                deadlineNanos - now,
-                TimeUnit.MILLISECONDS.toNanos(client.limits.deadlineMillis()) / 2);
+    long untilNanos = extend(deadlineNanos);
     var calls = new ConcurrentCalls(client.timeouts);
     var loops = new ArrayList<RetryLoop>(requests.size());
     for (var request : requests) {
@@ -244,6 +248,13 @@ public final class TransactionClient implements Partitioner {
     calls.await((i, reply) ->
         outcomes.set(i, resolveOutcome(requests.get(i), loops.get(i), reply, untilNanos, memory)));
     return outcomes;
+  }
+
+  /** Leaves half a request timeout for learning an outcome, however long the earlier steps took. */
+  private long extend(long deadlineNanos) {
+    long nowNanos = System.nanoTime();
+    long halfNanos = TimeUnit.MILLISECONDS.toNanos(client.limits.deadlineMillis()) / 2;
+    return nowNanos + Math.max(deadlineNanos - nowNanos, halfNanos);
   }
 
   private @Nullable Outcome resolveOutcome(
@@ -279,16 +290,14 @@ public final class TransactionClient implements Partitioner {
     }
   }
 
-  /**
-   * Sends a request once, without waiting. Only the limit on calls in flight to its node bounds
-   * such requests.
-   */
+  /** Sends the last command of a transaction once, without waiting. */
   public void sendOnce(Request request) {
     var partition = client.locations.image().partitionOf(request.routingKey());
     if (partition != null) {
       var exchange = client.exchanges.with(client.leaders.of(partition));
       if (exchange != null) {
-        var _ = exchange.call(new StorageCall.Write(partition.partitionId(), request.encode()));
+        var _ =
+            exchange.call(new StorageCall.Write(partition.partitionId(), request.encode()), URGENT);
       }
     }
   }
@@ -313,16 +322,21 @@ public final class TransactionClient implements Partitioner {
    *
    * @param itemBytesMax items are requested only while those received are smaller than this in
    *     total. 0 requests none
+   * @param first whether this is the request's first round
    * @throws RequestException if a partition is overloaded or unavailable
    */
   public Round observe(
-      List<Bytes> rowKeys, long itemBytesMax, long deadlineNanos, RequestMemory memory) {
+      List<Bytes> rowKeys,
+      long itemBytesMax,
+      boolean first,
+      long deadlineNanos,
+      RequestMemory memory) {
     var received = new AtomicLong();
     Set<Long> asked = ConcurrentHashMap.newKeySet();
     var calls = new ConcurrentCalls(client.timeouts);
     for (var key : rowKeys) {
       calls.start(
-          loop(key, false, deadlineNanos, memory),
+          loop(key, false, deadlineNanos, memory).withPurpose(RetryLoop.Purpose.ofReadStep(first)),
           partitionId -> {
             asked.add(partitionId);
             return new StorageCall.Observe(partitionId, key, received.get() < itemBytesMax);
