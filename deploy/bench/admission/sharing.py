@@ -22,12 +22,15 @@ def sample(results: Results, workload: str, condition: str, report: Any) -> Samp
     return result
 
 
-def light_load(testbed: Testbed, workload: str, busy_table: str) -> str:
+def light_load(testbed: Testbed, options: Options, workload: str, busy_table: str) -> str:
     """Returns the arguments for 100 requests per second to a new table in the busy table's partition."""
     testbed.prepare(workload)
     testbed.await_quiet()
     table = f"--table={testbed.create_neighbour(busy_table)} --keys=1000"
     testbed.run(f"get {table} --warmup=0 --seconds=0.1")
+    # Single requests run other code than batches of them, and its compilation would raise the idle p99.
+    testbed.run(f"{workload} {table} --loaded --conns=2 --warmup=0 --seconds={options.warmup}")
+    testbed.await_quiet()
     return f"{workload} {table} --loaded --rate=100 --conns=128 --warmup=2"
 
 
@@ -46,7 +49,7 @@ def beside(testbed: Testbed, options: Options, results: Results, light: str, bul
 
 def scans(testbed: Testbed, options: Options, results: Results) -> None:
     bulk = testbed.prepare("scan")
-    light = light_load(testbed, "get", table_of("scan"))
+    light = light_load(testbed, options, "get", table_of("scan"))
     rounds = [beside(testbed, options, results, light, bulk) for _ in range(options.rounds)]
     results.add_ratio("GetItem p99 beside 16 Scans / idle", rounds, Target("at most", 5))
 
@@ -54,7 +57,7 @@ def scans(testbed: Testbed, options: Options, results: Results) -> None:
 def batches(testbed: Testbed, options: Options, results: Results) -> None:
     testbed.prepare("batch-put")
     table = testbed.create_table()
-    light = light_load(testbed, "put", table)
+    light = light_load(testbed, options, "put", table)
     bulk = f"batch-put --table={table} --keys=2000 --size=20000"
     rounds = [beside(testbed, options, results, light, bulk) for _ in range(options.rounds)]
     results.add_ratio("Put p99 beside 16 large batch writers / idle", rounds, Target("at most", 5))
@@ -64,7 +67,7 @@ def batches(testbed: Testbed, options: Options, results: Results) -> None:
 def backfill(testbed: Testbed, options: Options, results: Results) -> None:
     table = testbed.create_table()
     testbed.run(f"get --table={table} --keys={options.backfill_items} --size=1000 --conns=256 --warmup=0 --seconds=0.1")
-    light = light_load(testbed, "put", table)
+    light = light_load(testbed, options, "put", table)
     alone = sample(results, "put", "alone", testbed.run(f"{light} --seconds={options.seconds}"))
     index = {"IndexName": "copy", "KeySchema": [{"AttributeName": "pk", "KeyType": "HASH"}], "Projection": {"ProjectionType": "ALL"}}
     attributes = testbed.describe(table)["AttributeDefinitions"]

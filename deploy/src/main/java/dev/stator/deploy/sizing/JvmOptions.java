@@ -64,7 +64,10 @@ final class JvmOptions {
         long youngMib = Math.min(heapMib / 4, Math.clamp(heapMib / 8, 64, 128));
         long initialYoungMib = Math.min(youngMib, INITIAL_YOUNG_MIB);
         options.add("-XX:NewSize=" + initialYoungMib + "m");
-        options.add("-XX:MaxNewSize=" + youngMib + "m");
+        // Each collection copies the stacks of all active connections. Thousands of them enlarge
+        // the old generation, and the next full collection then grows the young one further.
+        long youngMibMax = kind == ServerKind.ROUTER ? heapMib / 4 : youngMib;
+        options.add("-XX:MaxNewSize=" + youngMibMax + "m");
         // The old generation starts at the young one's full size: see YoungGeneration.
         options.add("-XX:NewRatio=1");
         initialMib = initialYoungMib + youngMib;

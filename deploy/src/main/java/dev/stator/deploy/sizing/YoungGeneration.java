@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The collector resizes the young generation only after a full collection, to the capacity of
  * the old generation divided by {@code NewRatio}. {@link JvmOptions} makes that quotient at least
- * the full size, so one requested collection grows it, and no later one shrinks it.
+ * the full size, so one requested collection grows it, and no later one shrinks it below that.
  */
 public final class YoungGeneration implements AutoCloseable {
   private static final long MIB = 1 << 20;
@@ -67,7 +67,7 @@ public final class YoungGeneration implements AutoCloseable {
     Supplier<Sample> heap =
         () -> {
           var usage = eden.getUsage();
-          boolean grown = usage.getCommitted() + MIB > usage.getMax();
+          boolean grown = usage.getCommitted() + MIB > Math.min(usage.getMax(), 2 * usage.getInit());
           return new Sample(collector.getCollectionCount(), old.getUsage().getUsed(), grown);
         };
     var young = new YoungGeneration(heap, ManagementFactory.getMemoryMXBean()::gc);

@@ -62,8 +62,8 @@ public final class AdmissionController {
     private InFlightLimit.@Nullable Period period;
     private long heldCost;
 
-    private Ticket(Object tenant, long cost) {
-      super(tenant, Priority.REQUEST, cost);
+    private Ticket(Object tenant, long cost, boolean retry) {
+      super(tenant, Priority.REQUEST, cost, retry);
     }
 
     public boolean isDecided() {
@@ -84,9 +84,14 @@ public final class AdmissionController {
       }
     }
 
-    /** Closes an admitted ticket whose client left during the wait. */
+    /** Records that the client has left. Any thread may call it. */
+    public void markAbandoned() {
+      locked(() -> queue.recordLate(this, Refusal.ABANDONED, nanoClock.getAsLong()));
+    }
+
+    /** Closes a ticket whose client left during the wait. */
     public void abandon() {
-      locked(() -> queue.markOverloaded(this, nanoClock.getAsLong()));
+      markAbandoned();
       resize(0); // It does not count as finished work.
       close();
     }
@@ -110,10 +115,15 @@ public final class AdmissionController {
 
   /** Asks for capacity. Never waits for it. */
   public Ticket submit(Object tenant, long cost) {
+    return submit(tenant, cost, /* retry= */ false);
+  }
+
+  /** A {@code retry} gets a smaller share than a first attempt: see {@link FairLane}. */
+  public Ticket submit(Object tenant, long cost, boolean retry) {
     if (nanoClock.getAsLong() - tickNanos >= TICK_NANOS) {
       locked(this::tick);
     }
-    var ticket = new Ticket(tenant, cost);
+    var ticket = new Ticket(tenant, cost, retry);
     if ((waiting == 0 && limit.hasRoom()) || (Cost.isSmall(cost) && limit.hasReservedRoom())) {
       ticket.start();
     } else {
@@ -145,7 +155,7 @@ public final class AdmissionController {
     long nowNanos = nanoClock.getAsLong();
     if (nowNanos - tickNanos >= TICK_NANOS) {
       tickNanos = nowNanos;
-      limit.adjust(waitedSinceTick, queue.size() <= MODEST_QUEUE_MAX, cpuBusy, nowNanos);
+      limit.adjust(waitedSinceTick, queue.size(), cpuBusy, nowNanos);
       waitedSinceTick = false;
     }
     dispatch();

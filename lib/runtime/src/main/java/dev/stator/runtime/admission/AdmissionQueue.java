@@ -37,6 +37,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
     final Object tenant;
     final Priority priority;
     final long cost;
+    final boolean retry;
     long queuedNanos;
 
     /**
@@ -44,12 +45,17 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
      * @param cost see {@link Cost}
      */
     protected Entry(Object tenant, Priority priority, long cost) {
+      this(tenant, priority, cost, /* retry= */ false);
+    }
+
+    Entry(Object tenant, Priority priority, long cost, boolean retry) {
+      this.retry = retry;
       this.tenant = tenant;
       this.priority = priority;
       this.cost = Math.max(1, cost);
     }
 
-    /** Whether the result is no longer needed. Called when the entry is next; must not block. */
+    /** Whether the result is no longer needed. Called when the entry is next or old; must not block. */
     public boolean isAbandoned(long nowNanos) {
       return false;
     }
@@ -57,9 +63,12 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
 
   private final BiConsumer<T, Refusal> onRefused;
   private final ArrayDeque<T> control = new ArrayDeque<>(0);
-  private final FairLane<T> small = new FairLane<>();
-  private final FairLane<T> large = new FairLane<>();
-  private final FairLane<T> background = new FairLane<>();
+
+  /** Refusing a small request costs a large part of what serving it does. */
+  private final FairLane<T> small = new FairLane<>(3 * WAIT_NANOS_MAX);
+
+  private final FairLane<T> large = new FairLane<>(0);
+  private final FairLane<T> background = new FairLane<>(0);
   private final LinkedHashSet<T> requestsByAge = new LinkedHashSet<>();
 
   /** The position of the lane that was served last. An idle lane saves up no turns. */
@@ -137,13 +146,20 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
   /** Refuses the requests that have waited too long. */
   public void expire(long nowNanos) {
     while (true) {
-      boolean isShort = requestsByAge.size() <= SHORT_QUEUE_MAX;
-      var entry = olderThan(isShort ? SHORT_QUEUE_WAIT_NANOS_MAX : WAIT_NANOS_MAX, nowNanos);
+      var entry = olderThan(WAIT_NANOS_MAX, nowNanos);
       if (entry == null) {
         return;
       }
+      if (requestsByAge.size() <= SHORT_QUEUE_MAX
+          && nowNanos - entry.queuedNanos < SHORT_QUEUE_WAIT_NANOS_MAX) {
+        if (!entry.isAbandoned(nowNanos)) {
+          return;
+        }
+        refuse(entry, Refusal.ABANDONED); // Its caller needs the reply before its own deadline.
+        continue;
+      }
       refuse(entry, Refusal.QUEUE_DELAY);
-      markOverloaded(entry, nowNanos);
+      recordLate(entry, Refusal.QUEUE_DELAY, nowNanos);
     }
   }
 
@@ -175,9 +191,9 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
   }
 
   /** Records that an entry, which has left the queue, waited too long to be useful. */
-  void markOverloaded(T entry, long nowNanos) {
+  void recordLate(T entry, Refusal reason, long nowNanos) {
     if (entry.priority == Priority.REQUEST) {
-      laneOf(entry).markOverloaded(entry.tenant, nowNanos);
+      laneOf(entry).recordLate(entry, reason, nowNanos);
     }
   }
 
@@ -194,7 +210,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
       }
       refuse(entry, Refusal.ABANDONED);
       if (run >= ABANDONED_RUN_MIN && requestsByAge.size() > SHORT_QUEUE_MAX) {
-        markOverloaded(entry, nowNanos);
+        recordLate(entry, Refusal.ABANDONED, nowNanos);
       }
     }
   }

@@ -12,19 +12,39 @@ import org.jspecify.annotations.Nullable;
  * no state. Not thread-safe.
  *
  * <p>A tenant's entries run in order until one has waited too long. In that order, every later
- * entry would also run just as its client gives up. So the newest runs first, until the tenant's
- * backlog is small enough to be served in time.
+ * entry could run just as its client gives up. So the newest runs first, until the tenant's backlog
+ * is small enough to be served in time. This causes more refusals, because the whole backlog
+ * expires. A lane can therefore tolerate a longer backlog while its clients keep waiting.
+ *
+ * <p>A tenant's retries are queued apart, with a small share. Clients repeat a burst's requests for
+ * many seconds after it, and would otherwise cause new requests to be refused and repeated too.
  */
 final class FairLane<T extends AdmissionQueue.Entry> {
-  private static final long OVERLOAD_PERIOD_NANOS = AdmissionQueue.WAIT_NANOS_MAX / 2;
+  private static final long PERIOD_NANOS = AdmissionQueue.WAIT_NANOS_MAX / 2;
+
+  /** A tenant's clients count as timing out if they abandon one entry for so many served ones. */
+  private static final int SERVED_PER_ABANDONED = 8;
+
+  private static final int TIMING_OUT_PERIODS = 4;
+  private static final int FIRST_ATTEMPTS_PER_RETRY = 16;
+
+  private record Retries(Object tenant) {}
 
   /** The weighted cost that this lane has received. {@link AdmissionQueue} maintains it. */
   long position;
 
   private final Map<Object, Flow> flows = new HashMap<>();
   private final TreeSet<Flow> byFinish = new TreeSet<>();
+  private final int toleratedPeriods;
   private long virtualTime;
   private long sequence;
+
+  /**
+   * @param toleratedBacklogNanos a backlog that can be served in this time keeps its order
+   */
+  FairLane(long toleratedBacklogNanos) {
+    this.toleratedPeriods = (int) Math.max(1, toleratedBacklogNanos / PERIOD_NANOS);
+  }
 
   /** The entries of one tenant. Never empty. */
   private final class Flow implements Comparable<Flow> {
@@ -35,15 +55,27 @@ final class FairLane<T extends AdmissionQueue.Entry> {
     boolean overloaded;
     long periodStartNanos;
     int servedInPeriod;
+    int servedInPrevious;
+    int abandonedInPeriod;
+    int timingOutPeriods;
 
     T next() {
       return overloaded ? entries.getLast() : entries.getFirst();
     }
 
-    void startPeriod(boolean isOverloaded, long nowNanos) {
-      overloaded = isOverloaded;
-      periodStartNanos = nowNanos;
-      servedInPeriod = 0;
+    void advance(long nowNanos) {
+      if (nowNanos - periodStartNanos >= PERIOD_NANOS) {
+        periodStartNanos = nowNanos;
+        servedInPrevious = servedInPeriod;
+        servedInPeriod = 0;
+        abandonedInPeriod = 0;
+        timingOutPeriods = Math.max(0, timingOutPeriods - 1);
+        overloaded &= hasLongBacklog();
+      }
+    }
+
+    boolean hasLongBacklog() {
+      return entries.size() > servedInPrevious * (timingOutPeriods > 0 ? 1 : toleratedPeriods);
     }
 
     @Override
@@ -63,9 +95,10 @@ final class FairLane<T extends AdmissionQueue.Entry> {
   }
 
   void add(T entry) {
-    var flow = flows.computeIfAbsent(entry.tenant, _ -> new Flow());
+    var flow = flows.computeIfAbsent(flowKey(entry), _ -> new Flow());
     flow.entries.add(entry);
     if (flow.entries.size() == 1) {
+      flow.periodStartNanos = entry.queuedNanos;
       schedule(flow);
     }
   }
@@ -75,15 +108,13 @@ final class FairLane<T extends AdmissionQueue.Entry> {
       return null;
     }
     var flow = byFinish.first();
-    if (flow.overloaded && nowNanos - flow.periodStartNanos >= OVERLOAD_PERIOD_NANOS) {
-      flow.startPeriod(flow.entries.size() > flow.servedInPeriod, nowNanos);
-    }
+    flow.advance(nowNanos);
     return flow.next();
   }
 
   /** Returns whether the entry was queued. Only an entry that is {@code served} is charged. */
   boolean remove(T entry, boolean served) {
-    var flow = flows.get(entry.tenant);
+    var flow = flows.get(flowKey(entry));
     if (flow == null) {
       return false;
     }
@@ -94,12 +125,12 @@ final class FairLane<T extends AdmissionQueue.Entry> {
     }
     if (served) {
       virtualTime = Math.max(virtualTime, byFinish.first().finish);
-      flow.start += entry.cost;
+      flow.start += weightedCost(entry);
       flow.servedInPeriod++;
     }
     if (flow.entries.isEmpty()) {
       byFinish.remove(flow);
-      flows.remove(entry.tenant);
+      flows.remove(flowKey(entry));
     } else if (served) {
       byFinish.remove(flow);
       schedule(flow);
@@ -107,15 +138,30 @@ final class FairLane<T extends AdmissionQueue.Entry> {
     return true;
   }
 
-  void markOverloaded(Object tenant, long nowNanos) {
-    var flow = flows.get(tenant);
-    if (flow != null && !flow.overloaded) {
-      flow.startPeriod(true, nowNanos);
+  void recordLate(T entry, Refusal reason, long nowNanos) {
+    var flow = flows.get(flowKey(entry));
+    if (flow == null) {
+      return;
+    }
+    flow.advance(nowNanos);
+    if (reason == Refusal.QUEUE_DELAY) {
+      flow.overloaded |= flow.hasLongBacklog();
+    } else if (++flow.abandonedInPeriod * SERVED_PER_ABANDONED > flow.servedInPrevious) {
+      flow.timingOutPeriods = TIMING_OUT_PERIODS;
+      flow.overloaded = true;
     }
   }
 
+  private Object flowKey(T entry) {
+    return entry.retry ? new Retries(entry.tenant) : entry.tenant;
+  }
+
+  private long weightedCost(T entry) {
+    return entry.retry ? FIRST_ATTEMPTS_PER_RETRY * entry.cost : entry.cost;
+  }
+
   private void schedule(Flow flow) {
-    flow.finish = flow.start + flow.next().cost;
+    flow.finish = flow.start + weightedCost(flow.next());
     flow.order = sequence++;
     byFinish.add(flow);
   }

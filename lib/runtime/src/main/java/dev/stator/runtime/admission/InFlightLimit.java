@@ -122,9 +122,9 @@ final class InFlightLimit {
 
   /**
    * @param contended whether work has waited since the last call
-   * @param modestQueue whether so little waits that none of it will be refused
+   * @param waiting the number of requests that wait now
    */
-  void adjust(boolean contended, boolean modestQueue, DoubleSupplier cpuBusy, long nowNanos) {
+  void adjust(boolean contended, int waiting, DoubleSupplier cpuBusy, long nowNanos) {
     long elapsedNanos = nowNanos - periodStartNanos;
     if (elapsedNanos >= PERIOD_NANOS) {
       periodStartNanos = nowNanos;
@@ -134,13 +134,14 @@ final class InFlightLimit {
     }
     boolean wasIdle = elapsedNanos >= 2 * PERIOD_NANOS && inFlight() == 0;
 
+    boolean modestQueue = waiting <= AdmissionController.MODEST_QUEUE_MAX;
     boolean slow = limit > finishedInPrevious;
     var target =
         slow || (modestQueue && hasSeveralTenants() && hasBothSizes()) ? LATENCY : THROUGHPUT;
     boolean grow = (contended || isNearlyReached()) && cpuBusy.getAsDouble() < target.busy;
     limit =
         Math.max(
-            minimum(contended),
+            Math.max(minimum(contended), minimumBeside(waiting)),
             wasIdle ? 0 : (long) (limit * (grow ? target.growth : target.decay)));
   }
 
@@ -150,6 +151,11 @@ final class InFlightLimit {
 
   private boolean hasBothSizes() {
     return current.bothSizes || previous.bothSizes;
+  }
+
+  /** Reading and refusing many requests keeps the cores busy, and must not displace admitted work. */
+  private long minimumBeside(int waiting) {
+    return Math.min(waiting * Cost.CALL, cores * UNIFORM_MIN_PER_CORE);
   }
 
   private long minimum(boolean contended) {

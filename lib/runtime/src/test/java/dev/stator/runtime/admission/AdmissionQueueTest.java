@@ -118,7 +118,7 @@ class AdmissionQueueTest {
   void anOverloadedTenantRunsNewestFirstUntilItsBacklogIsSmall() {
     var all = requests(10, "a", Cost.CALL);
     poll(2);
-    queue.markOverloaded(all.get(1), now);
+    queue.recordLate(all.get(1), Refusal.ABANDONED, now);
 
     assertEquals(List.of(all.get(9)), poll(1));
     now += SECOND / 2;

@@ -48,6 +48,41 @@ class OverloadSimulationTest {
     assertFalse(server.hasTimer());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {700, 1_100, 2_000})
+  void smallRequestsKeepTheirGoodputWhateverTheTimeout(int timeoutMillis) {
+    server.costPerSecond = 1_000.0 * 8 * Cost.CALL;
+    var gets = server.add(8 * Cost.CALL, 2_000);
+    gets.timeoutMillis = timeoutMillis;
+    server.run(8);
+
+    assertAtLeast(0.8 * 8 * 1_000, gets.answered);
+  }
+
+  @Test
+  void fewSmallRequestsAreRefusedWhenConnectionsLimitTheLoad() {
+    server.costPerSecond = 1_000.0 * 4 * Cost.CALL;
+    var puts = server.add(4 * Cost.CALL, 0);
+    puts.closedLoopClients = 1_400;
+    server.run(3);
+    server.run(5);
+
+    assertAtLeast(3.0 * puts.failed, puts.answered);
+  }
+
+  @Test
+  void theRetriesOfABurstDoNotDisplaceLaterRequests() {
+    var load = server.add(QUERY, 3 * QUERIES_PER_SECOND);
+    load.attemptsMax = 10;
+    server.run(3);
+    load.perSecond = 0.8 * QUERIES_PER_SECOND;
+    server.run(2);
+    server.run(2);
+
+    assertAtLeast(QUERIES_PER_SECOND, server.controller.waiting());
+    assertEquals(0, load.failedFirstAttempts);
+  }
+
   @Test
   void aSlowMachineAdmitsLessAtATime() {
     server.costPerSecond /= 10;

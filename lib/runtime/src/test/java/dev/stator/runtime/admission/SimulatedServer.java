@@ -20,7 +20,9 @@ final class SimulatedServer {
     /** Clients that send their next request as soon as they have a response. */
     int closedLoopClients;
 
+    int attemptsMax = 1;
     int outstanding;
+    int failedFirstAttempts;
     int answered;
     int failed;
     long slowestMillis;
@@ -32,14 +34,16 @@ final class SimulatedServer {
 
   private final class Request {
     final Load load;
+    final int attempt;
     final AdmissionController.Ticket ticket;
     final long sentMillis = nowMillis;
     long runnableMillis;
     double work;
 
-    Request(Load load) {
+    Request(Load load, int attempt) {
+      this.attempt = attempt;
       this.load = load;
-      this.ticket = controller.submit(load, load.cost);
+      this.ticket = controller.submit(load, load.cost, attempt > 1);
       this.work = load.cost * (0.5 + random.nextDouble());
     }
 
@@ -61,6 +65,7 @@ final class SimulatedServer {
   private final List<Load> loads = new ArrayList<>();
   private final List<Request> waiting = new ArrayList<>();
   private final List<Request> running = new ArrayList<>();
+  private final List<Request> toRetry = new ArrayList<>();
   private long nowMillis;
   private long sampledMillis;
   private double busyMillis;
@@ -97,6 +102,7 @@ final class SimulatedServer {
     for (var load : loads) {
       load.answered = 0;
       load.failed = 0;
+      load.failedFirstAttempts = 0;
       load.slowestMillis = 0;
     }
     for (long end = nowMillis + seconds * 1_000L; nowMillis < end; nowMillis++) {
@@ -106,6 +112,8 @@ final class SimulatedServer {
         due.run();
       }
       loads.forEach(this::send);
+      toRetry.forEach(each -> waiting.add(new Request(each.load, each.attempt + 1)));
+      toRetry.clear();
       while (waiting.removeIf(this::startIfDecided)) {
         // An abandoned request makes room for another.
       }
@@ -117,7 +125,7 @@ final class SimulatedServer {
     int arrivals = (int) (load.perSecond / 1_000 + random.nextDouble());
     for (int i = Math.max(arrivals, load.closedLoopClients - load.outstanding); i > 0; i--) {
       load.outstanding++;
-      waiting.add(new Request(load));
+      waiting.add(new Request(load, 1));
     }
   }
 
@@ -125,10 +133,10 @@ final class SimulatedServer {
     if (!request.ticket.isDecided()) {
       return false;
     }
-    if (!request.ticket.await()) {
-      finish(request, false);
-    } else if (request.isLate()) {
+    if (request.isLate()) {
       request.ticket.abandon();
+      finish(request, false);
+    } else if (!request.ticket.await()) {
       finish(request, false);
     } else {
       request.runnableMillis = nowMillis + request.load.ioMillis;
@@ -149,6 +157,9 @@ final class SimulatedServer {
       request.work -= used;
       if (request.work <= 0) {
         running.remove(request);
+        if (request.isLate()) {
+          request.ticket.markAbandoned();
+        }
         finish(request, !request.isLate());
       }
     }
@@ -158,6 +169,11 @@ final class SimulatedServer {
   private void finish(Request request, boolean answered) {
     request.ticket.close();
     var load = request.load;
+    load.failedFirstAttempts += !answered && request.attempt == 1 ? 1 : 0;
+    if (!answered && request.attempt < load.attemptsMax) {
+      toRetry.add(request);
+      return;
+    }
     load.outstanding--;
     load.answered += answered ? 1 : 0;
     load.failed += answered ? 0 : 1;

@@ -1,5 +1,7 @@
 package dev.stator.router.request.dispatch;
 
+import dev.stator.model.write.SdkAttempt;
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
@@ -327,9 +329,13 @@ public final class OperationRunner {
               () -> RequestIds.of(caller, request::header, body, body.length));
       context = created;
       created.setAbandonmentCheck(() -> abandoned.check(request));
-      var table = admission().isContended() ? LargeWrites.tableName(entry.name(), body) : null;
-      if (table != null) {
-        services.pipeline().admitWrite(table, body.length, created);
+      var permit = request.memory().permit();
+      if (permit != null && admission().isContended()) {
+        permit.setRetry(SdkHeaders.attempt(request::header).equals(SdkAttempt.RETRY));
+        var unparsed = UnparsedRequest.of(entry.name(), body);
+        if (unparsed != null) {
+          services.pipeline().admit(unparsed, created);
+        }
       }
       return new Call(services, request, parse(entry.input()), created);
     }

@@ -1,5 +1,6 @@
 package dev.stator.router.request.pipeline;
 
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
@@ -121,12 +122,12 @@ public final class Pipeline {
   }
 
   /**
-   * Waits for the turn of a write that has not been parsed. Otherwise {@link #execute} waits.
+   * Waits for the turn of a request that has not been parsed. Otherwise {@link #execute} waits.
    *
    * @throws RequestException a throttling error
    */
-  public void admitWrite(String tableName, int bodyBytes, RequestContext request) {
-    plans.admitWrite(tableName, bodyBytes, request);
+  public void admit(UnparsedRequest unparsed, RequestContext request) {
+    plans.admit(unparsed, request);
   }
 
   /** Authorizes a plan that is only described to the caller, as by PartiQL's EXPLAIN. */

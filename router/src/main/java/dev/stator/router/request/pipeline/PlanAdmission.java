@@ -1,5 +1,6 @@
 package dev.stator.router.request.pipeline;
 
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.request.history.RequestKind;
@@ -56,12 +57,15 @@ final class PlanAdmission {
     }
   }
 
-  void admitWrite(String tableName, int bodyBytes, RequestContext request) {
-    var table = tables.find(TableArn.ofItems(request.principal(), tableName));
-    acquire(table, true, PlanCosts.ofWrite(bodyBytes), request);
+  void admit(UnparsedRequest unparsed, RequestContext request) {
+    var table = tables.find(TableArn.ofItems(request.principal(), unparsed.tableName()));
+    if (table != null) {
+      acquire(table, unparsed.write(), costs.of(unparsed), request);
+      request.unparsed(unparsed);
+    }
   }
 
-  private static void acquire(
+  private void acquire(
       Collection<? extends DataPlan<?>> parts, long cost, RequestContext request) {
     if (!parts.isEmpty()) {
       var first = parts.iterator().next();
@@ -69,11 +73,15 @@ final class PlanAdmission {
     }
   }
 
-  private static void acquire(
+  private void acquire(
       @Nullable TableRecord table, boolean write, long cost, RequestContext request) {
     var permit = request.memory().permit();
     if (permit == null) {
       return;
+    }
+    var unparsed = request.unparsed();
+    if (unparsed != null) {
+      costs.observe(unparsed, cost);
     }
     try {
       permit.acquire(table == null ? NO_TABLE : table.schema().tableId(), cost);

@@ -1,5 +1,6 @@
 package dev.stator.router.request.pipeline;
 
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.item.ChangePage;
@@ -35,13 +36,14 @@ final class PlanCosts {
     QUERY,
     SCAN,
     SEARCH,
-    RECORDS
+    RECORDS,
+    UNPARSED
   }
 
   /** Each slot has a key in its upper half and bytes in its lower half. A collision replaces it. */
   private final AtomicLongArray averages = new AtomicLongArray(1 << SLOT_BITS);
 
-  static long ofWrite(long bytes) {
+  private static long ofWrite(long bytes) {
     return Cost.CALL + WRITE_FACTOR * bytes;
   }
 
@@ -65,6 +67,11 @@ final class PlanCosts {
 
   long of(StreamPlan.ReadRecords plan) {
     return Cost.CALL + average(key(plan), UNKNOWN_RESULT_BYTES);
+  }
+
+  /** Returns what the plans of similar requests have cost. */
+  long of(UnparsedRequest request) {
+    return Math.max(ofWrite(request.bodyBytes()), average(key(request), 0));
   }
 
   long ofBatch(Collection<? extends DataPlan<?>> parts) {
@@ -93,6 +100,10 @@ final class PlanCosts {
 
   void observe(StreamPlan.ReadRecords plan, ChangePage page) {
     update(key(plan), page.bytes());
+  }
+
+  void observe(UnparsedRequest request, long planCost) {
+    update(key(request), planCost);
   }
 
   private long average(int key, long unknownBytes) {
@@ -133,6 +144,11 @@ final class PlanCosts {
 
   private static int key(StreamPlan.ReadRecords plan) {
     return key(Kind.RECORDS, plan.stream().hashCode(), plan.recordsMax());
+  }
+
+  private static int key(UnparsedRequest request) {
+    int source = request.tableName().hashCode() + request.operation().hashCode();
+    return key(Kind.UNPARSED, source, request.bodyBytes());
   }
 
   @SuppressWarnings("EnumOrdinal")

@@ -1,5 +1,6 @@
 package dev.stator.router.request.pipeline;
 
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.router.request.fault.RequestFaults;
@@ -31,6 +32,7 @@ public final class RequestContext {
   private boolean admitted;
   private boolean cachesEveryTable;
   private @Nullable RequestFaults faults;
+  private @Nullable UnparsedRequest unparsed;
   private Runnable abandonmentCheck = () -> {};
 
   // The parts of a batch all set the same values, before the request's thread reads them.
@@ -138,6 +140,15 @@ public final class RequestContext {
 
   public RequestMemory memory() {
     return memory;
+  }
+
+  /** Records that the request was admitted before it was parsed. */
+  void unparsed(UnparsedRequest admittedAs) {
+    unparsed = admittedAs;
+  }
+
+  @Nullable UnparsedRequest unparsed() {
+    return unparsed;
   }
 
   /** Sets a check that throws if the client has abandoned the request. */

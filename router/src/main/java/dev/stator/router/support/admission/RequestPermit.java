@@ -26,6 +26,7 @@ public final class RequestPermit implements AutoCloseable {
   private long checkedNanos;
   private boolean abandoned;
   private boolean closed;
+  private volatile boolean retry;
 
   /**
    * @param closedByClient is not called after {@link #close}
@@ -43,6 +44,11 @@ public final class RequestPermit implements AutoCloseable {
     this.checkedNanos = admission.nanoClock.getAsLong();
   }
 
+  /** Declares whether the client has sent this request before. */
+  public void setRetry(boolean retry) {
+    this.retry = retry;
+  }
+
   /**
    * Waits for the request's turn. Later calls only update the cost, so a request is never refused
    * after it has had an effect.
@@ -53,18 +59,18 @@ public final class RequestPermit implements AutoCloseable {
     if (resize(cost)) {
       return;
     }
-    var submitted = admission.controller.submit(tableId, cost);
+    var submitted = admission.controller.submit(tableId, cost, retry);
     boolean waits = !submitted.isDecided();
     long startNanos = waits ? System.nanoTime() : 0;
     boolean admitted = submitted.await();
     if (waits) {
       timeline.addWait(Stage.ADMISSION, startNanos);
     }
-    if (!admitted) {
-      throw throttled();
-    }
     if ((waits || isUnderLoad()) && hasClientLeft()) {
       submitted.abandon();
+      throw throttled();
+    }
+    if (!admitted) {
       throw throttled();
     }
     keep(submitted);
@@ -102,6 +108,9 @@ public final class RequestPermit implements AutoCloseable {
       abandoned = closedByClient.getAsBoolean();
       if (abandoned) {
         admission.abandoned.increment();
+        if (ticket != null) {
+          ticket.markAbandoned();
+        }
       }
     }
     return abandoned;

@@ -91,8 +91,11 @@ class AdmissionTest {
         "TransactGetItems {'TransactItems':[{'Get':" + GET + "}]}",
         "ExecuteStatement " + SELECT,
         "BatchExecuteStatement {'Statements':[" + SELECT + "]}",
-        // Large writes are refused before they are parsed, so their syntax errors are not found.
+        // These are refused before they are parsed, so their syntax errors are not found.
         "PutItem {'TableName':'Music', PADDING",
+        "BatchGetItem {'RequestItems':{'Music':",
+        "TransactGetItems {'TransactItems':[{'Get':{'TableName':'arn:aws:dynamodb:us-east-1:000000000000:table/Music'",
+        "ExecuteTransaction {'TransactStatements':[{'Statement':'update \\'Music\\' SET",
         "PutItem {PADDING, 'TableName': 'Music'}",
         "BatchWriteItem {'RequestItems': {'Music': PADDING"
       })
