@@ -67,7 +67,8 @@ public final class YoungGeneration implements AutoCloseable {
     Supplier<Sample> heap =
         () -> {
           var usage = eden.getUsage();
-          boolean grown = usage.getCommitted() + MIB > Math.min(usage.getMax(), 2 * usage.getInit());
+          boolean grown =
+              usage.getCommitted() + MIB > Math.min(usage.getMax(), 2 * usage.getInit());
           return new Sample(collector.getCollectionCount(), old.getUsage().getUsed(), grown);
         };
     var young = new YoungGeneration(heap, ManagementFactory.getMemoryMXBean()::gc);

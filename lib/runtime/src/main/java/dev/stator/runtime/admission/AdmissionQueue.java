@@ -25,6 +25,9 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
   public static final long SHORT_QUEUE_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
   public static final int SHORT_QUEUE_MAX = 128;
 
+  /** A tenant's further retries would expire. Their clients' backoff holds them at no cost. */
+  static final int LARGE_RETRIES_MAX = 512;
+
   private static final int REQUEST_TO_BACKGROUND_RATIO = 8;
 
   /**
@@ -55,7 +58,9 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
       this.cost = Math.max(1, cost);
     }
 
-    /** Whether the result is no longer needed. Called when the entry is next or old; must not block. */
+    /**
+     * Whether the result is no longer needed. Called when the entry is next or old; must not block.
+     */
     public boolean isAbandoned(long nowNanos) {
       return false;
     }
@@ -86,6 +91,10 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
 
   public void add(T entry, long nowNanos) {
     expire(nowNanos);
+    if (entry.retry && !Cost.isSmall(entry.cost) && large.backlog(entry) >= LARGE_RETRIES_MAX) {
+      onRefused.accept(entry, Refusal.QUEUE_DELAY);
+      return;
+    }
     entry.queuedNanos = nowNanos;
     size++;
     queuedCost += entry.cost;

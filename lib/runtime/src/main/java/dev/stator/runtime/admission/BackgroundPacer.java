@@ -99,8 +99,9 @@ public final class BackgroundPacer {
     long now = nanoTime.getAsLong();
     long inWindow = requests.sum() - requestsBeforeWindow;
     if (now - windowStartNanos >= WINDOW_NANOS) {
-      windowStartNanos = now;
       requestsBeforeWindow += inWindow;
+      inWindow /= (now - windowStartNanos) / WINDOW_NANOS;
+      windowStartNanos = now;
       previousWindowRequests = inWindow;
     }
     return Math.max(inWindow, previousWindowRequests) >= WINDOW_REQUESTS_MIN;

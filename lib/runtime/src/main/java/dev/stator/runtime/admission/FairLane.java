@@ -90,6 +90,12 @@ final class FairLane<T extends AdmissionQueue.Entry> {
     return flows.size();
   }
 
+  /** Returns the number of entries that {@code entry} would join. */
+  int backlog(T entry) {
+    var flow = flows.get(flowKey(entry));
+    return flow == null ? 0 : flow.entries.size();
+  }
+
   List<T> entries() {
     return byFinish.stream().flatMap(flow -> flow.entries.stream()).toList();
   }

@@ -153,7 +153,9 @@ final class InFlightLimit {
     return current.bothSizes || previous.bothSizes;
   }
 
-  /** Reading and refusing many requests keeps the cores busy, and must not displace admitted work. */
+  /**
+   * Reading and refusing many requests keeps the cores busy, and must not displace admitted work.
+   */
   private long minimumBeside(int waiting) {
     return Math.min(waiting * Cost.CALL, cores * UNIFORM_MIN_PER_CORE);
   }

@@ -1,10 +1,9 @@
 package dev.stator.router.request.dispatch;
 
-import dev.stator.model.write.SdkAttempt;
-import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.write.SdkAttempt;
 import dev.stator.router.request.fault.FaultInjector;
 import dev.stator.router.request.fault.RequestFaults;
 import dev.stator.router.request.json.JsonSyntax;
@@ -23,6 +22,7 @@ import dev.stator.router.security.auth.AuthenticationException;
 import dev.stator.router.security.auth.Authenticator;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.support.admission.RouterAdmission;
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.router.support.timing.RequestReporter;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import io.prometheus.client.CollectorRegistry;

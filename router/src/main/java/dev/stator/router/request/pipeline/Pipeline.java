@@ -1,6 +1,5 @@
 package dev.stator.router.request.pipeline;
 
-import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
@@ -32,6 +31,7 @@ import dev.stator.router.security.access.Authorizer;
 import dev.stator.router.security.access.ItemAction;
 import dev.stator.router.security.access.PlanAuthorizer;
 import dev.stator.router.support.admission.RouterAdmission;
+import dev.stator.router.support.admission.UnparsedRequest;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.stator.router.request.pipeline;
 
-import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.request.history.RequestKind;
@@ -15,6 +14,7 @@ import dev.stator.router.request.plan.TransactPlan;
 import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.table.TableArn;
 import dev.stator.router.request.table.Tables;
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.runtime.admission.Cost;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +65,7 @@ final class PlanAdmission {
     }
   }
 
-  private void acquire(
-      Collection<? extends DataPlan<?>> parts, long cost, RequestContext request) {
+  private void acquire(Collection<? extends DataPlan<?>> parts, long cost, RequestContext request) {
     if (!parts.isEmpty()) {
       var first = parts.iterator().next();
       acquire(first.table(), first instanceof WritePlan, cost, request);

@@ -1,6 +1,5 @@
 package dev.stator.router.request.pipeline;
 
-import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.item.ChangePage;
@@ -13,6 +12,7 @@ import dev.stator.router.request.plan.StreamPlan;
 import dev.stator.router.request.plan.TransactPlan;
 import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.plan.WriteResult;
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.runtime.admission.Cost;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicLongArray;

@@ -1,6 +1,5 @@
 package dev.stator.router.request.pipeline;
 
-import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.router.request.fault.RequestFaults;
@@ -8,6 +7,7 @@ import dev.stator.router.request.history.RequestKind;
 import dev.stator.router.request.plan.TableAccess;
 import dev.stator.router.security.access.RequestAccess;
 import dev.stator.router.security.auth.Principal;
+import dev.stator.router.support.admission.UnparsedRequest;
 import dev.stator.router.support.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.List;
