@@ -289,7 +289,7 @@ public final class Router implements AutoCloseable {
 
   /** A TLS connection needs up to twice the memory of a plain one. */
   private static HttpLimits httpLimits(RouterConfig config) {
-    return HttpLimits.forHeap(MemoryBudget.heapBytes() / (config.https() ? 2 : 1));
+    return HttpLimits.forHeap(config.memory().routerHeapBytes() / (config.https() ? 2 : 1));
   }
 
   private static void requireLoopbackUnlessInsecure(RouterConfig config) throws IOException {

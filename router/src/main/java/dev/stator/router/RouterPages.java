@@ -23,7 +23,7 @@ final class RouterPages {
         "/health",
         new Page.Probe(health::notAliveBecause, /* az= */ null),
         "/ready",
-        new Page.Probe(health::notReadyBecause, az),
+        new Page.Probe(health::notRoutingBecause, az),
         "/console/status.json",
         new Page.TextWithMinimal("application/json", status::json, status::addressesJson),
         "/metrics",

@@ -34,7 +34,7 @@ record RouterRoutes(
    * Starts probing. The map does not list the members of every cluster.
    *
    * @param isInProcess whether the node with an ID is in this process, and so has no link to probe.
-   *     The control plane is then in this process too.
+   *     If all nodes are, so is the control plane.
    */
   void start(
       Supplier<ClusterImage> map, ControlPlaneClient controlPlane, Predicate<String> isInProcess) {
@@ -44,13 +44,18 @@ record RouterRoutes(
       return remote;
     });
     members.start(() ->
-        map.get().nodes().keySet().stream().anyMatch(isInProcess)
+        hasAllNodes(map.get(), isInProcess)
             ? Map.of()
             : controlPlane.calledAddresses().stream()
                 .collect(Collectors.toMap(address -> address, address -> address)));
   }
 
-  /** Returns the faulty links. Never blocks. */
+  private static boolean hasAllNodes(ClusterImage map, Predicate<String> isInProcess) {
+var nodes = PeerRoutes.nodesOf(map).values();
+return !nodes.isEmpty() && nodes.stream().allMatch(isInProcess);
+}
+
+/** Returns the faulty links. Never blocks. */
   List<LinkProblem> problems() {
     return Stream.concat(nodes.problems().stream(), members.problems().stream()).toList();
   }

@@ -12,11 +12,11 @@ import java.util.Map;
  * Combines the metrics of several parts of one process, each with its own registry. Families with
  * the same name are merged, and labels distinguish the parts.
  */
-final class PartsMetrics extends Collector {
+public final class PartsMetrics extends Collector {
   private final List<CollectorRegistry> parts = new ArrayList<>();
 
   /** A registry for one more part. */
-  synchronized CollectorRegistry part() {
+  public synchronized CollectorRegistry part() {
     var registry = new CollectorRegistry();
     parts.add(registry);
     return registry;

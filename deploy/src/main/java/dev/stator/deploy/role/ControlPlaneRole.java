@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.runtime.pki.SecuredData;
 import static dev.stator.deploy.role.SharedSettings.ELECTION_TIMEOUT;
 import static dev.stator.deploy.role.SharedSettings.RAFT_PORT;
 import static dev.stator.deploy.role.SharedSettings.SERVICE_PORT;
@@ -34,7 +35,7 @@ import java.util.regex.Pattern;
 final class ControlPlaneRole implements Role {
   private static final Pattern MEMBER = Pattern.compile("([^=]+)=([^:]+|\\[[^]]+]):(\\d+):(\\d+)");
 
-  private static final Setting<String> ID =
+  static final Setting<String> ID =
       Setting.of("id", "ID", Values::text, "ID of this member.").withDefault("c1");
   private static final Setting<String> AZ =
       Setting.of(
@@ -42,13 +43,13 @@ final class ControlPlaneRole implements Role {
           "ZONE",
           Values::text,
           "Availability zone. Needed only for the cluster setting balancer.leader-zone.");
-  private static final Setting<List<Peer>> MEMBERS =
+  static final Setting<List<Peer>> MEMBERS =
       Setting.of(
           "members",
           "LIST",
           text -> Values.list(text).stream().map(ControlPlaneRole::member).toList(),
           "All three members of a new control plane, as id=host:raft-port:service-port,... Omit it for a single member.");
-  private static final Setting<List<String>> JOIN =
+  static final Setting<List<String>> JOIN =
       Setting.of(
           "join",
           "HOST:PORT[,..]",
@@ -58,7 +59,7 @@ final class ControlPlaneRole implements Role {
       Setting.ofSwitch(
           "rejoin",
           "Rejoin the other two members with an empty --data after losing this member's data.");
-  private static final Setting<Boolean> AWAIT_RESTORE =
+  static final Setting<Boolean> AWAIT_RESTORE =
       Setting.ofSwitch(
           "await-restore",
           "With an empty --data, wait for 'stator metadata restore' instead of starting a new cluster.");
@@ -162,7 +163,18 @@ final class ControlPlaneRole implements Role {
   @Override
   public Startup prepare(Settings settings, RoleProcess process, Consumer<String> warnings)
       throws IOException {
-    objectStore.check(settings, warnings);
+    var member = prepareMember(settings, process, warnings);
+return () -> {
+var controlPlane = member.run();
+process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
+process.exitIfRejected("control-plane", controlPlane.rejected());
+return "control plane member %s: services %s, metrics %s/metrics".formatted(settings.get(ID), controlPlane.member().serviceAddress(), process.url(process.serveMetrics()));
+};
+}
+
+/** Like {@link #prepare}, but leaves the member's failure or rejection to the caller. */
+SecuredData.Start<MemberSupervisor> prepareMember(Settings settings, RoleProcess process, Consumer<String> warnings) throws IOException {
+objectStore.check(settings, warnings);
     var config =
         new ControlPlaneConfig(
             settings.get(data),
@@ -184,7 +196,7 @@ final class ControlPlaneRole implements Role {
             StartupSettings.of(settings, Map.of()),
             settings.get(ELECTION_TIMEOUT),
             /* durable= */ true,
-            process.registry,
+            process.roleRegistry(),
             process.security(ProcessRole.CONTROL_PLANE),
             objectStore.read(settings));
     warnIfNotListed(settings, SERVICE_PORT, Peer::serviceAddress, warnings);
@@ -195,21 +207,15 @@ final class ControlPlaneRole implements Role {
     return () -> start(config, settings.get(AWAIT_RESTORE), process);
   }
 
-  private static String start(ControlPlaneConfig config, boolean awaitsRestore, RoleProcess process)
+  private static MemberSupervisor start(ControlPlaneConfig config, boolean awaitsRestore, RoleProcess process)
       throws IOException {
     MemberSupervisor.Start member =
         () ->
-            awaitsRestore ? ControlPlane.startAwaitingRestore(config) : ControlPlane.start(config);
+            process.connect(() -> awaitsRestore ? ControlPlane.startAwaitingRestore(config) : ControlPlane.start(config));
     var controlPlane = process.start(config.data(), () -> MemberSupervisor.start(config, member));
-    process.health.requireToBeReady("member", controlPlane::notReadyBecause);
-    process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
-    process.lifecycle.onDrain(controlPlane::drain);
-    process.exitIfRejected("control-plane", controlPlane.rejected());
-    return "control plane member %s: services %s, metrics %s/metrics"
-        .formatted(
-            config.memberId(),
-            controlPlane.member().serviceAddress(),
-            process.url(process.serveMetrics()));
+    process.health.requireToBeCaughtUp("member", controlPlane::notReadyBecause);
+process.lifecycle.onDrain(controlPlane::drain);
+return controlPlane;
   }
 
   private static Peer member(String text) {

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import java.util.ArrayList;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.Values;
@@ -60,7 +61,7 @@ final class Lifecycle extends Collector {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Phase phase = Phase.STARTING;
   private Runnable onSignal = () -> {};
-  private Consumer<Duration> drain = _ -> {};
+  private final List<Consumer<Duration>> drains = new ArrayList<>();
 
   Lifecycle(Settings settings, Health health) {
     this.health = health;
@@ -86,9 +87,9 @@ final class Lifecycle extends Collector {
     onSignal = step;
   }
 
-  /** Sets the step that runs after the delay. It must return within the time that it is given. */
+  /** Adds a step that runs after the delay. It must return within the time that it is given. */
   void onDrain(Consumer<Duration> step) {
-    drain = step;
+    drains.add(step);
   }
 
   /** Exits without the shutdown delay. */
@@ -129,9 +130,15 @@ final class Lifecycle extends Collector {
     }
     if (!failed.isDone()) {
       LOG.info("Shutting down: draining for at most {} ms", timeout.toMillis());
-      drain.accept(timeout);
-    }
-  }
+      drain();
+}
+}
+
+/** The roles drain concurrently, so that a slow client cannot delay a leadership transfer. */
+void drain() {
+var threads = Thread.ofPlatform().name("drain").daemon();
+drains.stream().map(step -> CompletableFuture.runAsync(() -> step.accept(timeout), threads::start)).toList().forEach(CompletableFuture::join);
+}
 
   private void watchLiveness(CompletableFuture<Void> signalled) {
     var limit = new LivenessLimit();

@@ -1,5 +1,15 @@
 package dev.stator.deploy.role;
 
+import dev.stator.runtime.security.tls.ProcessTls;
+import dev.stator.deploy.local.PartsMetrics;
+import dev.stator.runtime.grpc.InProcessTransport;
+import dev.stator.rpc.node.ItemExchange;
+import java.util.function.LongFunction;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import java.util.EnumMap;
+import java.util.Map;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.RouterRegistry;
 import dev.stator.client.support.discovery.RunningRouter;
@@ -46,7 +56,10 @@ final class RoleProcess implements AutoCloseable {
   final ProcessMetrics metrics = new ProcessMetrics().register(registry);
   final ProcessAudit audit;
 
-  /** Local mode replaces it once it knows its number of nodes. */
+  /** The storage node of this process by its ID, once it has registered. */
+final Map<String, ItemExchange> exchanges = new ConcurrentHashMap<>();
+
+/** Local mode replaces it once it knows its number of nodes. */
   ProcessSizing sizing;
 
   private final UnexpectedExceptions exceptions =
@@ -55,6 +68,15 @@ final class RoleProcess implements AutoCloseable {
   private final Environment environment;
   private @Nullable Path securityDirectory;
   private Security security = Security.NONE;
+private final Map<ProcessRole, Security> securityByRole = new EnumMap<>(ProcessRole.class);
+private final List<ProcessTls> certificates = new CopyOnWriteArrayList<>();
+private @Nullable MemoryBudget memory;
+private @Nullable String metricsAddress;
+private @Nullable SharedParts shared;
+private boolean roleStarted;
+
+/** What the roles of {@code stator server} have in common. */
+private record SharedParts(Path data, InProcessTransport transport, PartsMetrics metrics) {}
 
   RoleProcess(Settings settings, Environment environment, ProcessSizing sizing) {
     this.sizing = sizing;
@@ -76,17 +98,41 @@ final class RoleProcess implements AutoCloseable {
         .set(supported.newest());
   }
 
-  /** Loads the certificates and keys of this process, once. */
-  Security security(ProcessRole role) throws IOException {
-    if (securityDirectory != null && !security.enabled()) {
-      KeyFileChecks.rejectAdminDirectory(securityDirectory);
-      security = Security.open(securityDirectory, role).withAudit(audit.log());
-      registry.register(security.tls().metrics());
-    }
-    return security;
-  }
+  /** Lets several roles run in this process. Call it before they are prepared. */
+void share(Path data, InProcessTransport transport) {
+shared = new SharedParts(data, transport, new PartsMetrics().register(registry));
+}
 
-  /** Returns the certificates and keys that the role has loaded. */
+/** Returns the data directory of this process, given that of one of its roles. */
+Path dataRoot(Path roleData) {
+return shared == null ? roleData : shared.data();
+}
+
+/** Returns the registry for a member or a node. The two have metrics with the same names. */
+CollectorRegistry roleRegistry() {
+return shared == null ? registry : shared.metrics().part();
+}
+
+/** Runs a start or restart of a role, which then calls the other roles without a socket. */
+<T> T connect(SecuredData.Start<T> role) throws IOException {
+return shared == null ? role.run() : shared.transport().start(role::run);
+}
+
+/** Loads the certificates and keys of a role, once. */
+Security security(ProcessRole role) throws IOException {
+if (securityDirectory != null && !securityByRole.containsKey(role)) {
+KeyFileChecks.rejectAdminDirectory(securityDirectory);
+security = Security.open(securityDirectory, role).withAudit(audit.log());
+securityByRole.put(role, security);
+if (certificates.isEmpty()) {
+registry.register(ProcessTls.metrics(certificates));
+}
+certificates.add(security.tls());
+}
+return securityByRole.getOrDefault(role, Security.NONE);
+}
+
+  /** Returns the certificates and keys that were loaded last. */
   Security security() {
     return security;
   }
@@ -115,16 +161,22 @@ final class RoleProcess implements AutoCloseable {
 
   /** Starts the role that owns a data directory, and closes it with this process. */
   <T extends AutoCloseable> T start(Path data, SecuredData.Start<T> role) throws IOException {
-    metrics.watchDisk(data);
-    T started = SecuredData.start(data, security, () -> closing.add(role.run()));
-    if (security.enabled()) {
-      audit.start(data, registry);
-    }
-    return started;
+    T started = SecuredData.start(data, security, () -> closing.add(connect(role)));
+if (!roleStarted) {
+roleStarted = true;
+metrics.watchDisk(data);
+if (security.enabled()) {
+audit.start(dataRoot(data), registry);
+}
+}
+return started;
   }
 
-  /** Starts the metrics and health server, and returns its address. */
+  /** Starts the metrics and health server unless it runs, and returns its address. */
   String serveMetrics() throws IOException {
+if (metricsAddress != null) {
+return metricsAddress;
+}
     var server =
         ObservabilityServer.start(
             AddressSettings.bind(settings),
@@ -132,13 +184,18 @@ final class RoleProcess implements AutoCloseable {
             registry,
             health,
             security);
-    return Hosts.authority(AddressSettings.advertised(settings), closing.add(server).port());
+    metricsAddress = Hosts.authority(AddressSettings.advertised(settings), closing.add(server).port());
+return metricsAddress;
   }
 
-  /** Adds the accounts of the budget to the metrics of this process, and returns the budget. */
-  MemoryBudget exportMetrics(MemoryBudget memory) {
-    registry.register(new MemoryMetrics(memory));
-    return memory;
+  /** Returns the one budget of this process. A role that runs alone gets {@code ofRole}. */
+MemoryBudget memory(LongFunction<MemoryBudget> ofRole) {
+if (memory == null) {
+long heapBytes = MemoryBudget.heapBytes();
+memory = shared == null ? ofRole.apply(heapBytes) : MemoryBudget.forServer(heapBytes);
+registry.register(new MemoryMetrics(memory));
+}
+return memory;
   }
 
   /** Lets the client commands find this router. The router also works if that fails. */

@@ -130,8 +130,8 @@ final class RouterRole implements Role {
             /* eventualReadsFromLeader= */ false,
             settings.get(INSECURE) && !process.isSecure(),
             localTriggers(settings),
-            process.exportMetrics(MemoryBudget.forRouter(MemoryBudget.heapBytes())),
-            _ -> null,
+            process.memory(MemoryBudget::forRouter),
+process.exchanges::get,
             OriginSettings.read(settings),
             settings.get(PLAIN_HTTP),
             process.security(ProcessRole.ROUTER),
@@ -168,7 +168,7 @@ final class RouterRole implements Role {
       process.register(
           HostPort.parse(router.address()).withTls(config.https()),
           String.join(",", config.controlPlane()),
-          Objects.requireNonNull(config.data().getParent()));
+          Objects.requireNonNull(process.dataRoot(config.data()).getParent()));
     }
     process.health.requireToBeReady("router", router::notReadyBecause);
     process.lifecycle.onSignal(router::disableKeepAlive);

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.storage.service.InProcessExchange;
 import static dev.stator.deploy.role.SharedSettings.CONTROL_PLANE;
 import static dev.stator.deploy.role.SharedSettings.ELECTION_TIMEOUT;
 import static dev.stator.deploy.role.SharedSettings.EXPIRY_INTERVAL;
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
 
 /** {@code stator storage-node}: hosts replicas of partitions. */
 final class StorageNodeRole implements Role {
-  private static final Setting<String> AZ =
+  static final Setting<String> AZ =
       Setting.of(
           "az",
           "ZONE",
@@ -117,7 +118,7 @@ final class StorageNodeRole implements Role {
     process.checkSecurity(settings.get(data), warnings);
     return () -> {
       var wait = new StartupWait(Duration.ZERO);
-      process.health.requireToBeReady(
+      process.health.requireToBeCaughtUp(
           "node", () -> Objects.requireNonNullElse(wait.reason(), "starting"));
       var config = config(settings, process.serveMetrics(), process);
       if (DataDirectory.recorded(config.data(), "node-id").isEmpty()) {
@@ -152,17 +153,19 @@ final class StorageNodeRole implements Role {
         /* durable= */ true,
         settings.get(EXPIRY_INTERVAL),
         limits,
-        process.exportMetrics(MemoryBudget.forStorageNode(MemoryBudget.heapBytes())),
+        process.memory(MemoryBudget::forStorageNode),
         settings.find(PlantedBugs.SETTING).orElse(Set.of()),
-        process.registry,
+        process.roleRegistry(),
         process.security(ProcessRole.STORAGE_NODE),
         objectStore.read(settings));
   }
 
   private static String start(StorageNodeConfig config, RoleProcess process) throws IOException {
     var node = process.start(config.data(), () -> StorageNode.start(config));
-    process.exitIfRejected("storage-node", node.rejected());
-    process.health.requireToBeReady("node", node::notReadyBecause);
+    process.metrics.watchDisk(config.data());
+node.registered().thenAccept(id -> process.exchanges.put(id, new InProcessExchange(node.exchange())));
+process.exitIfRejected("storage-node", node.rejected());
+    process.health.requireToBeCaughtUp("node", node::notReadyBecause);
     process.health.requireToBeAlive("replication", node::notAliveBecause);
     process.lifecycle.onDrain(node::drain);
     return "storage node in AZ %s: services %s, raft %s, metrics %s/metrics"

@@ -59,14 +59,14 @@ final class JvmOptions {
       options.addAll(JvmModes.hasG1Defect(jdkVersion) ? PARALLEL : G1);
     } else {
       options.add("-XX:+UseSerialGC");
-      if (kind == ServerKind.STORAGE_NODE || kind == ServerKind.ROUTER) {
+      if (kind.hasClusterNode() || kind == ServerKind.ROUTER) {
         // Requests must end before a young collection: with 20 MB, it took a tenth of the CPU.
         long youngMib = Math.min(heapMib / 4, Math.clamp(heapMib / 8, 64, 128));
         long initialYoungMib = Math.min(youngMib, INITIAL_YOUNG_MIB);
         options.add("-XX:NewSize=" + initialYoungMib + "m");
         // Each collection copies the stacks of all active connections. Thousands of them enlarge
         // the old generation, and the next full collection then grows the young one further.
-        long youngMibMax = kind == ServerKind.ROUTER ? heapMib / 4 : youngMib;
+        long youngMibMax = kind == ServerKind.STORAGE_NODE ? youngMib : heapMib / 4;
         options.add("-XX:MaxNewSize=" + youngMibMax + "m");
         // The old generation starts at the young one's full size: see YoungGeneration.
         options.add("-XX:NewRatio=1");
@@ -99,7 +99,8 @@ final class JvmOptions {
   private static long directMibMin(ServerKind kind) {
     return switch (kind) {
       case STORAGE_NODE -> 224;
-      case LOCAL -> 512;
+      case SERVER -> 288;
+case LOCAL -> 512;
       case ROUTER, CONTROL_PLANE -> 0;
     };
   }

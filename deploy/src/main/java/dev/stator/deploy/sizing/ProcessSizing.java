@@ -78,8 +78,8 @@ public final class ProcessSizing {
     this.jvm = jvm;
     this.plan = kind.plan(setting, machine);
     this.derivedLimit =
-        kind == ServerKind.STORAGE_NODE
-            ? ReplicaLimit.derive(plan.totalMib(), jvm, machine, threadsMax)
+        kind.hasClusterNode()
+            ? ReplicaLimit.derive(nodeMib(kind, plan), jvm, machine, threadsMax)
             : new ReplicaLimit(ReplicasPerNode.DEFAULT, "default");
     this.replicaLimit =
         replicasMax.map(count -> new ReplicaLimit(count, REPLICAS_MAX.name())).orElse(derivedLimit);
@@ -99,7 +99,13 @@ public final class ProcessSizing {
     this.cores = cores;
   }
 
-  /** Returns the sizes for a number of storage nodes that share this process. */
+  private static long nodeMib(ServerKind kind, MemoryPlan plan) {
+return kind == ServerKind.SERVER ? plan.totalMib() * 2 / 3 : plan.totalMib();
+}
+
+
+
+/** Returns the sizes for a number of storage nodes that share this process. */
   public ProcessSizing withNodes(int count) {
     return new ProcessSizing(this, count, cores);
   }
@@ -130,7 +136,7 @@ public final class ProcessSizing {
   public static ProcessSizing detect(
       ServerKind kind, MemorySetting setting, Optional<Integer> replicasMax) {
     long threadsMax =
-        kind == ServerKind.STORAGE_NODE ? ThreadLimit.read(Path.of("/")) : Long.MAX_VALUE;
+        kind.hasClusterNode() ? ThreadLimit.read(Path.of("/")) : Long.MAX_VALUE;
     return new ProcessSizing(
         kind, setting, Machine.detect(), RunningJvm.detect(), threadsMax, replicasMax);
   }
@@ -185,7 +191,7 @@ public final class ProcessSizing {
     if (cores < machine.cores()) {
       lines.add("cpu: %s of %d cores are guaranteed".formatted(cores, machine.cores()));
     }
-    if (kind == ServerKind.STORAGE_NODE) {
+    if (kind.hasClusterNode()) {
       lines.add(replicaLimit.describe());
     }
     if (plan.blockCacheMib() > 0) {
@@ -207,7 +213,7 @@ public final class ProcessSizing {
   private int backgroundCores() {
     long defaultMib = ServerKind.STORAGE_NODE.plan(Preset.AUTO, machine).totalMib();
     return Math.clamp(
-        Math.ceilDiv(machine.cores() * plan.totalMib(), defaultMib), 1, machine.cores());
+        Math.ceilDiv(machine.cores() * nodeMib(kind, plan), defaultMib), 1, machine.cores());
   }
 
   /** Returns by how much a heap override exceeds the plan for an explicit size. */

@@ -23,7 +23,14 @@ class ConfigurationDocTest extends RoleFixture {
       var declared =
           role.schema().settings().stream()
               .map(setting -> summary(setting.name(), setting.inherited(), setting.defaultText()));
-      var documented =
+      if (command.equals("server")) {
+// The rows of its roles apply too.
+for (String setting : declared.toList()) {
+assertTrue(ROW.matcher(manual).results().anyMatch(row -> setting.equals(summary(row.group(1), row.group(2) != null, row.group(4)))), setting);
+}
+continue;
+}
+var documented =
           ROW.matcher(manual)
               .results()
               .filter(row -> row.group(3).equals("all") || row.group(3).contains(command))

@@ -50,7 +50,7 @@ public final class GrpcChannels implements AutoCloseable {
   private final BiConsumer<String, String> tlsFailures;
   private final HostResolver resolver;
   private final int connectTimeoutMillis;
-  private final @Nullable InProcessTransport inProcess = InProcessTransport.current();
+  private final @Nullable InProcessTransport inProcess;
   private volatile boolean closed;
   private volatile Supplier<String> clusterId = () -> "";
 
@@ -90,6 +90,7 @@ public final class GrpcChannels implements AutoCloseable {
     this.connectTimeoutMillis = Math.toIntExact(connectTimeout.toMillis());
     this.resolver = resolver;
     this.security = security;
+this.inProcess = InProcessTransport.current(security);
     this.tlsFailures = tlsFailures;
     var _ = events.scheduleWithFixedDelay(new PeriodicTask(this::tryAgain), 1, 1, TimeUnit.SECONDS);
   }
@@ -168,7 +169,7 @@ public final class GrpcChannels implements AutoCloseable {
 
   /** Whether the server at {@code address} is in this process and is called without a socket. */
   public boolean isInProcess(String address) {
-    return inProcess != null && !security.enabled() && inProcess.serves(address);
+    return inProcess != null && inProcess.serves(address);
   }
 
   /** Whether any channel has an established connection. */
@@ -179,7 +180,7 @@ public final class GrpcChannels implements AutoCloseable {
 
   @SuppressWarnings("deprecation") // The replacement of nameResolverFactory is a global registry.
   private ManagedChannel open(String address) {
-    var direct = inProcess == null || security.enabled() ? null : inProcess.channelTo(address);
+    var direct = inProcess == null ? null : inProcess.channelTo(address, security);
     if (direct != null) {
       return direct.intercept(CallTarget.headers(address, () -> clusterId.get())).build();
     }

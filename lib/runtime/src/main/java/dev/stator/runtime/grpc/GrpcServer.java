@@ -105,9 +105,9 @@ public final class GrpcServer implements AutoCloseable {
     }
     try {
       var started = new GrpcServer(builder.build().start(), events, executor);
-      var inProcess = InProcessTransport.current();
-      if (inProcess != null && !security.enabled()) {
-        started.servers.add(inProcess.serve(host, started.port(), definitions, executor));
+      var inProcess = InProcessTransport.current(security);
+      if (inProcess != null) {
+        started.servers.add(inProcess.serve(host, started.port(), definitions, executor, security));
       }
       return started;
     } catch (IOException e) {

@@ -1,5 +1,7 @@
 package dev.stator.runtime.grpc;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
@@ -31,10 +33,17 @@ final class RpcAuthorizer extends ServerTransportFilter implements ServerInterce
   private static final Attributes.Key<TlsPeer> PEER = Attributes.Key.create("stator-peer");
 
   private final Security security;
+private final BiFunction<Attributes, Metadata, @Nullable TlsPeer> callers;
   private final ThrottledWarning warning =
       new ThrottledWarning(LoggerFactory.getLogger(RpcAuthorizer.class));
 
-  RpcAuthorizer(Security security) {
+  /** Identifies callers by the certificate of their connection. */
+RpcAuthorizer(Security security) {
+this(security, (connection, _) -> connection.get(PEER));
+}
+
+RpcAuthorizer(Security security, BiFunction<Attributes, Metadata, @Nullable TlsPeer> callers) {
+this.callers = callers;
     this.security = security;
   }
 
@@ -63,7 +72,7 @@ final class RpcAuthorizer extends ServerTransportFilter implements ServerInterce
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    var peer = call.getAttributes().get(PEER);
+    var peer = callers.apply(call.getAttributes(), headers);
     if (peer == null) {
       return refuse(call, Status.UNAUTHENTICATED.withDescription("The certificate is not valid."));
     }

@@ -251,7 +251,12 @@ public final class ProcessTls {
     return refused.sum();
   }
 
-  /** Returns the own certificate, its intermediate CAs, and the trusted CA. */
+  /** Returns this role as its peers see it. */
+public TlsPeer self() {
+return own.get().self();
+}
+
+/** Returns the own certificate, its intermediate CAs, and the trusted CA. */
   public List<X509Certificate> path() {
     return own.get().self().path();
   }
@@ -265,7 +270,8 @@ public final class ProcessTls {
     return own.failing() || api.failing();
   }
 
-  public Collector metrics() {
-    return new TlsMetrics(this);
-  }
+  /** Returns the metrics of the roles of one process. The list may grow later. */
+public static Collector metrics(List<ProcessTls> roles) {
+return new TlsMetrics(roles);
+}
 }

@@ -1,16 +1,17 @@
 package dev.stator.runtime.security.tls;
 
+import java.util.TreeMap;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;
 
-/** Exports the state of a process's certificates. */
+/** Exports the state of a process's certificates. With several roles, the first expiry counts. */
 final class TlsMetrics extends Collector {
-  private final ProcessTls tls;
+  private final List<ProcessTls> roles;
 
-  TlsMetrics(ProcessTls tls) {
-    this.tls = tls;
+  TlsMetrics(List<ProcessTls> roles) {
+    this.roles = roles;
   }
 
   @Override
@@ -20,19 +21,20 @@ final class TlsMetrics extends Collector {
             "stator_tls_certificate_expiry_timestamp_seconds",
             "When a certificate in use expires, in seconds since 1970",
             List.of("certificate"));
-    tls.certificates()
-        .forEach((name, certificate) ->
-            expiry.addMetric(
-                List.of(name), (double) TrustBundle.expiry(certificate).getEpochSecond()));
+    var earliest = new TreeMap<String, Long>();
+for (var tls : roles) {
+tls.certificates().forEach((name, certificate) -> earliest.merge(name, TrustBundle.expiry(certificate).getEpochSecond(), Math::min));
+}
+earliest.forEach((name, seconds) -> expiry.addMetric(List.of(name), seconds.doubleValue()));
     return List.of(
         expiry,
         new GaugeMetricFamily(
             "stator_tls_reload_failing",
             "1 while changed certificate files cannot be used",
-            tls.reloadFailing() ? 1 : 0),
+            roles.stream().anyMatch(ProcessTls::reloadFailing) ? 1 : 0),
         new CounterMetricFamily(
             "stator_tls_connections_refused_total",
             "gRPC and Raft connections that were refused",
-            (double) tls.refusals()));
+            (double) roles.stream().mapToLong(ProcessTls::refusals).sum()));
   }
 }

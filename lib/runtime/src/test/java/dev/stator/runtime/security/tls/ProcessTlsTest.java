@@ -66,7 +66,7 @@ class ProcessTlsTest {
 
   private static double metric(Security process, String name, String... certificate) {
     var registry = new CollectorRegistry();
-    registry.register(process.tls().metrics());
+    registry.register(ProcessTls.metrics(List.of(process.tls())));
     return registry.getSampleValue(
         name, certificate.length == 0 ? new String[0] : new String[] {"certificate"}, certificate);
   }
