@@ -196,7 +196,7 @@ public final class ChaosRun {
                 options.balancer() ? AggressiveBalancer.flags() : List.of("--balancer=false"),
                 options,
                 folder),
-            options.secure() ? createSecurityDirectory(folder) : null);
+            options.secure() ? createSecurityDirectory(folder, options) : null, options.servers());
     try (var driver = driver(options, folder, runLog);
         var cluster = new ClusterUnderTest(driver, topology)) {
       for (var kind : options.faults()) {
@@ -288,8 +288,8 @@ public final class ChaosRun {
         : new Verdict.Violation("unexpected exceptions:\n" + String.join("\n", exceptions));
   }
 
-  private static Path createSecurityDirectory(Path folder) throws IOException {
-    var options = IssueOptions.DEFAULTS.withHosts(Topology.routerAddresses(ROUTERS));
+  private static Path createSecurityDirectory(Path folder, Options run) throws IOException {
+    var options = IssueOptions.DEFAULTS.withHosts(Topology.routerAddresses(ROUTERS, run.servers()));
     return SecurityDirectory.create(folder.resolve("security"), options, null).path();
   }
 

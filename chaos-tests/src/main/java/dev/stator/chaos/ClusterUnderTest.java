@@ -90,9 +90,11 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   /** Starts every member and waits until every table can be written. */
   public void start() throws IOException {
-    for (var member : topology.members(driver::data)) {
+    // The first three servers need each other, so they get the first three node IDs in any order.
+var early = topology.combined() ? List.of("n1", "n2") : List.<String>of();
+for (var member : topology.members(driver::data)) {
       driver.start(member);
-      if (topology.storageNames().contains(member.name())) {
+      if (topology.storageNames().contains(member.name()) && !early.contains(member.name())) {
         // Node ids follow the order of registration, and must match the process names.
         await(member.name() + " to register", START_MAX, () -> registered(member.name()));
       }
@@ -259,7 +261,7 @@ public final class ClusterUnderTest implements AutoCloseable {
   }
 
   /** The member that is the node {@code nodeId}. */
-  @Nullable String member(String nodeId) {
+  public @Nullable String member(String nodeId) {
     var node = admin.image().nodes().get(nodeId);
     return node == null ? null : memberAt().get(node.host());
   }

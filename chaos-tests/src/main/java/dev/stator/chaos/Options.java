@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param cache reads of a cached table are checked against the staleness bound
  * @param vectors vector searches are compared with exact search
  * @param largeJvm storage nodes and routers have the JVM options of a large machine
+ * @param servers each storage node is a {@code stator server}, and there is no other process
  * @param folder where logs and the history are kept, or null for a temporary one that is kept only
  *     when the run fails
  */
@@ -54,7 +55,7 @@ public record Options(
     boolean restores,
     boolean cache,
     boolean vectors,
-    boolean largeJvm,
+    boolean largeJvm, boolean servers,
     @Nullable Path folder) {
 
   static final String USAGE =
@@ -83,6 +84,8 @@ public record Options(
                                    of a large server (default: small; netns driver only)
         --planted-bug NAME         enable a bug that the checkers must find: %s
         --reads lease|quorum       how the cluster serves strongly consistent reads (default: lease)
+        --servers                  run each storage node as a 'stator server', three of them with a control-plane
+                                   member, and no other process (netns driver only)
         --control-planes 1|3       number of control-plane members (default: 1)
         --storage-nodes 3|4|5      number of storage nodes; moves need at least 4 (default: 4)
         --split-new-tables N       split every new table into N parts, a power of two (default: 1)
@@ -167,6 +170,7 @@ public record Options(
     boolean cache = false;
     boolean vectors = false;
     boolean largeJvm = false;
+boolean servers = false;
     Path folder = null;
     for (int i = 0; i < arguments.length; i++) {
       var flag = arguments[i];
@@ -182,7 +186,11 @@ public record Options(
         restores = true;
         continue;
       }
-      if (flag.equals("--cache")) {
+      if (flag.equals("--servers")) {
+servers = true;
+continue;
+}
+if (flag.equals("--cache")) {
         cache = true;
         continue;
       }
@@ -251,8 +259,7 @@ public record Options(
             electionTimeout,
             reshapings,
             bug,
-            driver,
-            controlPlanes,
+            driver, servers ? 3 : controlPlanes,
             storageNodes,
             splitNewTables,
             quorumReads,
@@ -261,13 +268,15 @@ public record Options(
             restores,
             cache,
             vectors,
-            largeJvm,
-            folder);
+            largeJvm, servers, folder);
     options.checkFaults();
     return options;
   }
 
   private void checkFaults() {
+if (servers && (driver == DriverKind.DOCKER || plantedBug != null)) {
+throw new IllegalArgumentException("--servers needs --driver netns and no --planted-bug");
+}
     if (balancer && (powerCuts > 0 || faults.contains(FaultKind.FILE_DAMAGE))) {
       throw new IllegalArgumentException(
           "--balancer loses a node, so it excludes --power-cuts and the fault file-damage");

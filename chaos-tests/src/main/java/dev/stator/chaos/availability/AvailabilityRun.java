@@ -56,7 +56,10 @@ public final class AvailabilityRun implements Callable<Integer> {
           "Measure nothing, and end each fault once requests succeed and health names it.")
   boolean shortForm;
 
-  @Option(
+  @Option(names = "--servers", description = "Run three 'stator server' processes. The load goes to one that has no fault.")
+boolean servers;
+
+@Option(
       names = "--etcd",
       paramLabel = "PROGRAM",
       description = "Measure this etcd instead, under the faults that apply to it.")
@@ -115,7 +118,7 @@ public final class AvailabilityRun implements Callable<Integer> {
             : List.of(IoControl.compileLauncher(results).toString(), etcd);
     try (var driver =
             new NetnsDriver(
-                new Program(command, DISK_BYTES),
+                new Program(command, Program.stator().rolePrefixes(), DISK_BYTES),
                 results,
                 Set.of(FaultKind.SLOW_DISK),
                 FaultTrials::log);
@@ -154,9 +157,9 @@ public final class AvailabilityRun implements Callable<Integer> {
    */
   private Topology topology() {
     var targets = faults.stream().map(fault -> fault.target).toList();
-    int members = !shortForm || targets.contains(GrayFault.Target.CONTROL_LEADER) ? 3 : 1;
+    int members = servers ||  !shortForm || targets.contains(GrayFault.Target.CONTROL_LEADER) ? 3 : 1;
     int routers = !shortForm || targets.contains(GrayFault.Target.OTHER_ROUTER) ? 2 : 1;
     var electionTimeout = ELECTION_TIMEOUT.multipliedBy(shortForm ? 2 : 1);
-    return new Topology(members, 3, 3, routers, 8, electionTimeout, List.of(), List.of(), null);
+    return new Topology(members, 3, 3, servers ? 3 : routers, 8, electionTimeout, List.of(), List.of(), null, servers);
   }
 }

@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
  * Checks that health names the cause of a fault.
  *
  * @param names the faulty process, or both ends of the faulty link, as findings name them
+ * @param sharingDisk the roles whose disk a disk fault affects
  */
-record FindingChecker(Effect effect, List<String> names) {
+record FindingChecker(Effect effect, List<String> names, List<String> sharingDisk) {
   private static final Set<Finding.Check> SERVER_CHECKS =
       Set.of(
           Finding.Check.REACHABILITY,
@@ -21,7 +22,11 @@ record FindingChecker(Effect effect, List<String> names) {
           Finding.Check.DISKS,
           Finding.Check.LATENCY);
 
-  boolean matches(Finding finding) {
+  FindingChecker(Effect effect, List<String> names) {
+this(effect, names, names);
+}
+
+boolean matches(Finding finding) {
     return (effect.affectsDisk() ? isAboutDisk(finding) : SERVER_CHECKS.contains(finding.check()))
         && !Collections.disjoint(names, finding.subjects())
         && names.stream()
@@ -40,7 +45,7 @@ record FindingChecker(Effect effect, List<String> names) {
   Verdict judge(List<Finding> problems) {
     for (var finding : problems) {
       if (isAboutDisk(finding)
-          && !(effect.affectsDisk() && names.containsAll(finding.subjects()))) {
+          && !(effect.affectsDisk() && sharingDisk.containsAll(finding.subjects()))) {
         return new Verdict.Violation("a finding names a healthy disk: " + finding.text());
       }
     }

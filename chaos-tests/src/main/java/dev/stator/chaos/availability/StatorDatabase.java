@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Stator, with the load sent to its first router. */
+/** Stator, with the load sent to its first router that has no fault. */
 final class StatorDatabase implements Database {
   /** The finding about a process that has been slow repeatedly lasts for up to 8 minutes. */
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(10);
@@ -48,11 +48,13 @@ final class StatorDatabase implements Database {
   private final Random random;
   private final Queue<String> uncachedKeys = new ArrayDeque<>();
   private @Nullable FindingChecker expected;
+private volatile String loadedRouter;
 
   StatorDatabase(ClusterUnderTest cluster, NetnsDriver driver, FixedRateLoad load, long seed) {
     this.cluster = cluster;
     this.driver = driver;
     this.load = load;
+loadedRouter = cluster.topology().routerNames().getFirst();
     random = new Random(seed);
     try (var store = cluster.storeOnlyBy(0)) {
       tableArn = store.client().describeTable(b -> b.tableName(TABLE)).table().tableArn();
@@ -72,14 +74,15 @@ final class StatorDatabase implements Database {
     if (fault.effect.affectsReadsOnly()) {
       writeUncachedItems(fault + "-");
     }
-    var members = members(fault.target);
-    expected =
-        fault.target == GrayFault.Target.ALL_DISKS
-            ? null
-            : new FindingChecker(fault.effect, members.stream().map(this::nameInFindings).toList());
-    awaitNoExpectedFinding();
-    return members;
-  }
+    var roles = roles(fault.target);
+var machines = roles.stream().map(Role::machine).distinct().toList();
+var routers = cluster.topology().routerNames();
+loadedRouter = fault.target == GrayFault.Target.NODE_AND_ROUTER ? machines.getLast() : routers.stream().filter(each -> !machines.contains(each)).findFirst().orElse(routers.getFirst());
+var sharingDisk = roles(GrayFault.Target.ALL_DISKS).stream().filter(each -> machines.contains(each.machine())).map(Role::name).toList();
+expected = fault.target == GrayFault.Target.ALL_DISKS ? null : new FindingChecker(fault.effect, roles.stream().map(Role::name).toList(), sharingDisk);
+awaitNoExpectedFinding();
+return machines;
+}
 
   private void awaitNoExpectedFinding() throws InterruptedException {
     long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
@@ -115,7 +118,10 @@ final class StatorDatabase implements Database {
     cluster.awaitFollowed();
   }
 
-  private List<String> members(GrayFault.Target target) throws InterruptedException {
+  /** A node, member or router, with its name in findings and the machine that runs it. */
+private record Role(String name, String machine) {}
+
+private List<Role> roles(GrayFault.Target target) throws InterruptedException {
     var topology = cluster.topology();
     var snapshot = cluster.admin().snapshot();
     var leaders =
@@ -124,33 +130,39 @@ final class StatorDatabase implements Database {
             .toList();
     var nodes =
         topology.storageNames().stream()
-            .sorted(Comparator.comparingInt(node -> -Collections.frequency(leaders, node)))
-            .toList();
-    return switch (target) {
-      case ALL_DISKS ->
-          Stream.concat(nodes.stream(), topology.controlPlaneNames().stream()).toList();
-      case NODE -> nodes.subList(0, 1);
-      case TWO_NODES -> nodes.subList(0, 2);
-      case NODE_AND_ROUTER -> List.of(nodes.getFirst(), "r1");
-      case NODE_AND_CONTROL_LEADER -> List.of(nodes.getFirst(), controlLeader());
-      case CONTROL_LEADER -> List.of(controlLeader());
-      case OTHER_ROUTER -> List.of("r2");
-    };
-  }
+            .sorted(Comparator.comparingInt(node -> -Collections.frequency(leaders, node))).map(node -> new Role(node, Objects.requireNonNull(cluster.member(node)))).toList();
+var routers = topology.routerNames().stream().map(each -> new Role("router " + driver.reach(each, Topology.HTTP_PORT).getAuthority(), each)).toList();
+return switch (target) {
+case ALL_DISKS -> Stream.concat(nodes.stream(), members().stream()).toList();
+case NODE -> nodes.subList(0, 1);
+case TWO_NODES -> nodes.subList(0, 2);
+case NODE_AND_ROUTER -> List.of(nodes.getFirst(), onOtherMachine(routers, nodes.getFirst()));
+case NODE_AND_CONTROL_LEADER -> {
+var leader = controlLeader();
+yield List.of(onOtherMachine(nodes, leader), leader);
+}
+case CONTROL_LEADER -> List.of(controlLeader());
+case OTHER_ROUTER -> List.of(routers.get(1));
+};
+}
 
-  private String controlLeader() throws InterruptedException {
+private static Role onOtherMachine(List<Role> candidates, Role role) {
+return candidates.stream().filter(each -> !each.machine().equals(role.machine())).findFirst().orElseThrow();
+}
+
+private List<Role> members() {
+var topology = cluster.topology();
+var machines = topology.controlPlaneNames();
+return IntStream.range(0, machines.size()).mapToObj(i -> new Role(topology.memberId(i + 1), machines.get(i))).toList();
+}
+
+private Role controlLeader() throws InterruptedException {
     String leader = cluster.admin().memberReport().leader();
     if (leader == null) {
       throw new IllegalStateException("the control plane has no leader before the fault");
     }
-    return leader;
-  }
-
-  private String nameInFindings(String member) {
-    return cluster.topology().routerNames().contains(member)
-        ? "router " + driver.reach(member, Topology.HTTP_PORT).getAuthority()
-        : member;
-  }
+    return members().stream().filter(each -> each.name().equals(leader)).findFirst().orElseThrow();
+}
 
   @Override
   public FixedRateLoad.Request request(int sequence) {
@@ -198,7 +210,7 @@ final class StatorDatabase implements Database {
 
   private HttpRequest call(String operation, String singleQuotedJson) {
     return FixedRateLoad.post(
-            driver.reach("r1", Topology.HTTP_PORT), singleQuotedJson.replace('\'', '"'))
+            driver.reach(loadedRouter, Topology.HTTP_PORT), singleQuotedJson.replace('\'', '"'))
         .header("X-Amz-Target", "DynamoDB_20120810." + operation)
         .header("Authorization", AUTHORIZATION)
         .header("X-Amz-Date", "20260101T000000Z")

@@ -16,7 +16,7 @@ public final class LargeServerJvm {
   public static Program program() throws IOException {
     var small = Program.stator();
     var prefixes = new HashMap<String, List<String>>();
-    for (var role : List.of("storage-node", "router")) {
+    for (var role : List.of("storage-node", "router", "server")) {
       var options = new ArrayList<>(launcherOptions(small.prefix().getFirst(), role));
       // The servers share one machine. A small heap is also collected more often.
       options.addAll(List.of("-Xmx512m", "-Xss512k"));

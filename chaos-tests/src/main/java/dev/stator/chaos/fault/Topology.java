@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param storageFlags flags that every storage node gets
  * @param controlPlaneFlags flags that every control-plane member gets
  * @param securityDirectory the output of {@code stator init}, or null for an open cluster
+ * @param combined whether each storage node is a {@code stator server}. The first three then run the control plane, and clients use the first {@code routers}
  */
 public record Topology(
     int controlPlaneMembers,
@@ -30,7 +31,7 @@ public record Topology(
     Duration electionTimeout,
     List<String> storageFlags,
     List<String> controlPlaneFlags,
-    @Nullable Path securityDirectory) {
+    @Nullable Path securityDirectory, boolean combined) {
   public static final int RAFT_PORT = 7100;
   public static final int SERVICE_PORT = 7200;
   public static final int METRICS_PORT = 7300;
@@ -50,7 +51,12 @@ public record Topology(
     controlPlaneFlags = List.copyOf(controlPlaneFlags);
   }
 
-  /** Returns the members that remain when the last storage node is lost. */
+  /** Creates a cluster with a process for each role. */
+public Topology(int controlPlaneMembers, int storageNodes, int zones, int routers, int splitNewTables, Duration electionTimeout, List<String> storageFlags, List<String> controlPlaneFlags, @Nullable Path securityDirectory) {
+this(controlPlaneMembers, storageNodes, zones, routers, splitNewTables, electionTimeout, storageFlags, controlPlaneFlags, securityDirectory, /* combined= */ false);
+}
+
+/** Returns the members that remain when the last storage node is lost. */
   public Topology withoutLastStorageNode() {
     return new Topology(
         controlPlaneMembers,
@@ -60,13 +66,12 @@ public record Topology(
         splitNewTables,
         electionTimeout,
         storageFlags,
-        controlPlaneFlags,
-        securityDirectory);
+        controlPlaneFlags, securityDirectory, combined);
   }
 
   /** Returns the addresses of the routers, which their certificate must list. */
-  public static List<String> routerAddresses(int routers) {
-    return IntStream.rangeClosed(1, routers).mapToObj(i -> NETWORK + (FIRST_ROUTER + i)).toList();
+  public static List<String> routerAddresses(int routers, boolean combined) {
+    return IntStream.rangeClosed(1, routers).mapToObj(i -> combined ? storageAddress(i) : NETWORK + (FIRST_ROUTER + i)).toList();
   }
 
   /** Returns the address of a storage node, counting from 1. */
@@ -89,20 +94,25 @@ public record Topology(
   /** Every member. */
   public List<String> names() {
     return Stream.of(controlPlaneNames(), storageNames(), routerNames())
-        .flatMap(List::stream)
+        .flatMap(List::stream).distinct()
         .toList();
   }
 
   public List<String> controlPlaneNames() {
-    return names("c", controlPlaneMembers);
+    return names(combined ? "n" : "c", controlPlaneMembers);
   }
 
-  public List<String> storageNames() {
+  /** Returns the ID of a control plane member, counting from 1. */
+public String memberId(int number) {
+return combined ? "c-" + storageAddress(number) + "-" + SERVICE_PORT : "c" + number;
+}
+
+public List<String> storageNames() {
     return names("n", storageNodes);
   }
 
   public List<String> routerNames() {
-    return names("r", routers);
+    return names(combined ? "n" : "r", routers);
   }
 
   /**
@@ -110,7 +120,10 @@ public record Topology(
    * it sees it.
    */
   public List<MemberSpec> members(UnaryOperator<String> data) {
-    var members = new ArrayList<MemberSpec>();
+    if (combined) {
+return IntStream.rangeClosed(1, storageNodes).mapToObj(i -> server(i, data.apply("n" + i))).toList();
+}
+var members = new ArrayList<MemberSpec>();
     for (int i = 1; i <= controlPlaneMembers; i++) {
       members.add(controlPlane(i, data.apply("c" + i)));
     }
@@ -128,11 +141,24 @@ public record Topology(
     return String.join(
         ",",
         IntStream.rangeClosed(1, controlPlaneMembers)
-            .mapToObj(i -> NETWORK + (FIRST_CONTROL_PLANE + i) + ":" + SERVICE_PORT)
+            .mapToObj(i -> NETWORK + ((combined ? FIRST_STORAGE_NODE : FIRST_CONTROL_PLANE) + i) + ":" + SERVICE_PORT)
             .toList());
   }
 
-  private MemberSpec controlPlane(int number, String data) {
+  private MemberSpec server(int number, String data) {
+var address = storageAddress(number);
+var arguments = new ArrayList<>(List.of("server", "--data", data, "--az", zone(number)));
+arguments.addAll(List.of("--join", controlPlane(), "--host", address));
+arguments.addAll(List.of("--internal-port=" + SERVICE_PORT, "--port=" + HTTP_PORT));
+arguments.addAll(List.of("--initial-nodes=" + storageNodes, "--split-new-tables=" + splitNewTables));
+arguments.addAll(securityDirectory == null ? List.of("--insecure") : securityFlags());
+arguments.addAll(election());
+arguments.addAll(controlPlaneFlags);
+arguments.addAll(storageFlags);
+return new MemberSpec("n" + number, address, arguments);
+}
+
+private MemberSpec controlPlane(int number, String data) {
     var address = NETWORK + (FIRST_CONTROL_PLANE + number);
     var arguments = new ArrayList<>(List.of("control-plane", "--data", data, "--id", "c" + number));
     arguments.addAll(serverFlags(address));

@@ -1,5 +1,8 @@
 package dev.stator.client.operate.admin;
 
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.lab.Lab;
@@ -68,7 +71,10 @@ final class StartCommand implements Callable<Integer> {
           "Port for DAX clients on the first router. Further routers use the next ports (default: none).")
   private @Nullable Integer daxPort;
 
-  @Option(
+  @Option(names = "--servers", paramLabel = "N", description = "Run N 'stator server' processes, at least 3, instead of a process for each role.")
+private @Nullable Integer servers;
+
+@Option(
       names = "--control-planes",
       paramLabel = "N",
       defaultValue = "1",
@@ -133,7 +139,8 @@ final class StartCommand implements Callable<Integer> {
               + " Also allows API faults.")
   private boolean lab;
 
-  @Mixin private RegionOptions region = new RegionOptions();
+  @Spec private CommandSpec command;
+@Mixin private RegionOptions region = new RegionOptions();
 
   @Mixin private ObjectStoreOptions objectStore = new ObjectStoreOptions();
 
@@ -144,7 +151,20 @@ final class StartCommand implements Callable<Integer> {
     return Guarded.run(this::start);
   }
 
-  private int start() throws Exception {
+  private void useServers(int count) {
+var given = command.commandLine().getParseResult();
+if (count < 3 || Stream.of("--control-planes", "--nodes", "--routers", "--lab").anyMatch(given::hasMatchedOption)) {
+throw CommandFailure.usage("--servers must be at least 3, and excludes --control-planes, --nodes, --routers and --lab.", "Correct or remove --servers.");
+}
+controlPlanes = 3;
+nodes = count;
+routers = count;
+}
+
+private int start() throws Exception {
+if (servers != null) {
+useServers(servers);
+}
     if ((controlPlanes != 1 && controlPlanes != 3) || nodes < 3 || routers < 1) {
       throw CommandFailure.usage(
           "A cluster needs 1 or 3 control-plane members, at least 3 storage nodes and at least 1 router.",
@@ -163,7 +183,7 @@ final class StartCommand implements Callable<Integer> {
             memory(),
             settings.values(),
             new SecurityChoice(secure, securityDirectory),
-            objectStore.flags());
+            objectStore.flags(), servers != null);
     try (var labServer = lab ? LabServer.bind() : null;
         var cluster =
             ThrowawayCluster.start(

@@ -25,7 +25,8 @@ record ClusterFolder(Path path, @Nullable SecurityDirectory security) {
     Path wanted = spec.folder();
     try {
       if (wanted != null) {
-        VersionFile.requireAllSupported(wanted);
+        requireSameLayout(wanted, spec.combined());
+VersionFile.requireAllSupported(wanted);
         var _ = spec.security().select(wanted);
       }
     } catch (IOException | UnsupportedVersionException e) {
@@ -39,7 +40,15 @@ record ClusterFolder(Path path, @Nullable SecurityDirectory security) {
     }
   }
 
-  private static Path create(@Nullable Path wanted) {
+  /** The other layout would start an empty cluster beside the data, and overwrite its ports. */
+private static void requireSameLayout(Path folder, boolean combined) {
+var other = combined ? ServerRole.CONTROL_PLANE : ServerRole.SERVER;
+if (Files.isDirectory(folder.resolve(other.member(1)))) {
+throw CommandFailure.usage("The cluster in %s was created %s --servers.".formatted(folder, combined ? "without" : "with"), "Start it the same way, or choose another directory with --dir.");
+}
+}
+
+private static Path create(@Nullable Path wanted) {
     try {
       Path folder =
           wanted == null

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings start-up values of cluster settings by name
  * @param objectStoreFlags for members and nodes, each as {@code --name=value}. Without a location,
  *     the store is a directory in {@code folder}.
+ * @param combined whether each storage node shares a {@code stator server} process with a router, and the first three with a member
  */
 public record ClusterSpec(
     int controlPlaneMembers,
@@ -43,13 +44,16 @@ public record ClusterSpec(
     MemorySetting memory,
     Map<String, String> settings,
     SecurityChoice security,
-    List<String> objectStoreFlags) {
+    List<String> objectStoreFlags, boolean combined) {
 
   public ClusterSpec {
     if (controlPlaneMembers < 1 || storageNodes < 1 || routers < 0) {
       throw new IllegalArgumentException("A cluster needs a control plane and storage nodes.");
     }
-    storageNodeFlags = List.copyOf(storageNodeFlags);
+    if (combined && (controlPlaneMembers != 3 || storageNodes < 3 || routers != storageNodes)) {
+throw new IllegalArgumentException("Combined roles need three members, and a router for each of three or more nodes.");
+}
+storageNodeFlags = List.copyOf(storageNodeFlags);
     routerFlags = List.copyOf(routerFlags);
     settings = Map.copyOf(settings);
     objectStoreFlags = List.copyOf(objectStoreFlags);
@@ -69,8 +73,7 @@ public record ClusterSpec(
         new RouterPort.Assigned(),
         MemorySetting.Preset.SMALL,
         Map.of(BalancerSettings.ENABLED.name(), "false"),
-        SecurityChoice.DEFAULT,
-        List.of());
+        SecurityChoice.DEFAULT, List.of(), /* combined= */ false);
   }
 
   /** A cluster with the default cluster settings, whose servers share STATOR_MEMORY. */
@@ -120,7 +123,11 @@ public record ClusterSpec(
     return with(copy -> copy.objectStoreFlags = flags);
   }
 
-  private ClusterSpec with(Consumer<Copy> change) {
+  public ClusterSpec withCombinedRoles() {
+return with(copy -> copy.combined = true);
+}
+
+private ClusterSpec with(Consumer<Copy> change) {
     var copy = new Copy();
     change.accept(copy);
     return new ClusterSpec(
@@ -135,7 +142,7 @@ public record ClusterSpec(
         copy.memory,
         copy.settings,
         copy.security,
-        copy.objectStoreFlags);
+        copy.objectStoreFlags, copy.combined);
   }
 
   /** The components that a {@code with} method can change. */
@@ -146,12 +153,16 @@ public record ClusterSpec(
     MemorySetting memory = memory();
     final Map<String, String> settings = new HashMap<>(settings());
     SecurityChoice security = security();
+boolean combined = combined();
     List<String> objectStoreFlags = objectStoreFlags();
   }
 
   /** Divides the memory among the servers on this machine. */
   ClusterMemory divideMemory() {
-    var servers = new ArrayList<ServerKind>();
+    if (combined) {
+return new ClusterMemory(memory, Collections.nCopies(storageNodes, ServerKind.SERVER), Machine.detect());
+}
+var servers = new ArrayList<ServerKind>();
     servers.addAll(Collections.nCopies(controlPlaneMembers, ServerKind.CONTROL_PLANE));
     servers.addAll(Collections.nCopies(storageNodes, ServerKind.STORAGE_NODE));
     servers.addAll(Collections.nCopies(routers, ServerKind.ROUTER));

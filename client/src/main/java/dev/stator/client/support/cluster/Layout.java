@@ -1,5 +1,6 @@
 package dev.stator.client.support.cluster;
 
+import java.util.Map;
 import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.client.support.sizing.MemorySetting;
@@ -61,7 +62,10 @@ final class Layout {
 
   /** Returns the processes in the order in which they are to be started. Call it once. */
   List<ServerProcess> processes() throws IOException {
-    var processes = new ArrayList<ServerProcess>(controlPlane());
+    if (spec.combined()) {
+return servers();
+}
+var processes = new ArrayList<ServerProcess>(controlPlane());
     for (int number = 1; number <= spec.storageNodes(); number++) {
       processes.add(storageNode(number));
     }
@@ -94,7 +98,48 @@ final class Layout {
     return added.all().size();
   }
 
-  private List<ServerProcess> controlPlane() {
+  /** Free ports need not be consecutive, so each one is named. */
+private List<ServerProcess> servers() throws IOException {
+var members = new ArrayList<Ports>();
+var entries = new ArrayList<String>();
+for (int number = 1; number <= spec.controlPlaneMembers(); number++) {
+var member = new Ports(free.next(), free.next(), 0);
+members.add(member);
+entries.add("%s=%s:%d:%d".formatted(ServerRole.SERVER.member(number), HOST, member.raft(), member.service()));
+}
+controlPlane = String.join(",", members.stream().map(each -> HOST + ":" + each.service()).toList());
+var servers = new ArrayList<ServerProcess>();
+for (int number = 1; number <= spec.storageNodes(); number++) {
+var member = number <= members.size() ? members.get(number - 1) : new Ports(free.next(), free.next(), 0);
+servers.add(server(number, member, String.join(",", entries)));
+}
+free.keep();
+return List.copyOf(servers);
+}
+
+private ServerProcess server(int number, Ports member, String members) throws IOException {
+int nodePort = free.next();
+var others = new HashMap<>(Map.of(ServerRole.STORAGE_NODE, nodePort));
+if (number <= spec.controlPlaneMembers()) {
+others.put(ServerRole.CONTROL_PLANE, member.service());
+}
+var own = new Ports(free.next(), apiPort(number), free.next(), others);
+var flags = flags(
+"--join", controlPlane,
+"--members", members,
+"--az", zone(number),
+"--port", Integer.toString(own.service()),
+"--internal-port", Integer.toString(member.service()),
+"--member-raft-port", Integer.toString(member.raft()),
+"--service-port", Integer.toString(nodePort),
+"--raft-port", Integer.toString(own.raft()));
+flags.addAll(memberFlags());
+flags.addAll(spec.storageNodeFlags());
+flags.addAll(routerFlags(number));
+return process(ServerRole.SERVER, number, zone(number), own, memory.shareOf(ServerKind.SERVER), flags);
+}
+
+private List<ServerProcess> controlPlane() {
     var members = new ArrayList<String>();
     var addresses = new ArrayList<String>();
     var ports = new ArrayList<Ports>();
@@ -114,12 +159,8 @@ final class Layout {
           flags(
               "--id", name,
               "--raft-port", Integer.toString(own.raft()),
-              "--service-port", Integer.toString(own.service()),
-              "--initial-nodes", Integer.toString(initialNodes),
-              "--initial-partitions", Integer.toString(INITIAL_PARTITIONS),
-              "--split-new-tables", Integer.toString(spec.splitNewTables()));
-      flags.addAll(settingFlags());
-      flags.addAll(objectStoreFlags());
+              "--service-port", Integer.toString(own.service()));
+flags.addAll(memberFlags());
       if (spec.controlPlaneMembers() > 1) {
         flags.addAll(List.of("--members", String.join(",", members)));
       }
@@ -130,7 +171,17 @@ final class Layout {
     return processes;
   }
 
-  /** The switches are passed too, because their inherited variables would override --set. */
+  private List<String> memberFlags() {
+var flags = flags(
+"--initial-nodes", Integer.toString(initialNodes),
+"--initial-partitions", Integer.toString(INITIAL_PARTITIONS),
+"--split-new-tables", Integer.toString(spec.splitNewTables()));
+flags.addAll(settingFlags());
+flags.addAll(objectStoreFlags());
+return flags;
+}
+
+/** The switches are passed too, because their inherited variables would override --set. */
   private List<String> settingFlags() {
     var flags = new ArrayList<String>();
     var settings = new HashMap<>(spec.settings());
@@ -199,14 +250,19 @@ final class Layout {
     return ZONES.get((number - 1) % ZONES.size());
   }
 
-  private ServerProcess router(int number) throws IOException {
-    int assigned = free.next();
-    int port =
-        number == 1 ? spec.firstRouterPort().choose(folder, assigned, FreePorts::isFree) : assigned;
-    var own = new Ports(0, port, free.next());
+  private int apiPort(int number) throws IOException {
+int assigned = free.next();
+return number == 1 ? spec.firstRouterPort().choose(folder, assigned, FreePorts::isFree) : assigned;
+}
+
+private List<String> routerFlags(int number) throws IOException {
+return SavedRegion.complete(folder, spec.routerFlags()).stream().map(flag -> forRouter(flag, number)).toList();
+}
+
+private ServerProcess router(int number) throws IOException {
+var own = new Ports(0, apiPort(number), free.next());
     var flags = flags("--port", Integer.toString(own.service()), "--control-plane", controlPlane);
-    SavedRegion.complete(folder, spec.routerFlags())
-        .forEach(flag -> flags.add(forRouter(flag, number)));
+    flags.addAll(routerFlags(number));
     return process(
         ServerRole.ROUTER, number, zone(number), own, memory.shareOf(ServerKind.ROUTER), flags);
   }

@@ -4,7 +4,9 @@ package dev.stator.client.support.cluster;
 public enum ServerRole {
   CONTROL_PLANE("control-plane", "c"),
   STORAGE_NODE("storage-node", "n"),
-  ROUTER("router", "r");
+  ROUTER("router", "r"),
+/** The other roles in one process. */
+SERVER("server", "s");
 
   private final String command;
   private final String prefix;

@@ -1,5 +1,6 @@
 package dev.stator.client.support.cluster;
 
+import java.util.stream.Stream;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.upgrade.Finalization;
@@ -212,7 +213,7 @@ public final class ThrowawayCluster implements AutoCloseable {
   }
 
   public List<ServerProcess> processes(ServerRole role) {
-    return processes.stream().filter(process -> process.role() == role).toList();
+    return processes.stream().filter(process -> process.runs(role)).toList();
   }
 
   /** The process of that name: c1, n2, r1. */
@@ -233,7 +234,7 @@ public final class ThrowawayCluster implements AutoCloseable {
   }
 
   public List<String> controlPlaneAddresses() {
-    return processes(ServerRole.CONTROL_PLANE).stream().map(ServerProcess::serviceAddress).toList();
+    return processes(ServerRole.CONTROL_PLANE).stream().map(member -> member.addressOf(ServerRole.CONTROL_PLANE)).toList();
   }
 
   public Routers routers() {
@@ -248,7 +249,7 @@ public final class ThrowawayCluster implements AutoCloseable {
   /** The process that runs the storage node {@code nodeId}. */
   public ServerProcess processOf(NodeRecord node) {
     return processes(ServerRole.STORAGE_NODE).stream()
-        .filter(process -> process.serviceAddress().equals(node.serviceAddress()))
+        .filter(process -> process.addressOf(ServerRole.STORAGE_NODE).equals(node.serviceAddress()))
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("The node is not in this cluster: " + node));
   }
@@ -279,7 +280,7 @@ public final class ThrowawayCluster implements AutoCloseable {
     if (satisfied(() -> admin.image().clusterVersion() >= ClusterVersion.supported().newest())) {
       return;
     }
-    var started = processes.stream().map(ServerProcess::serviceAddress).toList();
+    var started = processes.stream().flatMap(each -> Stream.of(ServerRole.values()).map(each::addressOf)).toList();
     try {
       Finalization.runAutomatically(admin, member -> started.contains(member.address()), progress);
     } catch (InterruptedException e) {

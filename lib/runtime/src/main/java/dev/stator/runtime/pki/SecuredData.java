@@ -1,5 +1,7 @@
 package dev.stator.runtime.pki;
 
+import dev.stator.runtime.security.ProcessRole;
+import java.util.stream.Stream;
 import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.security.MasterKey;
 import dev.stator.runtime.security.Security;
@@ -70,7 +72,7 @@ public final class SecuredData {
       return List.of();
     }
     try (var children = Files.list(parent)) {
-      return children.filter(SecuredData::isSecured).sorted().toList();
+      return children.flatMap(child -> Stream.of(child, child.resolve(ProcessRole.STORAGE_NODE.id()))).filter(Files::isDirectory).filter(SecuredData::isSecured).sorted().toList();
     }
   }
 
