@@ -1,4 +1,4 @@
-# A cluster in three simulated zones on one machine, with a load balancer, Prometheus and Grafana:
+# Like cluster.yaml, but with a container for each role:
 #   docker compose -f deploy/compose/three-zones.yaml up --wait
 # The cluster is open, so every port is published on loopback only. See docs/operate/deploy/containers.md.
 name: stator

@@ -34,8 +34,8 @@ ENV STATOR_CONTAINER_VOLUME=/data
 USER 10001:10001
 VOLUME /data
 
-# The API; the control plane's and the storage node's service, Raft and metrics ports; the router's metrics.
-EXPOSE 8000 7100 7101 7102 7200 7201 7202 7302
+# The API, the internal ports of `stator server`, and the further ports of separate roles.
+EXPOSE 8000 7100 7101 7102 7103 7104 7200 7201 7202 7302
 # The server's JVM options, such as a heap size or an agent's port, must not apply to the check.
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m --retries=3 \
   CMD ["env", "-u", "STATOR_JAVA_OPTS", "-u", "JAVA_TOOL_OPTIONS", "-u", "JDK_JAVA_OPTIONS", "stator", "health", "--ready"]

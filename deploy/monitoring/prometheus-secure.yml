@@ -16,5 +16,5 @@ scrape_configs:
       server_name: stator # in every server certificate of `stator init`
     static_configs:
       - labels: {cluster: main}
-        # The metrics ports of the control plane members, storage nodes and routers. Do not list API ports as well.
-        targets: [db1:7102, db2:7102, db3:7102, db1:7202, db2:7202, db3:7202, db1:7302, db2:7302, db3:7302]
+        # The metrics ports. With separate roles, add 7202 and 7302 of each machine. Do not list API ports as well.
+        targets: [db1:7102, db2:7102, db3:7102]

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Slow
 class ContainerFilesTest {
   @ParameterizedTest
-  @ValueSource(strings = {"local.yaml", "three-zones.yaml"})
+  @ValueSource(strings = {"local.yaml", "cluster.yaml", "three-zones.yaml"})
   void servicesUseThisReleaseExistingFilesAndLoopbackPorts(String file) throws IOException {
     var services = ComposeService.render(file, Map.of());
     assertEquals(1, services.stream().filter(each -> each.definition().has("build")).count());

@@ -1,5 +1,7 @@
 package dev.stator.api.container;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -20,21 +22,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs every service of three-zones.yaml except Grafana, which Debian does not package. */
+/** Runs every service of the Compose clusters except Grafana, which Debian does not package. */
 @Soak
 class ThreeZonesTest {
-  private static final String FILE = "three-zones.yaml";
+  
   private static final String ENDPOINT = "http://127.0.0.1:8000";
-  private static final String ZONE_B = "control-b node-b router-b";
+  
 
   private DockerEngine engine;
   private ComposeProject compose;
-  private String up = "up --wait";
+  private String balancer;
+private String up = "up --wait";
 
   @BeforeEach
   void startEngine() throws IOException {
     engine = DockerEngine.start();
-    compose = new ComposeProject(engine, ComposeService.DIRECTORY.resolve(FILE), Map.of());
+    
   }
 
   @AfterEach
@@ -46,24 +49,27 @@ class ThreeZonesTest {
     }
   }
 
-  @Test
-  void theClusterFormsIsScrapedAndSurvivesTheLossOfAZoneAndOfAllContainers(@TempDir Path directory)
+  @ParameterizedTest
+@CsvSource({"cluster.yaml, server, server-b, 1", "three-zones.yaml, router, control-b node-b router-b, 3"})
+  void theClusterFormsIsScrapedAndSurvivesTheLossOfAZoneAndOfAllContainers(String file, String router, String zoneB, int perZone, @TempDir Path directory)
       throws IOException {
-    provideImages(directory);
+    compose = new ComposeProject(engine, ComposeService.DIRECTORY.resolve(file), Map.of());
+provideImages(file, directory);
     compose.run(up); // also builds Stator's image
-    compose.run("exec -T router-a stator cluster status");
-    await("all servers are scraped", () -> query("sum(up)").contains(",\"9\"]"));
+balancer = engine.docker("ps", "--quiet", "--filter=name=load-balancer").strip();
+    compose.run("exec -T " + router + "-a stator cluster status");
+    await("all servers are scraped", () -> query("sum(up)").contains(",\"" + 3 * perZone + "\"]"));
     assertFalse(query("stator_ready").contains("\"result\":[]"));
 
     var bench = TestProcess.stator("bench", "put", "--endpoint=" + ENDPOINT, "--rate=50");
     try (var load = CheckedLoad.start(engine.enter(bench))) {
       runAndAwaitBalancer(
-          "restart router-a", "(?s).*router-a is (DOWN|going DOWN).*router-a is UP.*");
-      runAndAwaitBalancer("kill " + ZONE_B, "(?s).*router-b is (DOWN|going DOWN).*");
-      await("Prometheus sees the loss", () -> query("sum(up)").contains(",\"6\"]"));
+          "restart " + router + "-a", "(?s).*router-a is (DOWN|going DOWN).*router-a is UP.*");
+      runAndAwaitBalancer("kill " + zoneB, "(?s).*router-b is (DOWN|going DOWN).*");
+      await("Prometheus sees the loss", () -> query("sum(up)").contains(",\"" + 2 * perZone + "\"]"));
       load.assertNoErrorAndNothingLost();
     }
-    var status = TestProcess.run(compose.command("exec -T router-a stator cluster status"));
+    var status = TestProcess.run(compose.command("exec -T " + router + "-a stator cluster status"));
     assertEquals(1, status.exitCode(), status.output());
 
     // Zone B misses these writes. The new containers get their addresses in any order.
@@ -71,15 +77,15 @@ class ThreeZonesTest {
     writes.writeUntil(() -> compose.run("kill"));
     compose.run(up + " --force-recreate");
     writes.assertNoneLost();
-    compose.run("exec -T router-b stator cluster verify");
+    compose.run("exec -T " + router + "-b stator cluster verify");
   }
 
   /** Debian's HAProxy and Prometheus stand in for their images, and also run without root. */
-  private void provideImages(Path directory) throws IOException {
+  private void provideImages(String file, Path directory) throws IOException {
     Image.provideBases(engine, directory);
     engine.importDebian("services", "haproxy", "prometheus", "wget");
     var empty = Files.createDirectory(directory.resolve("empty"));
-    for (var service : ComposeService.render(FILE, Map.of())) {
+    for (var service : ComposeService.render(file, Map.of())) {
       var image = service.definition().get("image").asText();
       switch (service.name()) {
         case "load-balancer" -> Image.derive(engine, image, empty, "FROM services\nUSER nobody");
@@ -110,7 +116,7 @@ class ThreeZonesTest {
 
   private String balancerLog() {
     return engine
-        .docker("logs", "stator-load-balancer-1")
+        .docker("logs", balancer)
         .lines()
         .filter(line -> line.startsWith("Server "))
         .collect(Collectors.joining("\n"));
@@ -120,7 +126,7 @@ class ThreeZonesTest {
   private String query(String expression) {
     var url = "http://prometheus:9090/api/v1/query?query=" + expression;
     return engine.docker(
-        "exec", "stator-load-balancer-1", "wget", "-qO-", "--retry-connrefused", url);
+        "exec", balancer, "wget", "-qO-", "--retry-connrefused", url);
   }
 
   private static void await(String description, Callable<Boolean> condition) {

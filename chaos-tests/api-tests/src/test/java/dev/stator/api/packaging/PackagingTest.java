@@ -92,7 +92,7 @@ class PackagingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"control-plane", "storage-node", "router"})
+  @ValueSource(strings = {"server", "control-plane", "storage-node", "router"})
   void theUnitIsValidAndHardened(String role) throws IOException {
     Path analyze = Prerequisites.program("systemd-analyze");
     String name = "stator-" + role + ".service";
@@ -105,7 +105,7 @@ class PackagingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"control-plane", "storage-node", "router"})
+  @ValueSource(strings = {"server", "control-plane", "storage-node", "router"})
   void theExampleConfigurationIsValidButNeedsKeys(String role) throws IOException {
     String example = root + "/opt/stator/share/examples/" + role + ".conf";
     String check = "stator %s --config %s --data data --check-config".formatted(role, example);

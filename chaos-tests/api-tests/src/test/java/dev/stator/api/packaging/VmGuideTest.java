@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak
 class VmGuideTest {
   private static final List<String> SERVERS = List.of("db1", "db2", "db3");
-  private static final Map<String, String> METRICS_PORTS =
-      Map.of("control-plane", "7102", "storage-node", "7202", "router", "7302");
+  
   private static final String NEXT_VERSION = "99.0.0";
   private static final int ITEMS = 30;
 
@@ -63,7 +62,36 @@ class VmGuideTest {
     assertEquals(List.of(), guide.unused(), "These commands of the guide were not run");
   }
 
-  private void install() throws IOException {
+  @Test
+void separateRolesSwitchToOneProcessAndBack() throws IOException {
+Machines.requireSupport();
+Prerequisites.program("aws");
+packages = Packages.get();
+var main = new Guide(Checkout.ROOT.resolve("docs/operate/deploy/vms.md"));
+var separate = new Guide(Checkout.ROOT.resolve("docs/operate/deploy/separate-roles.md"));
+try (var started = new Machines(directory)) {
+machines = started;
+guide = main;
+install();
+follow("Create the keys", Map.of());
+guide = separate;
+configureAndStart();
+guide = main;
+setUpAdminShell();
+admin("for each in db{1,2,3}:7{1,2,3}02; do stator health --ready --wait 5m $each; done");
+follow("Write and read", Map.of());
+guide = separate;
+follow("Switch to one process", Map.of(), "db1", "db2", "db3");
+assertContains(status("db2", "server"), "ActiveState=active");
+insert("db2", 0, ITEMS);
+follow("Switch back", Map.of(), "db1");
+assertContains(select("db1"), "Björk", artist(ITEMS - 1));
+admin("stator cluster verify");
+}
+assertEquals(List.of(), separate.unused(), "These commands of the guide were not run");
+}
+
+private void install() throws IOException {
     for (String name : List.of("admin", "db1", "db2", "db3")) {
       machines.boot(name);
       machines.upload(name, packages.deb());
@@ -72,28 +100,36 @@ class VmGuideTest {
           "stator " + Packages.projectVersion());
     }
     assertEquals("", machines.run("db1", "command -v java || true; ls /usr/lib/jvm"));
-    assertContains(status("db1", "router"), "UnitFileState=disabled", "ActiveState=inactive");
+    assertContains(status("db1", "server"), "UnitFileState=disabled", "ActiveState=inactive");
 
-    machines.run("db1", "systemctl start stator-router");
-    Await.until("the router exits", () -> !status("db1", "router").contains("SubState=running"));
-    assertContains(status("db1", "router"), "ExecMainStatus=2", "SubState=failed", "NRestarts=0");
+    machines.run("db1", "systemctl start stator-server");
+    Await.until("the server exits", () -> !status("db1", "server").contains("SubState=running"));
+    assertContains(status("db1", "server"), "ExecMainStatus=2", "SubState=failed", "NRestarts=0");
   }
 
-  private void formCluster() throws IOException {
-    follow("Create the keys", Map.of());
+  private void configureAndStart() throws IOException {
     for (int i = 1; i <= SERVERS.size(); i++) {
       var values = Map.of("HOST", "db" + i, "ID", "c" + i, "AZ", "ABC".substring(i - 1, i));
       follow("Configure", values, "db" + i);
       machines.run("db" + i, TEST_ENVIRONMENT);
     }
     follow("Start", Map.of(), "db1", "db2", "db3");
-    adminShell =
+    }
+
+private void setUpAdminShell() {
+adminShell =
         guide.section("Start").getLast().script().lines().limit(3).collect(joining("\n", "", "\n"));
+}
+
+private void formCluster() throws IOException {
+follow("Create the keys", Map.of());
+configureAndStart();
+setUpAdminShell();
     assertContains(follow("Write and read", Map.of()), "Björk");
     assertContains(follow("Set up backups", Map.of(), "db1", "db2", "db3"), "Backed up 1 table");
     assertContains(
         machines.run(
-            "db1", "cd /proc/" + pid("db1", "storage-node") + "; stat -c %U .; cat status"),
+            "db1", "cd /proc/" + pid("db1", "server") + "; stat -c %U .; cat status"),
         "stator\nName:\tjava",
         "NoNewPrivs:\t1",
         "Seccomp:\t2");
@@ -102,22 +138,20 @@ class VmGuideTest {
   private void upgradeAndRollBack() throws IOException {
     Path next = nextRelease();
     machines.upload("db1", next);
-    String pid = pid("db1", "storage-node");
+    String pid = pid("db1", "server");
     assertContains(follow("Upgrade", packageFile(next), "db1"), "keep their version");
-    assertEquals(pid, pid("db1", "storage-node"));
+    assertEquals(pid, pid("db1", "server"));
     String maps = machines.run("db1", "grep /opt/stator /proc/" + pid + "/maps");
     assertContains(maps, "stator.aot", "lib/native/librocksdbjni");
     assertFalse(maps.contains("(deleted)"), maps);
     assertContains(follow("Logs and limits", Map.of(), "db1"), "Started recording");
 
-    for (String role : List.of("control-plane", "storage-node", "router")) {
-      assertContains(restart(role), "version=\"" + NEXT_VERSION + "\"");
-    }
+    assertContains(restart(), "version=\"" + NEXT_VERSION + "\"");
     follow("Roll back", packageFile(packages.deb()), "db1");
     assertEquals(
         "3\n", // current, the new copy and the copy in use; the first one is deleted
         machines.run("db1", "ls /opt/stator/releases | wc -l"));
-    assertContains(restart("storage-node"), "version=\"" + Packages.projectVersion() + "\"");
+    assertContains(restart(), "version=\"" + Packages.projectVersion() + "\"");
     follow("Finalize", Map.of());
   }
 
@@ -132,16 +166,14 @@ class VmGuideTest {
     machines.run("db4", TEST_ENVIRONMENT);
     var blocks = guide.section("Add a server");
     admin(blocks.getFirst().script());
-    follow("Configure", Map.of("HOST", "db4", "AZ", "C", "ROLES", "storage-node router"), "db4");
-    machines.run(
-        "db4", "echo 'object-store = /mnt/stator/production' >>/etc/stator/storage-node.conf");
+    follow("Configure", Map.of("HOST", "db4", "AZ", "C"), "db4");
     machines.run("db4", blocks.getLast().script());
     assertContains(select("db4"), "Björk");
     assertContains(clusterStatus(), "db4:");
 
     follow("Remove a server", Map.of(), "db4");
     assertFalse(clusterStatus().contains("db4:"));
-    assertContains(status("db4", "router"), "ActiveState=inactive");
+    assertContains(status("db4", "server"), "ActiveState=inactive");
     machines.kill("db4");
   }
 
@@ -153,9 +185,7 @@ class VmGuideTest {
     assertContains(select("db3"), items);
 
     machines.boot("db1");
-    for (String port : METRICS_PORTS.values()) {
-      admin("stator health --ready --wait 2m db1:" + port);
-    }
+    admin("stator health --ready --wait 2m db1:7102");
     assertContains(select("db1"), items);
     admin("stator cluster verify");
   }
@@ -166,7 +196,7 @@ class VmGuideTest {
         "", machines.run("db3", "pgrep -a -u stator || true; ls /opt 2>/dev/null || true"));
     machines.run(
         "db3",
-        "ls /var/lib/stator/storage-node/identity /etc/stator/{router.conf,security/router/master.key}");
+        "ls /var/lib/stator/storage-node/identity /etc/stator/{server.conf,security/router/master.key}");
   }
 
   /** Runs a section's blocks on the admin machine or on the servers, as each block says. */
@@ -190,16 +220,14 @@ class VmGuideTest {
     return machines.run("admin", adminShell + script);
   }
 
-  /** Restarts a role on db1, and returns its build metric. */
-  private String restart(String role) throws IOException {
-    String port = METRICS_PORTS.get(role);
-    follow("Restart", Map.of("ROLE", role, "PORT", port), "db1");
+  /** Restarts db1, and returns its build metric. */
+  private String restart() throws IOException {
+follow("Restart", Map.of(), "db1");
     return admin(
         """
         cd stator-security/monitor
-        curl -fsS --cacert ca.crt --cert tls.crt --key tls.key --connect-to ::db1: https://stator:%s/metrics | grep ^stator_build_info
-        """
-            .formatted(port));
+        curl -fsS --cacert ca.crt --cert tls.crt --key tls.key --connect-to ::db1: https://stator:7102/metrics | grep ^stator_build_info
+        """);
   }
 
   private void insert(String router, int from, int to) throws IOException {
