@@ -23,10 +23,10 @@ def start_stator(folder, *more, launcher=STATOR):
     try:
         for line in process.stdout:
             output.append(line)
-            found = re.match(r"\s+(\w+)\s+(control-plane|storage-node|router)\s+(\S+)\s+pid (\d+)", line)
+            found = re.match(r"\s+(\w+)\s+(control-plane|storage-node|router|server)\s+(\S+)\s+pid (\d+)", line)
             if found:
                 servers[found[1]] = found[4]
-                if found[2] == "router":
+                if found[2] in ("router", "server"):
                     routers.append(found[3])
             if "Ctrl-C" in line:
                 return process, routers[0], servers

@@ -40,6 +40,9 @@ def measure_all(testbed: Testbed, options: Options, results: Results, row: str, 
 
 
 def measure(testbed: Testbed, options: Options, row: str, family: str, retries: str) -> Any:
+    if row == "zone":
+        testbed.prepare(family)
+        testbed.avoid_leader(table_of(family))
     arguments = f"{testbed.prepare(family)} --burst --conns={options.conns} --burst-seconds={options.seconds}"
     arguments += f" --seconds={BEFORE_SECONDS + options.seconds + AFTER_SECONDS} --warmup={options.warmup if row == 'secure' else 2}"
     arguments += " --no-retries" if retries == "none" else ""

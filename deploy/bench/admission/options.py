@@ -31,6 +31,7 @@ RETRIES = ["none", "sdk"]
 class Options(NamedTuple):
     launcher: str
     baseline: str | None
+    servers: bool
     only: list[str]
     families: list[str] | None
     retries: list[str]
@@ -57,6 +58,7 @@ def parse_options(description: str) -> Options:
     add = parser.add_argument
     add("launcher", nargs="?", default=STATOR, help="bin/stator of the servers (default: $STATOR, or this checkout)")
     add("--baseline", metavar="LAUNCHER", help="the build that the row peak compares with")
+    add("--servers", action="store_true", help="run three `stator server` processes; --baseline keeps separate roles")
     add("--only", type=some_of(ROWS), default=ROWS, metavar="ROW,..", help="rows to measure (default: all)")
     add("--families", type=some_of(FAMILIES), metavar="NAME,..", help=f"all, or some of {', '.join(FAMILIES)} (default: depends on the row)")
     add("--retries", type=some_of(RETRIES), default=RETRIES, metavar="none,sdk", help="retry policies of bursts (default: both)")

@@ -94,7 +94,7 @@ def ttl(testbed: Testbed, options: Options, results: Results) -> None:
     capacity = sample(results, "put", "capacity", testbed.run(f"{puts} --warmup=2 --seconds=4")).per_second
 
     def expired() -> float:
-        return sum(testbed.metric("partition_items_expired_total").values()) / 3  # Each replica counts.
+        return sum(testbed.processes.metric("partition_items_expired_total").values()) / 3  # Each replica counts.
 
     with testbed.start(f"{puts} --expired --seed=1000 --rate={capacity / 2} --warmup={options.seconds} --seconds={2 * options.seconds}") as generator:
         generator.await_progress(f"{options.seconds:4} s ")

@@ -1,26 +1,23 @@
 """A cluster with default settings, and load generators for it."""
 
-import http.client
 import json
 import os
-import re
 import subprocess
 import tempfile
 import time
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 from cluster import BIN, throw_away_cluster
-from comparison.processes import Processes
+from comparison.processes import Processes, api_address
 from comparison.results import progress
-from comparison.stator_cluster import ROLES
+from comparison.stator_cluster import METRICS_DELAY_SECONDS, pids_by_role
 from systems import poll, stator_request
 
 from admission.options import FAMILIES
 
-METRICS_DELAY_SECONDS = 1.2
 QUIET_TIMEOUT_SECONDS = 60
 
 
@@ -126,30 +123,27 @@ class Testbed:
             self.call("DeleteTable", TableName=neighbour)
         return neighbour
 
-    def metric(self, name: str) -> dict[tuple[int, str], float]:
-        """Returns a metric of the replicas, by process ID and partition."""
-        values = {}
-        for pid, arguments in zip(self.processes.pids["storage-node"], self.processes.arguments("storage-node")):
-            port = int(arguments[arguments.index("--metrics-port") + 1])
-            with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=30)) as connection:
-                connection.request("GET", "/metrics")
-                text = connection.getresponse().read().decode()
-            for partition, value in re.findall(rf'^stator_{name}{{.*partition="(\w+)".*}} (\S+)$', text, re.MULTILINE):
-                values[pid, partition] = float(value)
-        return values
+    def avoid_leader(self, table: str) -> None:
+        """Addresses another server if this one leads the table, so that the leader can be stopped without the generator's router."""
+        servers = self.processes.pids.get("server")
+        if servers:
+            leader = self.leader_pid(self.partition_of(table))
+            if api_address(leader) == self._address:
+                self._address = api_address(next(pid for pid in servers if pid != leader))
+                self._warm.clear()
 
     def partition_of(self, table: str) -> str:
         """Returns the partition that receives most of some deletes of absent items. The cluster must be idle."""
         names = [key["AttributeName"] for key in self.describe(table)["KeySchema"]]
-        before = self.metric("partition_write_units_total")
+        before = self.processes.metric("partition_write_units_total")
         for number in range(20):
             self.call("DeleteItem", TableName=table, Key={name: {"S": f"absent{number}"} for name in names})
         time.sleep(METRICS_DELAY_SECONDS)
-        after = self.metric("partition_write_units_total")
+        after = self.processes.metric("partition_write_units_total")
         return max(after, key=lambda replica: after[replica] - before.get(replica, 0))[1]
 
     def leader_pid(self, partition: str) -> int:
-        serving = {pid: value for (pid, each), value in self.metric("raft_serving").items() if each == partition}
+        serving = {pid: value for (pid, each), value in self.processes.metric("raft_serving").items() if each == partition}
         return max(serving, key=lambda pid: serving[pid])
 
 
@@ -158,9 +152,8 @@ def table_of(family: str) -> str:
 
 
 @contextmanager
-def start_testbed(launcher: str, warmup: int, secure: bool = False) -> Iterator[Testbed]:
+def start_testbed(launcher: str, warmup: int, secure: bool = False, servers: bool = False) -> Iterator[Testbed]:
     progress(f"Starting a cluster of {launcher}")
-    flags = ["--port=0", "--balancer=true", *(["--secure"] if secure else [])]
+    flags = ["--port=0", "--balancer=true", *(["--secure"] if secure else []), *(["--servers=3"] if servers else [])]
     with throw_away_cluster(*flags, launcher=launcher) as (_, address, named_pids):
-        pids = {role: [int(pid) for name, pid in named_pids.items() if name[0] == letter] for letter, role in ROLES.items()}
-        yield Testbed(address, Processes(pids), secure, warmup)
+        yield Testbed(address, Processes(pids_by_role(named_pids)), secure, warmup)

@@ -16,6 +16,8 @@ from comparison.shared_clusters import SharedClusters
 THROUGHPUT_TARGETS = {PUTS: Target("at least", 2), MANY_PUTS: Target("at least", 2.5), READS: Target("at least", 3.5)}
 LATENCY_TARGET = Target("at most", 1.1)
 MEMORY_TARGET = Target("at most", 3.5)
+SERVER_THROUGHPUT_TARGETS = THROUGHPUT_TARGETS | {PUTS: Target("at least", 2.2), READS: Target("at least", 4)}
+SERVER_MEMORY_TARGET = Target("at most", 3)
 LARGE_VALUE_BYTES = (1_000, 100_000)
 LOADED_BYTES_PER_KEY = 1_000  # larger values use fewer keys
 
@@ -23,7 +25,7 @@ LOADED_BYTES_PER_KEY = 1_000  # larger values use fewer keys
 def small_items(clusters: SharedClusters, options: Options, results: Results) -> None:
     """The targets apply to etcd's gateway. The same ratios to its gRPC API are reported beside them."""
     etcd, stator = clusters.etcd, clusters.stator
-    for workload, target in THROUGHPUT_TARGETS.items():
+    for workload, target in (SERVER_THROUGHPUT_TARGETS if options.servers else THROUGHPUT_TARGETS).items():
         baselines = [etcd.gateway, etcd.grpc, etcd.multiplexed]
         samples = alternate([stator.endpoint, *baselines], workload, options.keys, options, results)
         for baseline in baselines:
@@ -38,7 +40,7 @@ def small_items(clusters: SharedClusters, options: Options, results: Results) ->
     stator_mib, etcd_mib = stator.processes.resident_mib(), etcd.processes.resident_mib()
     results.add_fact("Resident memory of Stator, MiB", stator_mib)
     results.add_fact("Resident memory of etcd, MiB", etcd_mib)
-    results.add_ratio("Resident memory / etcd", [stator_mib / etcd_mib], MEMORY_TARGET)
+    results.add_ratio("Resident memory / etcd", [stator_mib / etcd_mib], SERVER_MEMORY_TARGET if options.servers else MEMORY_TARGET)
     proportional = stator.processes.proportional_mib() / etcd.processes.proportional_mib()
     results.add_ratio("Resident memory with shared pages counted once (PSS) / etcd", [proportional])
 

@@ -15,6 +15,7 @@ class Options(NamedTuple):
     warmup: int
     memory: str | None
     balancer: bool
+    servers: bool
     round_trip_ms: int
     baseline: str | None
     json: Path
@@ -64,6 +65,7 @@ def parse_options(description: str, sections: list[str]) -> Options:
         action="store_false",
         help="turn the balancer off; does not affect the sections local, partitions, fsync, idle and baseline",
     )
+    add("--servers", action="store_true", help="run three `stator server` processes in the sections etcd, startup, zones, ycsb and sizes")
     add("--round-trip-ms", type=positive, default=2, metavar="MS", help="round trip between zones (default: 2)")
     add("--baseline", metavar="LAUNCHER", help="bin/stator of the other build for the section baseline, which is skipped without it")
     add(

@@ -1,11 +1,23 @@
 """CPU time and memory of a cluster's processes."""
 
+import http.client
 import os
+import re
 import time
+from contextlib import closing
 from pathlib import Path
 
 QUIET_CORES = 0.3
 QUIET_TIMEOUT_SECONDS = 5
+
+
+def flag(pid: int, name: str) -> str:
+    arguments = Path(f"/proc/{pid}/cmdline").read_text().split("\0")
+    return arguments[arguments.index(name) + 1]
+
+
+def api_address(pid: int) -> str:
+    return "127.0.0.1:" + flag(pid, "--port")
 
 
 def cpu_seconds(pid: int) -> float:
@@ -34,8 +46,23 @@ class Processes:
         lines = (line for pids in self.pids.values() for pid in pids for line in Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines())
         return sum(int(line.split()[1]) for line in lines if line.startswith("Pss:")) // 2**10
 
+    def running(self, role: str) -> list[int]:
+        """Returns the processes that run a role, alone or as `stator server`."""
+        return self.pids.get("server") or self.pids[role]
+
     def arguments(self, role: str) -> list[list[str]]:
-        return [Path(f"/proc/{pid}/cmdline").read_text().split("\0") for pid in self.pids[role]]
+        return [Path(f"/proc/{pid}/cmdline").read_text().split("\0") for pid in self.running(role)]
+
+    def metric(self, name: str) -> dict[tuple[int, str], float]:
+        """Returns a metric of the replicas, by process ID and partition."""
+        values = {}
+        for pid in self.running("storage-node"):
+            with closing(http.client.HTTPConnection("127.0.0.1", int(flag(pid, "--metrics-port")), timeout=30)) as connection:
+                connection.request("GET", "/metrics")
+                text = connection.getresponse().read().decode()
+            for partition, value in re.findall(rf'^stator_{name}{{.*partition="(\w+)".*}} (\S+)$', text, re.MULTILINE):
+                values[pid, partition] = float(value)
+        return values
 
     def await_quiet(self, seconds: int = QUIET_TIMEOUT_SECONDS) -> None:
         """Waits for a limited time for background work, such as compactions, to end."""

@@ -25,13 +25,17 @@ class SharedClusters:
     def stator(self) -> StatorCluster:
         options = self._options
         progress("Starting Stator")
-        cluster = self._stack.enter_context(start_default_cluster(options.memory, options.balancer))
+        cluster = self._stack.enter_context(start_default_cluster(options.memory, options.balancer, options.servers))
         if "startup" in options.sections:
             progress(f"Measuring the first {STARTUP_SECONDS} s")
             self.first_puts = cluster.endpoint.measure(PUTS, STARTUP_SECONDS, options.keys)
         progress(f"Loading {options.keys:,} keys and warming up for {options.warmup} s")
         cluster.load(options.keys, PUTS.value_bytes)
+        if options.servers:
+            cluster.address_leader(options.keys)
         cluster.warm_up(options.warmup, options.keys)
+        if options.servers:  # The balancer may have split the table or moved its leader.
+            self._results.add_fact("Keys that the addressed server leads, %", round(100 * cluster.address_leader(options.keys)))
         self._results.add_fact("Partitions after the warm-up (3 at the start)", cluster.partition_count())
         arguments = cluster.processes.arguments("router")[0]
         self._results.add_fact("AOT cache", any(each.startswith("-XX:AOTCache=") for each in arguments))

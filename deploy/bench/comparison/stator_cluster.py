@@ -1,10 +1,11 @@
-"""Starts and loads Stator clusters of six processes: a control plane, three storage nodes and two routers."""
+"""Starts and loads Stator clusters of three servers, or of a control plane, three storage nodes and two routers."""
 
 import base64
 import json
 import os
 import subprocess
 import tempfile
+import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
@@ -30,12 +31,13 @@ from comparison.load import (
     Workload,
     wrk_command,
 )
-from comparison.processes import Processes
+from comparison.processes import Processes, api_address, flag
 
 KEY = "%09d"
-ROLES = {"c": "control-plane", "n": "storage-node", "r": "router"}
+ROLES = {"c": "control-plane", "n": "storage-node", "r": "router", "s": "server"}
 BATCH_BYTES_MAX = 1_000_000
 SLICES = 64
+METRICS_DELAY_SECONDS = 1.2
 
 
 def run_stator(*arguments: object, launcher: str = STATOR) -> Any:
@@ -46,11 +48,19 @@ def run_stator(*arguments: object, launcher: str = STATOR) -> Any:
     raise OSError(f"stator {arguments[0]} {arguments[1]} failed:\n{done.stdout}{done.stderr}")
 
 
+def pids_by_role(named_pids: dict[str, str]) -> dict[str, list[int]]:
+    pids: dict[str, list[int]] = {}
+    for name, pid in named_pids.items():
+        pids.setdefault(ROLES[name[0]], []).append(int(pid))
+    return pids
+
+
 class StatorCluster:
-    """Requests go to the first router, which counts as being in zone A."""
+    """Requests go to the first router, which counts as being in zone A, until address_leader() is called."""
 
     def __init__(self, name: str, address: str, control_plane: str, pids: dict[str, list[int]], launcher: str = STATOR) -> None:
         self.address = address
+        self.zone = "A"
         self.processes = Processes(pids)
         self.endpoint = Endpoint(name, self.processes, self._wrk_command)
         self._control_plane = control_plane
@@ -58,6 +68,19 @@ class StatorCluster:
 
     def admin(self, *command: object) -> Any:
         return run_stator("cluster", *command, "--control-plane", self._control_plane, launcher=self._launcher)
+
+    def address_leader(self, keys: int) -> float:
+        """Addresses the server that leads for most keys, as etcd's leader is addressed. Returns its share of the keys."""
+        time.sleep(METRICS_DELAY_SECONDS)
+        before = self.processes.metric("partition_read_units_total")
+        self.endpoint.measure(READS, 1, keys)
+        time.sleep(METRICS_DELAY_SECONDS)
+        reads = dict.fromkeys(self.processes.pids["server"], 0.0)
+        for replica, units in self.processes.metric("partition_read_units_total").items():
+            reads[replica[0]] += units - before.get(replica, 0)
+        leader = max(reads, key=lambda pid: reads[pid])
+        self.address, self.zone = api_address(leader), flag(leader, "--az")
+        return reads[leader] / sum(reads.values())
 
     def partition_count(self) -> int:
         return len(self.admin("status")["partitions"])
@@ -86,14 +109,15 @@ class StatorCluster:
 
 
 @contextmanager
-def start_default_cluster(memory: str | None, balancer: bool) -> Iterator[StatorCluster]:
+def start_default_cluster(memory: str | None, balancer: bool, servers: bool) -> Iterator[StatorCluster]:
     """Runs `stator cluster start` and creates an empty table."""
     flags = ["--port=0", f"--balancer={str(balancer).lower()}", *([f"--memory={memory}"] if memory else [])]
+    flags += ["--servers=3"] if servers else []
     with throw_away_cluster(*flags) as (_, address, named_pids):
-        pids = {role: [int(pid) for name, pid in named_pids.items() if name[0] == letter] for letter, role in ROLES.items()}
-        router = Processes(pids).arguments("router")[0]
+        pids = pids_by_role(named_pids)
+        router = Processes(pids).running("router")[0]
         create_table(address)
-        yield StatorCluster("Stator", address, router[router.index("--control-plane") + 1], pids)
+        yield StatorCluster("Stator", address, flag(router, "--join" if servers else "--control-plane"), pids)
 
 
 @contextmanager

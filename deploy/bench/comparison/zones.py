@@ -23,7 +23,7 @@ def cross_zone_ports(stator: StatorCluster) -> list[int]:
     for arguments in stator.processes.arguments("storage-node"):
         flags = dict(pairwise(arguments))
         ports.append(int(flags["--raft-port"]))
-        if flags["--az"] != "A":
+        if flags["--az"] != stator.zone:
             ports.append(int(flags["--service-port"]))
     return ports
 
