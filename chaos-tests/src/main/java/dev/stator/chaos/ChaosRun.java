@@ -196,7 +196,8 @@ public final class ChaosRun {
                 options.balancer() ? AggressiveBalancer.flags() : List.of("--balancer=false"),
                 options,
                 folder),
-            options.secure() ? createSecurityDirectory(folder, options) : null, options.servers());
+            options.secure() ? createSecurityDirectory(folder, options) : null,
+            options.servers());
     try (var driver = driver(options, folder, runLog);
         var cluster = new ClusterUnderTest(driver, topology)) {
       for (var kind : options.faults()) {

@@ -91,8 +91,8 @@ public final class ClusterUnderTest implements AutoCloseable {
   /** Starts every member and waits until every table can be written. */
   public void start() throws IOException {
     // The first three servers need each other, so they get the first three node IDs in any order.
-var early = topology.combined() ? List.of("n1", "n2") : List.<String>of();
-for (var member : topology.members(driver::data)) {
+    var early = topology.combined() ? List.of("n1", "n2") : List.<String>of();
+    for (var member : topology.members(driver::data)) {
       driver.start(member);
       if (topology.storageNames().contains(member.name()) && !early.contains(member.name())) {
         // Node ids follow the order of registration, and must match the process names.

@@ -55,7 +55,8 @@ public record Options(
     boolean restores,
     boolean cache,
     boolean vectors,
-    boolean largeJvm, boolean servers,
+    boolean largeJvm,
+    boolean servers,
     @Nullable Path folder) {
 
   static final String USAGE =
@@ -170,7 +171,7 @@ public record Options(
     boolean cache = false;
     boolean vectors = false;
     boolean largeJvm = false;
-boolean servers = false;
+    boolean servers = false;
     Path folder = null;
     for (int i = 0; i < arguments.length; i++) {
       var flag = arguments[i];
@@ -187,10 +188,10 @@ boolean servers = false;
         continue;
       }
       if (flag.equals("--servers")) {
-servers = true;
-continue;
-}
-if (flag.equals("--cache")) {
+        servers = true;
+        continue;
+      }
+      if (flag.equals("--cache")) {
         cache = true;
         continue;
       }
@@ -259,7 +260,8 @@ if (flag.equals("--cache")) {
             electionTimeout,
             reshapings,
             bug,
-            driver, servers ? 3 : controlPlanes,
+            driver,
+            servers ? 3 : controlPlanes,
             storageNodes,
             splitNewTables,
             quorumReads,
@@ -268,15 +270,17 @@ if (flag.equals("--cache")) {
             restores,
             cache,
             vectors,
-            largeJvm, servers, folder);
+            largeJvm,
+            servers,
+            folder);
     options.checkFaults();
     return options;
   }
 
   private void checkFaults() {
-if (servers && (driver == DriverKind.DOCKER || plantedBug != null)) {
-throw new IllegalArgumentException("--servers needs --driver netns and no --planted-bug");
-}
+    if (servers && (driver == DriverKind.DOCKER || plantedBug != null)) {
+      throw new IllegalArgumentException("--servers needs --driver netns and no --planted-bug");
+    }
     if (balancer && (powerCuts > 0 || faults.contains(FaultKind.FILE_DAMAGE))) {
       throw new IllegalArgumentException(
           "--balancer loses a node, so it excludes --power-cuts and the fault file-damage");

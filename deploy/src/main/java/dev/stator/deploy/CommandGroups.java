@@ -19,7 +19,8 @@ final class CommandGroups {
       List.of(
           new Group("Develop", "local", "sql", "load", "fault"),
           new Group("Move data", "import", "export", "migrate", "stream", "trigger"),
-          new Group("Deploy", "init", "server", "control-plane", "storage-node", "router", "kubernetes"),
+          new Group(
+              "Deploy", "init", "server", "control-plane", "storage-node", "router", "kubernetes"),
           new Group("Administer", "cluster", "upgrade", "region", "cache", "keys"),
           new Group("Back up and restore", "backup", "metadata"),
           new Group(

@@ -34,7 +34,6 @@ import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingSources;
 import dev.stator.runtime.lifecycle.Closing;
-import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.memory.MemoryUse;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.observe.Health;

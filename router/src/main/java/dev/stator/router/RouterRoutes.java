@@ -51,11 +51,11 @@ record RouterRoutes(
   }
 
   private static boolean hasAllNodes(ClusterImage map, Predicate<String> isInProcess) {
-var nodes = PeerRoutes.nodesOf(map).values();
-return !nodes.isEmpty() && nodes.stream().allMatch(isInProcess);
-}
+    var nodes = PeerRoutes.nodesOf(map).values();
+    return !nodes.isEmpty() && nodes.stream().allMatch(isInProcess);
+  }
 
-/** Returns the faulty links. Never blocks. */
+  /** Returns the faulty links. Never blocks. */
   List<LinkProblem> problems() {
     return Stream.concat(nodes.problems().stream(), members.problems().stream()).toList();
   }

@@ -56,10 +56,12 @@ public final class AvailabilityRun implements Callable<Integer> {
           "Measure nothing, and end each fault once requests succeed and health names it.")
   boolean shortForm;
 
-  @Option(names = "--servers", description = "Run three 'stator server' processes. The load goes to one that has no fault.")
-boolean servers;
+  @Option(
+      names = "--servers",
+      description = "Run three 'stator server' processes. The load goes to one that has no fault.")
+  boolean servers;
 
-@Option(
+  @Option(
       names = "--etcd",
       paramLabel = "PROGRAM",
       description = "Measure this etcd instead, under the faults that apply to it.")
@@ -157,9 +159,20 @@ boolean servers;
    */
   private Topology topology() {
     var targets = faults.stream().map(fault -> fault.target).toList();
-    int members = servers ||  !shortForm || targets.contains(GrayFault.Target.CONTROL_LEADER) ? 3 : 1;
+    int members =
+        servers || !shortForm || targets.contains(GrayFault.Target.CONTROL_LEADER) ? 3 : 1;
     int routers = !shortForm || targets.contains(GrayFault.Target.OTHER_ROUTER) ? 2 : 1;
     var electionTimeout = ELECTION_TIMEOUT.multipliedBy(shortForm ? 2 : 1);
-    return new Topology(members, 3, 3, servers ? 3 : routers, 8, electionTimeout, List.of(), List.of(), null, servers);
+    return new Topology(
+        members,
+        3,
+        3,
+        servers ? 3 : routers,
+        8,
+        electionTimeout,
+        List.of(),
+        List.of(),
+        null,
+        servers);
   }
 }

@@ -23,10 +23,10 @@ record FindingChecker(Effect effect, List<String> names, List<String> sharingDis
           Finding.Check.LATENCY);
 
   FindingChecker(Effect effect, List<String> names) {
-this(effect, names, names);
-}
+    this(effect, names, names);
+  }
 
-boolean matches(Finding finding) {
+  boolean matches(Finding finding) {
     return (effect.affectsDisk() ? isAboutDisk(finding) : SERVER_CHECKS.contains(finding.check()))
         && !Collections.disjoint(names, finding.subjects())
         && names.stream()

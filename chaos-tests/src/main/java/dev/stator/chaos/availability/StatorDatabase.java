@@ -48,13 +48,13 @@ final class StatorDatabase implements Database {
   private final Random random;
   private final Queue<String> uncachedKeys = new ArrayDeque<>();
   private @Nullable FindingChecker expected;
-private volatile String loadedRouter;
+  private volatile String loadedRouter;
 
   StatorDatabase(ClusterUnderTest cluster, NetnsDriver driver, FixedRateLoad load, long seed) {
     this.cluster = cluster;
     this.driver = driver;
     this.load = load;
-loadedRouter = cluster.topology().routerNames().getFirst();
+    loadedRouter = cluster.topology().routerNames().getFirst();
     random = new Random(seed);
     try (var store = cluster.storeOnlyBy(0)) {
       tableArn = store.client().describeTable(b -> b.tableName(TABLE)).table().tableArn();
@@ -75,14 +75,28 @@ loadedRouter = cluster.topology().routerNames().getFirst();
       writeUncachedItems(fault + "-");
     }
     var roles = roles(fault.target);
-var machines = roles.stream().map(Role::machine).distinct().toList();
-var routers = cluster.topology().routerNames();
-loadedRouter = fault.target == GrayFault.Target.NODE_AND_ROUTER ? machines.getLast() : routers.stream().filter(each -> !machines.contains(each)).findFirst().orElse(routers.getFirst());
-var sharingDisk = roles(GrayFault.Target.ALL_DISKS).stream().filter(each -> machines.contains(each.machine())).map(Role::name).toList();
-expected = fault.target == GrayFault.Target.ALL_DISKS ? null : new FindingChecker(fault.effect, roles.stream().map(Role::name).toList(), sharingDisk);
-awaitNoExpectedFinding();
-return machines;
-}
+    var machines = roles.stream().map(Role::machine).distinct().toList();
+    var routers = cluster.topology().routerNames();
+    loadedRouter =
+        fault.target == GrayFault.Target.NODE_AND_ROUTER
+            ? machines.getLast()
+            : routers.stream()
+                .filter(each -> !machines.contains(each))
+                .findFirst()
+                .orElse(routers.getFirst());
+    var sharingDisk =
+        roles(GrayFault.Target.ALL_DISKS).stream()
+            .filter(each -> machines.contains(each.machine()))
+            .map(Role::name)
+            .toList();
+    expected =
+        fault.target == GrayFault.Target.ALL_DISKS
+            ? null
+            : new FindingChecker(
+                fault.effect, roles.stream().map(Role::name).toList(), sharingDisk);
+    awaitNoExpectedFinding();
+    return machines;
+  }
 
   private void awaitNoExpectedFinding() throws InterruptedException {
     long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
@@ -119,9 +133,9 @@ return machines;
   }
 
   /** A node, member or router, with its name in findings and the machine that runs it. */
-private record Role(String name, String machine) {}
+  private record Role(String name, String machine) {}
 
-private List<Role> roles(GrayFault.Target target) throws InterruptedException {
+  private List<Role> roles(GrayFault.Target target) throws InterruptedException {
     var topology = cluster.topology();
     var snapshot = cluster.admin().snapshot();
     var leaders =
@@ -130,39 +144,50 @@ private List<Role> roles(GrayFault.Target target) throws InterruptedException {
             .toList();
     var nodes =
         topology.storageNames().stream()
-            .sorted(Comparator.comparingInt(node -> -Collections.frequency(leaders, node))).map(node -> new Role(node, Objects.requireNonNull(cluster.member(node)))).toList();
-var routers = topology.routerNames().stream().map(each -> new Role("router " + driver.reach(each, Topology.HTTP_PORT).getAuthority(), each)).toList();
-return switch (target) {
-case ALL_DISKS -> Stream.concat(nodes.stream(), members().stream()).toList();
-case NODE -> nodes.subList(0, 1);
-case TWO_NODES -> nodes.subList(0, 2);
-case NODE_AND_ROUTER -> List.of(nodes.getFirst(), onOtherMachine(routers, nodes.getFirst()));
-case NODE_AND_CONTROL_LEADER -> {
-var leader = controlLeader();
-yield List.of(onOtherMachine(nodes, leader), leader);
-}
-case CONTROL_LEADER -> List.of(controlLeader());
-case OTHER_ROUTER -> List.of(routers.get(1));
-};
-}
+            .sorted(Comparator.comparingInt(node -> -Collections.frequency(leaders, node)))
+            .map(node -> new Role(node, Objects.requireNonNull(cluster.member(node))))
+            .toList();
+    var routers =
+        topology.routerNames().stream()
+            .map(each ->
+                new Role("router " + driver.reach(each, Topology.HTTP_PORT).getAuthority(), each))
+            .toList();
+    return switch (target) {
+      case ALL_DISKS -> Stream.concat(nodes.stream(), members().stream()).toList();
+      case NODE -> nodes.subList(0, 1);
+      case TWO_NODES -> nodes.subList(0, 2);
+      case NODE_AND_ROUTER -> List.of(nodes.getFirst(), onOtherMachine(routers, nodes.getFirst()));
+      case NODE_AND_CONTROL_LEADER -> {
+        var leader = controlLeader();
+        yield List.of(onOtherMachine(nodes, leader), leader);
+      }
+      case CONTROL_LEADER -> List.of(controlLeader());
+      case OTHER_ROUTER -> List.of(routers.get(1));
+    };
+  }
 
-private static Role onOtherMachine(List<Role> candidates, Role role) {
-return candidates.stream().filter(each -> !each.machine().equals(role.machine())).findFirst().orElseThrow();
-}
+  private static Role onOtherMachine(List<Role> candidates, Role role) {
+    return candidates.stream()
+        .filter(each -> !each.machine().equals(role.machine()))
+        .findFirst()
+        .orElseThrow();
+  }
 
-private List<Role> members() {
-var topology = cluster.topology();
-var machines = topology.controlPlaneNames();
-return IntStream.range(0, machines.size()).mapToObj(i -> new Role(topology.memberId(i + 1), machines.get(i))).toList();
-}
+  private List<Role> members() {
+    var topology = cluster.topology();
+    var machines = topology.controlPlaneNames();
+    return IntStream.range(0, machines.size())
+        .mapToObj(i -> new Role(topology.memberId(i + 1), machines.get(i)))
+        .toList();
+  }
 
-private Role controlLeader() throws InterruptedException {
+  private Role controlLeader() throws InterruptedException {
     String leader = cluster.admin().memberReport().leader();
     if (leader == null) {
       throw new IllegalStateException("the control plane has no leader before the fault");
     }
     return members().stream().filter(each -> each.name().equals(leader)).findFirst().orElseThrow();
-}
+  }
 
   @Override
   public FixedRateLoad.Request request(int sequence) {

@@ -30,13 +30,15 @@ public record Program(List<String> prefix, Map<String, List<String>> rolePrefixe
    * quick to start: a run has six of them on few cores.
    */
   public static Program stator() {
-    return new Program(quickStart("-Xmx256m"), Map.of("server", quickStart("-Xmx512m")), DISK_BYTES);
-}
+    return new Program(
+        quickStart("-Xmx256m"), Map.of("server", quickStart("-Xmx512m")), DISK_BYTES);
+  }
 
-/** Compiling the trained methods in advance would slow a restart. */
-private static List<String> quickStart(String heap) {
-return prefixWith(List.of(heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-AOTReplayTraining"));
-}
+  /** Compiling the trained methods in advance would slow a restart. */
+  private static List<String> quickStart(String heap) {
+    return prefixWith(
+        List.of(heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-AOTReplayTraining"));
+  }
 
   /** Returns the command of the built distribution, with these heap and compiler options. */
   static List<String> prefixWith(List<String> options) {

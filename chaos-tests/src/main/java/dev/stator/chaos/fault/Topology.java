@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param storageFlags flags that every storage node gets
  * @param controlPlaneFlags flags that every control-plane member gets
  * @param securityDirectory the output of {@code stator init}, or null for an open cluster
- * @param combined whether each storage node is a {@code stator server}. The first three then run the control plane, and clients use the first {@code routers}
+ * @param combined whether each storage node is a {@code stator server}. The first three then run
+ *     the control plane, and clients use the first {@code routers}
  */
 public record Topology(
     int controlPlaneMembers,
@@ -31,7 +32,8 @@ public record Topology(
     Duration electionTimeout,
     List<String> storageFlags,
     List<String> controlPlaneFlags,
-    @Nullable Path securityDirectory, boolean combined) {
+    @Nullable Path securityDirectory,
+    boolean combined) {
   public static final int RAFT_PORT = 7100;
   public static final int SERVICE_PORT = 7200;
   public static final int METRICS_PORT = 7300;
@@ -52,11 +54,30 @@ public record Topology(
   }
 
   /** Creates a cluster with a process for each role. */
-public Topology(int controlPlaneMembers, int storageNodes, int zones, int routers, int splitNewTables, Duration electionTimeout, List<String> storageFlags, List<String> controlPlaneFlags, @Nullable Path securityDirectory) {
-this(controlPlaneMembers, storageNodes, zones, routers, splitNewTables, electionTimeout, storageFlags, controlPlaneFlags, securityDirectory, /* combined= */ false);
-}
+  public Topology(
+      int controlPlaneMembers,
+      int storageNodes,
+      int zones,
+      int routers,
+      int splitNewTables,
+      Duration electionTimeout,
+      List<String> storageFlags,
+      List<String> controlPlaneFlags,
+      @Nullable Path securityDirectory) {
+    this(
+        controlPlaneMembers,
+        storageNodes,
+        zones,
+        routers,
+        splitNewTables,
+        electionTimeout,
+        storageFlags,
+        controlPlaneFlags,
+        securityDirectory,
+        /* combined= */ false);
+  }
 
-/** Returns the members that remain when the last storage node is lost. */
+  /** Returns the members that remain when the last storage node is lost. */
   public Topology withoutLastStorageNode() {
     return new Topology(
         controlPlaneMembers,
@@ -66,12 +87,16 @@ this(controlPlaneMembers, storageNodes, zones, routers, splitNewTables, election
         splitNewTables,
         electionTimeout,
         storageFlags,
-        controlPlaneFlags, securityDirectory, combined);
+        controlPlaneFlags,
+        securityDirectory,
+        combined);
   }
 
   /** Returns the addresses of the routers, which their certificate must list. */
   public static List<String> routerAddresses(int routers, boolean combined) {
-    return IntStream.rangeClosed(1, routers).mapToObj(i -> combined ? storageAddress(i) : NETWORK + (FIRST_ROUTER + i)).toList();
+    return IntStream.rangeClosed(1, routers)
+        .mapToObj(i -> combined ? storageAddress(i) : NETWORK + (FIRST_ROUTER + i))
+        .toList();
   }
 
   /** Returns the address of a storage node, counting from 1. */
@@ -94,7 +119,8 @@ this(controlPlaneMembers, storageNodes, zones, routers, splitNewTables, election
   /** Every member. */
   public List<String> names() {
     return Stream.of(controlPlaneNames(), storageNames(), routerNames())
-        .flatMap(List::stream).distinct()
+        .flatMap(List::stream)
+        .distinct()
         .toList();
   }
 
@@ -103,11 +129,11 @@ this(controlPlaneMembers, storageNodes, zones, routers, splitNewTables, election
   }
 
   /** Returns the ID of a control plane member, counting from 1. */
-public String memberId(int number) {
-return combined ? "c-" + storageAddress(number) + "-" + SERVICE_PORT : "c" + number;
-}
+  public String memberId(int number) {
+    return combined ? "c-" + storageAddress(number) + "-" + SERVICE_PORT : "c" + number;
+  }
 
-public List<String> storageNames() {
+  public List<String> storageNames() {
     return names("n", storageNodes);
   }
 
@@ -121,9 +147,11 @@ public List<String> storageNames() {
    */
   public List<MemberSpec> members(UnaryOperator<String> data) {
     if (combined) {
-return IntStream.rangeClosed(1, storageNodes).mapToObj(i -> server(i, data.apply("n" + i))).toList();
-}
-var members = new ArrayList<MemberSpec>();
+      return IntStream.rangeClosed(1, storageNodes)
+          .mapToObj(i -> server(i, data.apply("n" + i)))
+          .toList();
+    }
+    var members = new ArrayList<MemberSpec>();
     for (int i = 1; i <= controlPlaneMembers; i++) {
       members.add(controlPlane(i, data.apply("c" + i)));
     }
@@ -141,24 +169,29 @@ var members = new ArrayList<MemberSpec>();
     return String.join(
         ",",
         IntStream.rangeClosed(1, controlPlaneMembers)
-            .mapToObj(i -> NETWORK + ((combined ? FIRST_STORAGE_NODE : FIRST_CONTROL_PLANE) + i) + ":" + SERVICE_PORT)
+            .mapToObj(i ->
+                NETWORK
+                    + ((combined ? FIRST_STORAGE_NODE : FIRST_CONTROL_PLANE) + i)
+                    + ":"
+                    + SERVICE_PORT)
             .toList());
   }
 
   private MemberSpec server(int number, String data) {
-var address = storageAddress(number);
-var arguments = new ArrayList<>(List.of("server", "--data", data, "--az", zone(number)));
-arguments.addAll(List.of("--join", controlPlane(), "--host", address));
-arguments.addAll(List.of("--internal-port=" + SERVICE_PORT, "--port=" + HTTP_PORT));
-arguments.addAll(List.of("--initial-nodes=" + storageNodes, "--split-new-tables=" + splitNewTables));
-arguments.addAll(securityDirectory == null ? List.of("--insecure") : securityFlags());
-arguments.addAll(election());
-arguments.addAll(controlPlaneFlags);
-arguments.addAll(storageFlags);
-return new MemberSpec("n" + number, address, arguments);
-}
+    var address = storageAddress(number);
+    var arguments = new ArrayList<>(List.of("server", "--data", data, "--az", zone(number)));
+    arguments.addAll(List.of("--join", controlPlane(), "--host", address));
+    arguments.addAll(List.of("--internal-port=" + SERVICE_PORT, "--port=" + HTTP_PORT));
+    arguments.addAll(
+        List.of("--initial-nodes=" + storageNodes, "--split-new-tables=" + splitNewTables));
+    arguments.addAll(securityDirectory == null ? List.of("--insecure") : securityFlags());
+    arguments.addAll(election());
+    arguments.addAll(controlPlaneFlags);
+    arguments.addAll(storageFlags);
+    return new MemberSpec("n" + number, address, arguments);
+  }
 
-private MemberSpec controlPlane(int number, String data) {
+  private MemberSpec controlPlane(int number, String data) {
     var address = NETWORK + (FIRST_CONTROL_PLANE + number);
     var arguments = new ArrayList<>(List.of("control-plane", "--data", data, "--id", "c" + number));
     arguments.addAll(serverFlags(address));

@@ -1,6 +1,5 @@
 package dev.stator.deploy.role;
 
-import dev.stator.runtime.pki.SecuredData;
 import static dev.stator.deploy.role.SharedSettings.ELECTION_TIMEOUT;
 import static dev.stator.deploy.role.SharedSettings.RAFT_PORT;
 import static dev.stator.deploy.role.SharedSettings.SERVICE_PORT;
@@ -21,6 +20,7 @@ import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.pki.SecuredData;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -164,17 +164,22 @@ final class ControlPlaneRole implements Role {
   public Startup prepare(Settings settings, RoleProcess process, Consumer<String> warnings)
       throws IOException {
     var member = prepareMember(settings, process, warnings);
-return () -> {
-var controlPlane = member.run();
-process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
-process.exitIfRejected("control-plane", controlPlane.rejected());
-return "control plane member %s: services %s, metrics %s/metrics".formatted(settings.get(ID), controlPlane.member().serviceAddress(), process.url(process.serveMetrics()));
-};
-}
+    return () -> {
+      var controlPlane = member.run();
+      process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
+      process.exitIfRejected("control-plane", controlPlane.rejected());
+      return "control plane member %s: services %s, metrics %s/metrics"
+          .formatted(
+              settings.get(ID),
+              controlPlane.member().serviceAddress(),
+              process.url(process.serveMetrics()));
+    };
+  }
 
-/** Like {@link #prepare}, but leaves the member's failure or rejection to the caller. */
-SecuredData.Start<MemberSupervisor> prepareMember(Settings settings, RoleProcess process, Consumer<String> warnings) throws IOException {
-objectStore.check(settings, warnings);
+  /** Like {@link #prepare}, but leaves the member's failure or rejection to the caller. */
+  SecuredData.Start<MemberSupervisor> prepareMember(
+      Settings settings, RoleProcess process, Consumer<String> warnings) throws IOException {
+    objectStore.check(settings, warnings);
     var config =
         new ControlPlaneConfig(
             settings.get(data),
@@ -207,15 +212,18 @@ objectStore.check(settings, warnings);
     return () -> start(config, settings.get(AWAIT_RESTORE), process);
   }
 
-  private static MemberSupervisor start(ControlPlaneConfig config, boolean awaitsRestore, RoleProcess process)
-      throws IOException {
+  private static MemberSupervisor start(
+      ControlPlaneConfig config, boolean awaitsRestore, RoleProcess process) throws IOException {
     MemberSupervisor.Start member =
         () ->
-            process.connect(() -> awaitsRestore ? ControlPlane.startAwaitingRestore(config) : ControlPlane.start(config));
+            process.connect(() ->
+                awaitsRestore
+                    ? ControlPlane.startAwaitingRestore(config)
+                    : ControlPlane.start(config));
     var controlPlane = process.start(config.data(), () -> MemberSupervisor.start(config, member));
     process.health.requireToBeCaughtUp("member", controlPlane::notReadyBecause);
-process.lifecycle.onDrain(controlPlane::drain);
-return controlPlane;
+    process.lifecycle.onDrain(controlPlane::drain);
+    return controlPlane;
   }
 
   private static Peer member(String text) {

@@ -1,6 +1,5 @@
 package dev.stator.deploy.role;
 
-import java.util.ArrayList;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.Values;
@@ -9,6 +8,7 @@ import dev.stator.runtime.observe.Health;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -131,14 +131,17 @@ final class Lifecycle extends Collector {
     if (!failed.isDone()) {
       LOG.info("Shutting down: draining for at most {} ms", timeout.toMillis());
       drain();
-}
-}
+    }
+  }
 
-/** The roles drain concurrently, so that a slow client cannot delay a leadership transfer. */
-void drain() {
-var threads = Thread.ofPlatform().name("drain").daemon();
-drains.stream().map(step -> CompletableFuture.runAsync(() -> step.accept(timeout), threads::start)).toList().forEach(CompletableFuture::join);
-}
+  /** The roles drain concurrently, so that a slow client cannot delay a leadership transfer. */
+  void drain() {
+    var threads = Thread.ofPlatform().name("drain").daemon();
+    drains.stream()
+        .map(step -> CompletableFuture.runAsync(() -> step.accept(timeout), threads::start))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
 
   private void watchLiveness(CompletableFuture<Void> signalled) {
     var limit = new LivenessLimit();

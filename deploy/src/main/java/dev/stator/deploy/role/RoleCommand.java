@@ -40,7 +40,7 @@ public final class RoleCommand {
     var roles =
         List.of(
             new LocalRole(environment),
-new ServerRole(environment),
+            new ServerRole(environment),
             new ControlPlaneRole(environment),
             new StorageNodeRole(environment),
             new RouterRole(environment));

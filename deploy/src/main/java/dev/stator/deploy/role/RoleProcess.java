@@ -1,27 +1,20 @@
 package dev.stator.deploy.role;
 
-import dev.stator.runtime.security.tls.ProcessTls;
-import dev.stator.deploy.local.PartsMetrics;
-import dev.stator.runtime.grpc.InProcessTransport;
-import dev.stator.rpc.node.ItemExchange;
-import java.util.function.LongFunction;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
-import java.util.EnumMap;
-import java.util.Map;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.RouterRegistry;
 import dev.stator.client.support.discovery.RunningRouter;
+import dev.stator.deploy.local.PartsMetrics;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.sizing.ProcessSizing;
 import dev.stator.deploy.sizing.YoungGeneration;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.diagnostics.ProcessFiles;
 import dev.stator.runtime.diagnostics.ProcessFiles.Source;
 import dev.stator.runtime.diagnostics.ProcessSummary;
+import dev.stator.runtime.grpc.InProcessTransport;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.Watchdog;
@@ -36,14 +29,21 @@ import dev.stator.runtime.observe.ProcessMetrics;
 import dev.stator.runtime.pki.SecuredData;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
+import dev.stator.runtime.security.tls.ProcessTls;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Gauge;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -57,9 +57,9 @@ final class RoleProcess implements AutoCloseable {
   final ProcessAudit audit;
 
   /** The storage node of this process by its ID, once it has registered. */
-final Map<String, ItemExchange> exchanges = new ConcurrentHashMap<>();
+  final Map<String, ItemExchange> exchanges = new ConcurrentHashMap<>();
 
-/** Local mode replaces it once it knows its number of nodes. */
+  /** Local mode replaces it once it knows its number of nodes. */
   ProcessSizing sizing;
 
   private final UnexpectedExceptions exceptions =
@@ -68,15 +68,15 @@ final Map<String, ItemExchange> exchanges = new ConcurrentHashMap<>();
   private final Environment environment;
   private @Nullable Path securityDirectory;
   private Security security = Security.NONE;
-private final Map<ProcessRole, Security> securityByRole = new EnumMap<>(ProcessRole.class);
-private final List<ProcessTls> certificates = new CopyOnWriteArrayList<>();
-private @Nullable MemoryBudget memory;
-private @Nullable String metricsAddress;
-private @Nullable SharedParts shared;
-private boolean roleStarted;
+  private final Map<ProcessRole, Security> securityByRole = new EnumMap<>(ProcessRole.class);
+  private final List<ProcessTls> certificates = new CopyOnWriteArrayList<>();
+  private @Nullable MemoryBudget memory;
+  private @Nullable String metricsAddress;
+  private @Nullable SharedParts shared;
+  private boolean roleStarted;
 
-/** What the roles of {@code stator server} have in common. */
-private record SharedParts(Path data, InProcessTransport transport, PartsMetrics metrics) {}
+  /** What the roles of {@code stator server} have in common. */
+  private record SharedParts(Path data, InProcessTransport transport, PartsMetrics metrics) {}
 
   RoleProcess(Settings settings, Environment environment, ProcessSizing sizing) {
     this.sizing = sizing;
@@ -99,38 +99,38 @@ private record SharedParts(Path data, InProcessTransport transport, PartsMetrics
   }
 
   /** Lets several roles run in this process. Call it before they are prepared. */
-void share(Path data, InProcessTransport transport) {
-shared = new SharedParts(data, transport, new PartsMetrics().register(registry));
-}
+  void share(Path data, InProcessTransport transport) {
+    shared = new SharedParts(data, transport, new PartsMetrics().register(registry));
+  }
 
-/** Returns the data directory of this process, given that of one of its roles. */
-Path dataRoot(Path roleData) {
-return shared == null ? roleData : shared.data();
-}
+  /** Returns the data directory of this process, given that of one of its roles. */
+  Path dataRoot(Path roleData) {
+    return shared == null ? roleData : shared.data();
+  }
 
-/** Returns the registry for a member or a node. The two have metrics with the same names. */
-CollectorRegistry roleRegistry() {
-return shared == null ? registry : shared.metrics().part();
-}
+  /** Returns the registry for a member or a node. The two have metrics with the same names. */
+  CollectorRegistry roleRegistry() {
+    return shared == null ? registry : shared.metrics().part();
+  }
 
-/** Runs a start or restart of a role, which then calls the other roles without a socket. */
-<T> T connect(SecuredData.Start<T> role) throws IOException {
-return shared == null ? role.run() : shared.transport().start(role::run);
-}
+  /** Runs a start or restart of a role, which then calls the other roles without a socket. */
+  <T> T connect(SecuredData.Start<T> role) throws IOException {
+    return shared == null ? role.run() : shared.transport().start(role::run);
+  }
 
-/** Loads the certificates and keys of a role, once. */
-Security security(ProcessRole role) throws IOException {
-if (securityDirectory != null && !securityByRole.containsKey(role)) {
-KeyFileChecks.rejectAdminDirectory(securityDirectory);
-security = Security.open(securityDirectory, role).withAudit(audit.log());
-securityByRole.put(role, security);
-if (certificates.isEmpty()) {
-registry.register(ProcessTls.metrics(certificates));
-}
-certificates.add(security.tls());
-}
-return securityByRole.getOrDefault(role, Security.NONE);
-}
+  /** Loads the certificates and keys of a role, once. */
+  Security security(ProcessRole role) throws IOException {
+    if (securityDirectory != null && !securityByRole.containsKey(role)) {
+      KeyFileChecks.rejectAdminDirectory(securityDirectory);
+      security = Security.open(securityDirectory, role).withAudit(audit.log());
+      securityByRole.put(role, security);
+      if (certificates.isEmpty()) {
+        registry.register(ProcessTls.metrics(certificates));
+      }
+      certificates.add(security.tls());
+    }
+    return securityByRole.getOrDefault(role, Security.NONE);
+  }
 
   /** Returns the certificates and keys that were loaded last. */
   Security security() {
@@ -162,21 +162,21 @@ return securityByRole.getOrDefault(role, Security.NONE);
   /** Starts the role that owns a data directory, and closes it with this process. */
   <T extends AutoCloseable> T start(Path data, SecuredData.Start<T> role) throws IOException {
     T started = SecuredData.start(data, security, () -> closing.add(connect(role)));
-if (!roleStarted) {
-roleStarted = true;
-metrics.watchDisk(data);
-if (security.enabled()) {
-audit.start(dataRoot(data), registry);
-}
-}
-return started;
+    if (!roleStarted) {
+      roleStarted = true;
+      metrics.watchDisk(data);
+      if (security.enabled()) {
+        audit.start(dataRoot(data), registry);
+      }
+    }
+    return started;
   }
 
   /** Starts the metrics and health server unless it runs, and returns its address. */
   String serveMetrics() throws IOException {
-if (metricsAddress != null) {
-return metricsAddress;
-}
+    if (metricsAddress != null) {
+      return metricsAddress;
+    }
     var server =
         ObservabilityServer.start(
             AddressSettings.bind(settings),
@@ -184,18 +184,19 @@ return metricsAddress;
             registry,
             health,
             security);
-    metricsAddress = Hosts.authority(AddressSettings.advertised(settings), closing.add(server).port());
-return metricsAddress;
+    metricsAddress =
+        Hosts.authority(AddressSettings.advertised(settings), closing.add(server).port());
+    return metricsAddress;
   }
 
   /** Returns the one budget of this process. A role that runs alone gets {@code ofRole}. */
-MemoryBudget memory(LongFunction<MemoryBudget> ofRole) {
-if (memory == null) {
-long heapBytes = MemoryBudget.heapBytes();
-memory = shared == null ? ofRole.apply(heapBytes) : MemoryBudget.forServer(heapBytes);
-registry.register(new MemoryMetrics(memory));
-}
-return memory;
+  MemoryBudget memory(LongFunction<MemoryBudget> ofRole) {
+    if (memory == null) {
+      long heapBytes = MemoryBudget.heapBytes();
+      memory = shared == null ? ofRole.apply(heapBytes) : MemoryBudget.forServer(heapBytes);
+      registry.register(new MemoryMetrics(memory));
+    }
+    return memory;
   }
 
   /** Lets the client commands find this router. The router also works if that fails. */

@@ -131,7 +131,7 @@ final class RouterRole implements Role {
             settings.get(INSECURE) && !process.isSecure(),
             localTriggers(settings),
             process.memory(MemoryBudget::forRouter),
-process.exchanges::get,
+            process.exchanges::get,
             OriginSettings.read(settings),
             settings.get(PLAIN_HTTP),
             process.security(ProcessRole.ROUTER),

@@ -1,6 +1,5 @@
 package dev.stator.deploy.role;
 
-import dev.stator.storage.service.InProcessExchange;
 import static dev.stator.deploy.role.SharedSettings.CONTROL_PLANE;
 import static dev.stator.deploy.role.SharedSettings.ELECTION_TIMEOUT;
 import static dev.stator.deploy.role.SharedSettings.EXPIRY_INTERVAL;
@@ -23,6 +22,7 @@ import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.storage.node.StorageNode;
 import dev.stator.storage.node.StorageNodeConfig;
+import dev.stator.storage.service.InProcessExchange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,8 +163,9 @@ final class StorageNodeRole implements Role {
   private static String start(StorageNodeConfig config, RoleProcess process) throws IOException {
     var node = process.start(config.data(), () -> StorageNode.start(config));
     process.metrics.watchDisk(config.data());
-node.registered().thenAccept(id -> process.exchanges.put(id, new InProcessExchange(node.exchange())));
-process.exitIfRejected("storage-node", node.rejected());
+    node.registered()
+        .thenAccept(id -> process.exchanges.put(id, new InProcessExchange(node.exchange())));
+    process.exitIfRejected("storage-node", node.rejected());
     process.health.requireToBeCaughtUp("node", node::notReadyBecause);
     process.health.requireToBeAlive("replication", node::notAliveBecause);
     process.lifecycle.onDrain(node::drain);

@@ -86,14 +86,14 @@ public final class Settings {
   }
 
   /** Returns a copy in which a setting has this value, as if a flag had given it. */
-public <T> Settings with(Setting<T> setting, T value) {
-var copy = new Settings(checkOnly);
-copy.resolved.putAll(resolved);
-copy.resolved.put(setting.name(), new Resolved(value, value.toString(), RawValue.Source.FLAG));
-return copy;
-}
+  public <T> Settings with(Setting<T> setting, T value) {
+    var copy = new Settings(checkOnly);
+    copy.resolved.putAll(resolved);
+    copy.resolved.put(setting.name(), new Resolved(value, value.toString(), RawValue.Source.FLAG));
+    return copy;
+  }
 
-/** Returns whether {@code first} came from a source of higher precedence than {@code second}. */
+  /** Returns whether {@code first} came from a source of higher precedence than {@code second}. */
   public boolean overrides(Setting<?> first, Setting<?> second) {
     return source(first).compareTo(source(second)) > 0;
   }

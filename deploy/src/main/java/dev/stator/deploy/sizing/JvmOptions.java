@@ -100,7 +100,7 @@ final class JvmOptions {
     return switch (kind) {
       case STORAGE_NODE -> 224;
       case SERVER -> 288;
-case LOCAL -> 512;
+      case LOCAL -> 512;
       case ROUTER, CONTROL_PLANE -> 0;
     };
   }

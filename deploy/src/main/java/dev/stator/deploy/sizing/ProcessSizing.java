@@ -100,12 +100,10 @@ public final class ProcessSizing {
   }
 
   private static long nodeMib(ServerKind kind, MemoryPlan plan) {
-return kind == ServerKind.SERVER ? plan.totalMib() * 2 / 3 : plan.totalMib();
-}
+    return kind == ServerKind.SERVER ? plan.totalMib() * 2 / 3 : plan.totalMib();
+  }
 
-
-
-/** Returns the sizes for a number of storage nodes that share this process. */
+  /** Returns the sizes for a number of storage nodes that share this process. */
   public ProcessSizing withNodes(int count) {
     return new ProcessSizing(this, count, cores);
   }
@@ -135,8 +133,7 @@ return kind == ServerKind.SERVER ? plan.totalMib() * 2 / 3 : plan.totalMib();
   /** Like {@link #detect(ServerKind, MemorySetting)}, with the value of {@link #REPLICAS_MAX}. */
   public static ProcessSizing detect(
       ServerKind kind, MemorySetting setting, Optional<Integer> replicasMax) {
-    long threadsMax =
-        kind.hasClusterNode() ? ThreadLimit.read(Path.of("/")) : Long.MAX_VALUE;
+    long threadsMax = kind.hasClusterNode() ? ThreadLimit.read(Path.of("/")) : Long.MAX_VALUE;
     return new ProcessSizing(
         kind, setting, Machine.detect(), RunningJvm.detect(), threadsMax, replicasMax);
   }

@@ -24,13 +24,18 @@ class ConfigurationDocTest extends RoleFixture {
           role.schema().settings().stream()
               .map(setting -> summary(setting.name(), setting.inherited(), setting.defaultText()));
       if (command.equals("server")) {
-// The rows of its roles apply too.
-for (String setting : declared.toList()) {
-assertTrue(ROW.matcher(manual).results().anyMatch(row -> setting.equals(summary(row.group(1), row.group(2) != null, row.group(4)))), setting);
-}
-continue;
-}
-var documented =
+        // The rows of its roles apply too.
+        for (String setting : declared.toList()) {
+          assertTrue(
+              ROW.matcher(manual)
+                  .results()
+                  .anyMatch(row ->
+                      setting.equals(summary(row.group(1), row.group(2) != null, row.group(4)))),
+              setting);
+        }
+        continue;
+      }
+      var documented =
           ROW.matcher(manual)
               .results()
               .filter(row -> row.group(3).equals("all") || row.group(3).contains(command))

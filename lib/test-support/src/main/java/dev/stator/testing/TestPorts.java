@@ -24,17 +24,17 @@ public final class TestPorts {
   private TestPorts() {}
 
   /** Reserves consecutive ports, and returns the first. */
-public static synchronized int reserveRange(int count) throws IOException {
-int first = reserve();
-for (int last = first; last < first + count - 1; ) {
-int next = reserve();
-first = next == last + 1 ? first : next;
-last = next;
-}
-return first;
-}
+  public static synchronized int reserveRange(int count) throws IOException {
+    int first = reserve();
+    for (int last = first; last < first + count - 1; ) {
+      int next = reserve();
+      first = next == last + 1 ? first : next;
+      last = next;
+    }
+    return first;
+  }
 
-/** Returns a TCP port that refuses connections until the caller listens on it. */
+  /** Returns a TCP port that refuses connections until the caller listens on it. */
   public static synchronized int reserve() throws IOException {
     var loopback = InetAddress.getLoopbackAddress();
     int first = CLAIMS.isEmpty() ? FIRST : CLAIMS.getLast().getLocalPort() + 1;

@@ -1,7 +1,5 @@
 package dev.stator.api.container;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -19,25 +17,24 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs every service of the Compose clusters except Grafana, which Debian does not package. */
 @Soak
 class ThreeZonesTest {
-  
+
   private static final String ENDPOINT = "http://127.0.0.1:8000";
-  
 
   private DockerEngine engine;
   private ComposeProject compose;
   private String balancer;
-private String up = "up --wait";
+  private String up = "up --wait";
 
   @BeforeEach
   void startEngine() throws IOException {
     engine = DockerEngine.start();
-    
   }
 
   @AfterEach
@@ -50,13 +47,17 @@ private String up = "up --wait";
   }
 
   @ParameterizedTest
-@CsvSource({"cluster.yaml, server, server-b, 1", "three-zones.yaml, router, control-b node-b router-b, 3"})
-  void theClusterFormsIsScrapedAndSurvivesTheLossOfAZoneAndOfAllContainers(String file, String router, String zoneB, int perZone, @TempDir Path directory)
+  @CsvSource({
+    "cluster.yaml, server, server-b, 1",
+    "three-zones.yaml, router, control-b node-b router-b, 3"
+  })
+  void theClusterFormsIsScrapedAndSurvivesTheLossOfAZoneAndOfAllContainers(
+      String file, String router, String zoneB, int perZone, @TempDir Path directory)
       throws IOException {
     compose = new ComposeProject(engine, ComposeService.DIRECTORY.resolve(file), Map.of());
-provideImages(file, directory);
+    provideImages(file, directory);
     compose.run(up); // also builds Stator's image
-balancer = engine.docker("ps", "--quiet", "--filter=name=load-balancer").strip();
+    balancer = engine.docker("ps", "--quiet", "--filter=name=load-balancer").strip();
     compose.run("exec -T " + router + "-a stator cluster status");
     await("all servers are scraped", () -> query("sum(up)").contains(",\"" + 3 * perZone + "\"]"));
     assertFalse(query("stator_ready").contains("\"result\":[]"));
@@ -66,7 +67,8 @@ balancer = engine.docker("ps", "--quiet", "--filter=name=load-balancer").strip()
       runAndAwaitBalancer(
           "restart " + router + "-a", "(?s).*router-a is (DOWN|going DOWN).*router-a is UP.*");
       runAndAwaitBalancer("kill " + zoneB, "(?s).*router-b is (DOWN|going DOWN).*");
-      await("Prometheus sees the loss", () -> query("sum(up)").contains(",\"" + 2 * perZone + "\"]"));
+      await(
+          "Prometheus sees the loss", () -> query("sum(up)").contains(",\"" + 2 * perZone + "\"]"));
       load.assertNoErrorAndNothingLost();
     }
     var status = TestProcess.run(compose.command("exec -T " + router + "-a stator cluster status"));
@@ -125,8 +127,7 @@ balancer = engine.docker("ps", "--quiet", "--filter=name=load-balancer").strip()
   /** Asks Prometheus at the URL that Grafana is given. */
   private String query(String expression) {
     var url = "http://prometheus:9090/api/v1/query?query=" + expression;
-    return engine.docker(
-        "exec", balancer, "wget", "-qO-", "--retry-connrefused", url);
+    return engine.docker("exec", balancer, "wget", "-qO-", "--retry-connrefused", url);
   }
 
   private static void await(String description, Callable<Boolean> condition) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak
 class VmGuideTest {
   private static final List<String> SERVERS = List.of("db1", "db2", "db3");
-  
+
   private static final String NEXT_VERSION = "99.0.0";
   private static final int ITEMS = 30;
 
@@ -63,35 +63,35 @@ class VmGuideTest {
   }
 
   @Test
-void separateRolesSwitchToOneProcessAndBack() throws IOException {
-Machines.requireSupport();
-Prerequisites.program("aws");
-packages = Packages.get();
-var main = new Guide(Checkout.ROOT.resolve("docs/operate/deploy/vms.md"));
-var separate = new Guide(Checkout.ROOT.resolve("docs/operate/deploy/separate-roles.md"));
-try (var started = new Machines(directory)) {
-machines = started;
-guide = main;
-install();
-follow("Create the keys", Map.of());
-guide = separate;
-configureAndStart();
-guide = main;
-setUpAdminShell();
-admin("for each in db{1,2,3}:7{1,2,3}02; do stator health --ready --wait 5m $each; done");
-follow("Write and read", Map.of());
-guide = separate;
-follow("Switch to one process", Map.of(), "db1", "db2", "db3");
-assertContains(status("db2", "server"), "ActiveState=active");
-insert("db2", 0, ITEMS);
-follow("Switch back", Map.of(), "db1");
-assertContains(select("db1"), "Björk", artist(ITEMS - 1));
-admin("stator cluster verify");
-}
-assertEquals(List.of(), separate.unused(), "These commands of the guide were not run");
-}
+  void separateRolesSwitchToOneProcessAndBack() throws IOException {
+    Machines.requireSupport();
+    Prerequisites.program("aws");
+    packages = Packages.get();
+    var main = new Guide(Checkout.ROOT.resolve("docs/operate/deploy/vms.md"));
+    var separate = new Guide(Checkout.ROOT.resolve("docs/operate/deploy/separate-roles.md"));
+    try (var started = new Machines(directory)) {
+      machines = started;
+      guide = main;
+      install();
+      follow("Create the keys", Map.of());
+      guide = separate;
+      configureAndStart();
+      guide = main;
+      setUpAdminShell();
+      admin("for each in db{1,2,3}:7{1,2,3}02; do stator health --ready --wait 5m $each; done");
+      follow("Write and read", Map.of());
+      guide = separate;
+      follow("Switch to one process", Map.of(), "db1", "db2", "db3");
+      assertContains(status("db2", "server"), "ActiveState=active");
+      insert("db2", 0, ITEMS);
+      follow("Switch back", Map.of(), "db1");
+      assertContains(select("db1"), "Björk", artist(ITEMS - 1));
+      admin("stator cluster verify");
+    }
+    assertEquals(List.of(), separate.unused(), "These commands of the guide were not run");
+  }
 
-private void install() throws IOException {
+  private void install() throws IOException {
     for (String name : List.of("admin", "db1", "db2", "db3")) {
       machines.boot(name);
       machines.upload(name, packages.deb());
@@ -114,22 +114,21 @@ private void install() throws IOException {
       machines.run("db" + i, TEST_ENVIRONMENT);
     }
     follow("Start", Map.of(), "db1", "db2", "db3");
-    }
+  }
 
-private void setUpAdminShell() {
-adminShell =
+  private void setUpAdminShell() {
+    adminShell =
         guide.section("Start").getLast().script().lines().limit(3).collect(joining("\n", "", "\n"));
-}
+  }
 
-private void formCluster() throws IOException {
-follow("Create the keys", Map.of());
-configureAndStart();
-setUpAdminShell();
+  private void formCluster() throws IOException {
+    follow("Create the keys", Map.of());
+    configureAndStart();
+    setUpAdminShell();
     assertContains(follow("Write and read", Map.of()), "Björk");
     assertContains(follow("Set up backups", Map.of(), "db1", "db2", "db3"), "Backed up 1 table");
     assertContains(
-        machines.run(
-            "db1", "cd /proc/" + pid("db1", "server") + "; stat -c %U .; cat status"),
+        machines.run("db1", "cd /proc/" + pid("db1", "server") + "; stat -c %U .; cat status"),
         "stator\nName:\tjava",
         "NoNewPrivs:\t1",
         "Seccomp:\t2");
@@ -222,7 +221,7 @@ setUpAdminShell();
 
   /** Restarts db1, and returns its build metric. */
   private String restart() throws IOException {
-follow("Restart", Map.of(), "db1");
+    follow("Restart", Map.of(), "db1");
     return admin(
         """
         cd stator-security/monitor

@@ -74,7 +74,8 @@ final class FaultGenerator {
 
   /** Returns a storage node three times in four. */
   private String anyProcess() {
-    return pick(random.nextInt(4) == 0 && !topology.combined() ? without(topology.names(), nodes) : nodes);
+    return pick(
+        random.nextInt(4) == 0 && !topology.combined() ? without(topology.names(), nodes) : nodes);
   }
 
   /** Several means two storage nodes, which can be a majority, and sometimes a third process. */
@@ -102,8 +103,8 @@ final class FaultGenerator {
   private Fault partition() {
     var side = new ArrayList<>(List.of(pick(nodes)));
     if (!topology.combined()) {
-topology.routerNames().stream().filter(_ -> random.nextBoolean()).forEach(side::add);
-}
+      topology.routerNames().stream().filter(_ -> random.nextBoolean()).forEach(side::add);
+    }
     return new Fault.Partition(side, without(topology.names(), side));
   }
 

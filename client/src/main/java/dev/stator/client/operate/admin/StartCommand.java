@@ -1,8 +1,5 @@
 package dev.stator.client.operate.admin;
 
-import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.lab.Lab;
@@ -27,10 +24,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code stator cluster start}. */
 @Command(
@@ -71,10 +71,14 @@ final class StartCommand implements Callable<Integer> {
           "Port for DAX clients on the first router. Further routers use the next ports (default: none).")
   private @Nullable Integer daxPort;
 
-  @Option(names = "--servers", paramLabel = "N", description = "Run N 'stator server' processes, at least 3, instead of a process for each role.")
-private @Nullable Integer servers;
+  @Option(
+      names = "--servers",
+      paramLabel = "N",
+      description =
+          "Run N 'stator server' processes, at least 3, instead of a process for each role.")
+  private @Nullable Integer servers;
 
-@Option(
+  @Option(
       names = "--control-planes",
       paramLabel = "N",
       defaultValue = "1",
@@ -140,7 +144,7 @@ private @Nullable Integer servers;
   private boolean lab;
 
   @Spec private CommandSpec command;
-@Mixin private RegionOptions region = new RegionOptions();
+  @Mixin private RegionOptions region = new RegionOptions();
 
   @Mixin private ObjectStoreOptions objectStore = new ObjectStoreOptions();
 
@@ -152,19 +156,23 @@ private @Nullable Integer servers;
   }
 
   private void useServers(int count) {
-var given = command.commandLine().getParseResult();
-if (count < 3 || Stream.of("--control-planes", "--nodes", "--routers", "--lab").anyMatch(given::hasMatchedOption)) {
-throw CommandFailure.usage("--servers must be at least 3, and excludes --control-planes, --nodes, --routers and --lab.", "Correct or remove --servers.");
-}
-controlPlanes = 3;
-nodes = count;
-routers = count;
-}
+    var given = command.commandLine().getParseResult();
+    if (count < 3
+        || Stream.of("--control-planes", "--nodes", "--routers", "--lab")
+            .anyMatch(given::hasMatchedOption)) {
+      throw CommandFailure.usage(
+          "--servers must be at least 3, and excludes --control-planes, --nodes, --routers and --lab.",
+          "Correct or remove --servers.");
+    }
+    controlPlanes = 3;
+    nodes = count;
+    routers = count;
+  }
 
-private int start() throws Exception {
-if (servers != null) {
-useServers(servers);
-}
+  private int start() throws Exception {
+    if (servers != null) {
+      useServers(servers);
+    }
     if ((controlPlanes != 1 && controlPlanes != 3) || nodes < 3 || routers < 1) {
       throw CommandFailure.usage(
           "A cluster needs 1 or 3 control-plane members, at least 3 storage nodes and at least 1 router.",
@@ -183,7 +191,8 @@ useServers(servers);
             memory(),
             settings.values(),
             new SecurityChoice(secure, securityDirectory),
-            objectStore.flags(), servers != null);
+            objectStore.flags(),
+            servers != null);
     try (var labServer = lab ? LabServer.bind() : null;
         var cluster =
             ThrowawayCluster.start(

@@ -26,7 +26,7 @@ record ClusterFolder(Path path, @Nullable SecurityDirectory security) {
     try {
       if (wanted != null) {
         requireSameLayout(wanted, spec.combined());
-VersionFile.requireAllSupported(wanted);
+        VersionFile.requireAllSupported(wanted);
         var _ = spec.security().select(wanted);
       }
     } catch (IOException | UnsupportedVersionException e) {
@@ -41,14 +41,17 @@ VersionFile.requireAllSupported(wanted);
   }
 
   /** The other layout would start an empty cluster beside the data, and overwrite its ports. */
-private static void requireSameLayout(Path folder, boolean combined) {
-var other = combined ? ServerRole.CONTROL_PLANE : ServerRole.SERVER;
-if (Files.isDirectory(folder.resolve(other.member(1)))) {
-throw CommandFailure.usage("The cluster in %s was created %s --servers.".formatted(folder, combined ? "without" : "with"), "Start it the same way, or choose another directory with --dir.");
-}
-}
+  private static void requireSameLayout(Path folder, boolean combined) {
+    var other = combined ? ServerRole.CONTROL_PLANE : ServerRole.SERVER;
+    if (Files.isDirectory(folder.resolve(other.member(1)))) {
+      throw CommandFailure.usage(
+          "The cluster in %s was created %s --servers."
+              .formatted(folder, combined ? "without" : "with"),
+          "Start it the same way, or choose another directory with --dir.");
+    }
+  }
 
-private static Path create(@Nullable Path wanted) {
+  private static Path create(@Nullable Path wanted) {
     try {
       Path folder =
           wanted == null

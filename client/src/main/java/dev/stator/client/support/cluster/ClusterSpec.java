@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param settings start-up values of cluster settings by name
  * @param objectStoreFlags for members and nodes, each as {@code --name=value}. Without a location,
  *     the store is a directory in {@code folder}.
- * @param combined whether each storage node shares a {@code stator server} process with a router, and the first three with a member
+ * @param combined whether each storage node shares a {@code stator server} process with a router,
+ *     and the first three with a member
  */
 public record ClusterSpec(
     int controlPlaneMembers,
@@ -44,16 +45,18 @@ public record ClusterSpec(
     MemorySetting memory,
     Map<String, String> settings,
     SecurityChoice security,
-    List<String> objectStoreFlags, boolean combined) {
+    List<String> objectStoreFlags,
+    boolean combined) {
 
   public ClusterSpec {
     if (controlPlaneMembers < 1 || storageNodes < 1 || routers < 0) {
       throw new IllegalArgumentException("A cluster needs a control plane and storage nodes.");
     }
     if (combined && (controlPlaneMembers != 3 || storageNodes < 3 || routers != storageNodes)) {
-throw new IllegalArgumentException("Combined roles need three members, and a router for each of three or more nodes.");
-}
-storageNodeFlags = List.copyOf(storageNodeFlags);
+      throw new IllegalArgumentException(
+          "Combined roles need three members, and a router for each of three or more nodes.");
+    }
+    storageNodeFlags = List.copyOf(storageNodeFlags);
     routerFlags = List.copyOf(routerFlags);
     settings = Map.copyOf(settings);
     objectStoreFlags = List.copyOf(objectStoreFlags);
@@ -73,7 +76,9 @@ storageNodeFlags = List.copyOf(storageNodeFlags);
         new RouterPort.Assigned(),
         MemorySetting.Preset.SMALL,
         Map.of(BalancerSettings.ENABLED.name(), "false"),
-        SecurityChoice.DEFAULT, List.of(), /* combined= */ false);
+        SecurityChoice.DEFAULT,
+        List.of(),
+        /* combined= */ false);
   }
 
   /** A cluster with the default cluster settings, whose servers share STATOR_MEMORY. */
@@ -124,10 +129,10 @@ storageNodeFlags = List.copyOf(storageNodeFlags);
   }
 
   public ClusterSpec withCombinedRoles() {
-return with(copy -> copy.combined = true);
-}
+    return with(copy -> copy.combined = true);
+  }
 
-private ClusterSpec with(Consumer<Copy> change) {
+  private ClusterSpec with(Consumer<Copy> change) {
     var copy = new Copy();
     change.accept(copy);
     return new ClusterSpec(
@@ -142,7 +147,8 @@ private ClusterSpec with(Consumer<Copy> change) {
         copy.memory,
         copy.settings,
         copy.security,
-        copy.objectStoreFlags, copy.combined);
+        copy.objectStoreFlags,
+        copy.combined);
   }
 
   /** The components that a {@code with} method can change. */
@@ -153,16 +159,17 @@ private ClusterSpec with(Consumer<Copy> change) {
     MemorySetting memory = memory();
     final Map<String, String> settings = new HashMap<>(settings());
     SecurityChoice security = security();
-boolean combined = combined();
+    boolean combined = combined();
     List<String> objectStoreFlags = objectStoreFlags();
   }
 
   /** Divides the memory among the servers on this machine. */
   ClusterMemory divideMemory() {
     if (combined) {
-return new ClusterMemory(memory, Collections.nCopies(storageNodes, ServerKind.SERVER), Machine.detect());
-}
-var servers = new ArrayList<ServerKind>();
+      return new ClusterMemory(
+          memory, Collections.nCopies(storageNodes, ServerKind.SERVER), Machine.detect());
+    }
+    var servers = new ArrayList<ServerKind>();
     servers.addAll(Collections.nCopies(controlPlaneMembers, ServerKind.CONTROL_PLANE));
     servers.addAll(Collections.nCopies(storageNodes, ServerKind.STORAGE_NODE));
     servers.addAll(Collections.nCopies(routers, ServerKind.ROUTER));

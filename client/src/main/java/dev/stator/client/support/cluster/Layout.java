@@ -1,6 +1,5 @@
 package dev.stator.client.support.cluster;
 
-import java.util.Map;
 import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.client.support.sizing.MemorySetting;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The command lines, ports and folders of a cluster's processes. */
@@ -63,9 +63,9 @@ final class Layout {
   /** Returns the processes in the order in which they are to be started. Call it once. */
   List<ServerProcess> processes() throws IOException {
     if (spec.combined()) {
-return servers();
-}
-var processes = new ArrayList<ServerProcess>(controlPlane());
+      return servers();
+    }
+    var processes = new ArrayList<ServerProcess>(controlPlane());
     for (int number = 1; number <= spec.storageNodes(); number++) {
       processes.add(storageNode(number));
     }
@@ -99,47 +99,55 @@ var processes = new ArrayList<ServerProcess>(controlPlane());
   }
 
   /** Free ports need not be consecutive, so each one is named. */
-private List<ServerProcess> servers() throws IOException {
-var members = new ArrayList<Ports>();
-var entries = new ArrayList<String>();
-for (int number = 1; number <= spec.controlPlaneMembers(); number++) {
-var member = new Ports(free.next(), free.next(), 0);
-members.add(member);
-entries.add("%s=%s:%d:%d".formatted(ServerRole.SERVER.member(number), HOST, member.raft(), member.service()));
-}
-controlPlane = String.join(",", members.stream().map(each -> HOST + ":" + each.service()).toList());
-var servers = new ArrayList<ServerProcess>();
-for (int number = 1; number <= spec.storageNodes(); number++) {
-var member = number <= members.size() ? members.get(number - 1) : new Ports(free.next(), free.next(), 0);
-servers.add(server(number, member, String.join(",", entries)));
-}
-free.keep();
-return List.copyOf(servers);
-}
+  private List<ServerProcess> servers() throws IOException {
+    var members = new ArrayList<Ports>();
+    var entries = new ArrayList<String>();
+    for (int number = 1; number <= spec.controlPlaneMembers(); number++) {
+      var member = new Ports(free.next(), free.next(), 0);
+      members.add(member);
+      entries.add(
+          "%s=%s:%d:%d"
+              .formatted(ServerRole.SERVER.member(number), HOST, member.raft(), member.service()));
+    }
+    controlPlane =
+        String.join(",", members.stream().map(each -> HOST + ":" + each.service()).toList());
+    var servers = new ArrayList<ServerProcess>();
+    for (int number = 1; number <= spec.storageNodes(); number++) {
+      var member =
+          number <= members.size()
+              ? members.get(number - 1)
+              : new Ports(free.next(), free.next(), 0);
+      servers.add(server(number, member, String.join(",", entries)));
+    }
+    free.keep();
+    return List.copyOf(servers);
+  }
 
-private ServerProcess server(int number, Ports member, String members) throws IOException {
-int nodePort = free.next();
-var others = new HashMap<>(Map.of(ServerRole.STORAGE_NODE, nodePort));
-if (number <= spec.controlPlaneMembers()) {
-others.put(ServerRole.CONTROL_PLANE, member.service());
-}
-var own = new Ports(free.next(), apiPort(number), free.next(), others);
-var flags = flags(
-"--join", controlPlane,
-"--members", members,
-"--az", zone(number),
-"--port", Integer.toString(own.service()),
-"--internal-port", Integer.toString(member.service()),
-"--member-raft-port", Integer.toString(member.raft()),
-"--service-port", Integer.toString(nodePort),
-"--raft-port", Integer.toString(own.raft()));
-flags.addAll(memberFlags());
-flags.addAll(spec.storageNodeFlags());
-flags.addAll(routerFlags(number));
-return process(ServerRole.SERVER, number, zone(number), own, memory.shareOf(ServerKind.SERVER), flags);
-}
+  private ServerProcess server(int number, Ports member, String members) throws IOException {
+    int nodePort = free.next();
+    var others = new HashMap<>(Map.of(ServerRole.STORAGE_NODE, nodePort));
+    if (number <= spec.controlPlaneMembers()) {
+      others.put(ServerRole.CONTROL_PLANE, member.service());
+    }
+    var own = new Ports(free.next(), apiPort(number), free.next(), others);
+    var flags =
+        flags(
+            "--join", controlPlane,
+            "--members", members,
+            "--az", zone(number),
+            "--port", Integer.toString(own.service()),
+            "--internal-port", Integer.toString(member.service()),
+            "--member-raft-port", Integer.toString(member.raft()),
+            "--service-port", Integer.toString(nodePort),
+            "--raft-port", Integer.toString(own.raft()));
+    flags.addAll(memberFlags());
+    flags.addAll(spec.storageNodeFlags());
+    flags.addAll(routerFlags(number));
+    return process(
+        ServerRole.SERVER, number, zone(number), own, memory.shareOf(ServerKind.SERVER), flags);
+  }
 
-private List<ServerProcess> controlPlane() {
+  private List<ServerProcess> controlPlane() {
     var members = new ArrayList<String>();
     var addresses = new ArrayList<String>();
     var ports = new ArrayList<Ports>();
@@ -160,7 +168,7 @@ private List<ServerProcess> controlPlane() {
               "--id", name,
               "--raft-port", Integer.toString(own.raft()),
               "--service-port", Integer.toString(own.service()));
-flags.addAll(memberFlags());
+      flags.addAll(memberFlags());
       if (spec.controlPlaneMembers() > 1) {
         flags.addAll(List.of("--members", String.join(",", members)));
       }
@@ -172,16 +180,17 @@ flags.addAll(memberFlags());
   }
 
   private List<String> memberFlags() {
-var flags = flags(
-"--initial-nodes", Integer.toString(initialNodes),
-"--initial-partitions", Integer.toString(INITIAL_PARTITIONS),
-"--split-new-tables", Integer.toString(spec.splitNewTables()));
-flags.addAll(settingFlags());
-flags.addAll(objectStoreFlags());
-return flags;
-}
+    var flags =
+        flags(
+            "--initial-nodes", Integer.toString(initialNodes),
+            "--initial-partitions", Integer.toString(INITIAL_PARTITIONS),
+            "--split-new-tables", Integer.toString(spec.splitNewTables()));
+    flags.addAll(settingFlags());
+    flags.addAll(objectStoreFlags());
+    return flags;
+  }
 
-/** The switches are passed too, because their inherited variables would override --set. */
+  /** The switches are passed too, because their inherited variables would override --set. */
   private List<String> settingFlags() {
     var flags = new ArrayList<String>();
     var settings = new HashMap<>(spec.settings());
@@ -251,16 +260,20 @@ return flags;
   }
 
   private int apiPort(int number) throws IOException {
-int assigned = free.next();
-return number == 1 ? spec.firstRouterPort().choose(folder, assigned, FreePorts::isFree) : assigned;
-}
+    int assigned = free.next();
+    return number == 1
+        ? spec.firstRouterPort().choose(folder, assigned, FreePorts::isFree)
+        : assigned;
+  }
 
-private List<String> routerFlags(int number) throws IOException {
-return SavedRegion.complete(folder, spec.routerFlags()).stream().map(flag -> forRouter(flag, number)).toList();
-}
+  private List<String> routerFlags(int number) throws IOException {
+    return SavedRegion.complete(folder, spec.routerFlags()).stream()
+        .map(flag -> forRouter(flag, number))
+        .toList();
+  }
 
-private ServerProcess router(int number) throws IOException {
-var own = new Ports(0, apiPort(number), free.next());
+  private ServerProcess router(int number) throws IOException {
+    var own = new Ports(0, apiPort(number), free.next());
     var flags = flags("--port", Integer.toString(own.service()), "--control-plane", controlPlane);
     flags.addAll(routerFlags(number));
     return process(

@@ -1,6 +1,7 @@
 package dev.stator.client.support.cluster;
 
 import java.util.Map;
+
 /**
  * A server's listening ports.
  *
@@ -10,7 +11,7 @@ import java.util.Map;
  * @param others the gRPC ports of the member and the node in a router's process
  */
 record Ports(int raft, int service, int metrics, Map<ServerRole, Integer> others) {
-Ports(int raft, int service, int metrics) {
-this(raft, service, metrics, Map.of());
-}
+  Ports(int raft, int service, int metrics) {
+    this(raft, service, metrics, Map.of());
+  }
 }

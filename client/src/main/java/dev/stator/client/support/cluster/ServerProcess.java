@@ -125,16 +125,18 @@ public final class ServerProcess {
   }
 
   /** Whether this process runs a role, alone or with others. */
-boolean runs(ServerRole wanted) {
-return role == wanted || (role == ServerRole.SERVER && wanted == ServerRole.ROUTER) || ports.others().containsKey(wanted);
-}
+  boolean runs(ServerRole wanted) {
+    return role == wanted
+        || (role == ServerRole.SERVER && wanted == ServerRole.ROUTER)
+        || ports.others().containsKey(wanted);
+  }
 
-/** Returns the service address of a role that this process {@link #runs}. */
-String addressOf(ServerRole wanted) {
-return host + ":" + ports.others().getOrDefault(wanted, servicePort());
-}
+  /** Returns the service address of a role that this process {@link #runs}. */
+  String addressOf(ServerRole wanted) {
+    return host + ":" + ports.others().getOrDefault(wanted, servicePort());
+  }
 
-public Path dataFolder() {
+  public Path dataFolder() {
     return data;
   }
 

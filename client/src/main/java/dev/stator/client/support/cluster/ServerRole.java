@@ -5,8 +5,8 @@ public enum ServerRole {
   CONTROL_PLANE("control-plane", "c"),
   STORAGE_NODE("storage-node", "n"),
   ROUTER("router", "r"),
-/** The other roles in one process. */
-SERVER("server", "s");
+  /** The other roles in one process. */
+  SERVER("server", "s");
 
   private final String command;
   private final String prefix;

@@ -1,6 +1,5 @@
 package dev.stator.client.support.cluster;
 
-import java.util.stream.Stream;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.upgrade.Finalization;
@@ -25,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,7 +234,9 @@ public final class ThrowawayCluster implements AutoCloseable {
   }
 
   public List<String> controlPlaneAddresses() {
-    return processes(ServerRole.CONTROL_PLANE).stream().map(member -> member.addressOf(ServerRole.CONTROL_PLANE)).toList();
+    return processes(ServerRole.CONTROL_PLANE).stream()
+        .map(member -> member.addressOf(ServerRole.CONTROL_PLANE))
+        .toList();
   }
 
   public Routers routers() {
@@ -280,7 +282,10 @@ public final class ThrowawayCluster implements AutoCloseable {
     if (satisfied(() -> admin.image().clusterVersion() >= ClusterVersion.supported().newest())) {
       return;
     }
-    var started = processes.stream().flatMap(each -> Stream.of(ServerRole.values()).map(each::addressOf)).toList();
+    var started =
+        processes.stream()
+            .flatMap(each -> Stream.of(ServerRole.values()).map(each::addressOf))
+            .toList();
     try {
       Finalization.runAutomatically(admin, member -> started.contains(member.address()), progress);
     } catch (InterruptedException e) {

@@ -28,8 +28,14 @@ public enum ServerKind {
       new MemoryPlan(2_048, 512, 384, 640),
       new MemoryPlan(32_768, 8_192, 1_536, 18_432),
       new MemoryPlan(1_048_576, 30_720, 6_144, 870_400)),
-  SERVER(50, new MemoryPlan(640, 288, 96, 24), new MemoryPlan(2_304, 1_024, 512, 256), new MemoryPlan(3_072, 1_024, 640, 768), new MemoryPlan(49_152, 16_384, 4_096, 22_528), new MemoryPlan(1_048_576, 30_720, 12_288, 860_160)),
-LOCAL(
+  SERVER(
+      50,
+      new MemoryPlan(640, 288, 96, 24),
+      new MemoryPlan(2_304, 1_024, 512, 256),
+      new MemoryPlan(3_072, 1_024, 640, 768),
+      new MemoryPlan(49_152, 16_384, 4_096, 22_528),
+      new MemoryPlan(1_048_576, 30_720, 12_288, 860_160)),
+  LOCAL(
       0,
       new MemoryPlan(512, 208, 64, 36),
       new MemoryPlan(2_304, 1_024, 512, 288),
@@ -52,11 +58,11 @@ LOCAL(
   }
 
   /** Whether the process runs one storage node of a cluster of several processes. */
-public boolean hasClusterNode() {
-return this == STORAGE_NODE || this == SERVER;
-}
+  public boolean hasClusterNode() {
+    return this == STORAGE_NODE || this == SERVER;
+  }
 
-public long minimumMib() {
+  public long minimumMib() {
     return plans.getFirst().totalMib();
   }
 

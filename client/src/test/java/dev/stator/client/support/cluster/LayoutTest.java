@@ -77,29 +77,34 @@ class LayoutTest {
   }
 
   @Test
-void serversKeepTheirAddressesWhenOneIsAdded() throws IOException {
-var three = layout(new ClusterSpec(3, 3, 3, folder).withCombinedRoles()).processes();
-var four = layout(new ClusterSpec(3, 4, 4, folder).withCombinedRoles()).processes();
+  void serversKeepTheirAddressesWhenOneIsAdded() throws IOException {
+    var three = layout(new ClusterSpec(3, 3, 3, folder).withCombinedRoles()).processes();
+    var four = layout(new ClusterSpec(3, 4, 4, folder).withCombinedRoles()).processes();
 
-assertEquals(List.of("s1", "s2", "s3"), ids(four.stream().filter(each -> each.runs(ServerRole.CONTROL_PLANE)).toList()));
-for (var role : ServerRole.values()) {
-assertEquals(three.getLast().addressOf(role), four.get(2).addressOf(role));
-}
-}
+    assertEquals(
+        List.of("s1", "s2", "s3"),
+        ids(four.stream().filter(each -> each.runs(ServerRole.CONTROL_PLANE)).toList()));
+    for (var role : ServerRole.values()) {
+      assertEquals(three.getLast().addressOf(role), four.get(2).addressOf(role));
+    }
+  }
 
-@Test
-void aDirectoryKeepsItsLayout() throws IOException {
-Files.createDirectory(folder.resolve("s1"));
+  @Test
+  void aDirectoryKeepsItsLayout() throws IOException {
+    Files.createDirectory(folder.resolve("s1"));
 
-assertThrows(CommandFailure.class, () -> ClusterFolder.prepare(new ClusterSpec(3, 3, 3, folder)));
-}
+    assertThrows(
+        CommandFailure.class, () -> ClusterFolder.prepare(new ClusterSpec(3, 3, 3, folder)));
+  }
 
-private Layout layout(int nodes, String... routerFlags) throws IOException {
-return layout(new ClusterSpec(1, nodes, 1, folder).withRouterFlags(List.of(routerFlags)));
-}
+  private Layout layout(int nodes, String... routerFlags) throws IOException {
+    return layout(new ClusterSpec(1, nodes, 1, folder).withRouterFlags(List.of(routerFlags)));
+  }
 
-private Layout layout(ClusterSpec spec) throws IOException {
-return new Layout(spec, spec.storageNodes(),
+  private Layout layout(ClusterSpec spec) throws IOException {
+    return new Layout(
+        spec,
+        spec.storageNodes(),
         spec.divideMemory(),
         new ClusterFolder(folder, null),
         Path.of("stator"),

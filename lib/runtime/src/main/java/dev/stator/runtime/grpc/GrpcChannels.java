@@ -90,7 +90,7 @@ public final class GrpcChannels implements AutoCloseable {
     this.connectTimeoutMillis = Math.toIntExact(connectTimeout.toMillis());
     this.resolver = resolver;
     this.security = security;
-this.inProcess = InProcessTransport.current(security);
+    this.inProcess = InProcessTransport.current(security);
     this.tlsFailures = tlsFailures;
     var _ = events.scheduleWithFixedDelay(new PeriodicTask(this::tryAgain), 1, 1, TimeUnit.SECONDS);
   }

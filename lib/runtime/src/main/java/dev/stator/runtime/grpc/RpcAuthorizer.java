@@ -1,7 +1,5 @@
 package dev.stator.runtime.grpc;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.BiFunction;
 import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
@@ -21,8 +19,10 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -33,17 +33,17 @@ final class RpcAuthorizer extends ServerTransportFilter implements ServerInterce
   private static final Attributes.Key<TlsPeer> PEER = Attributes.Key.create("stator-peer");
 
   private final Security security;
-private final BiFunction<Attributes, Metadata, @Nullable TlsPeer> callers;
+  private final BiFunction<Attributes, Metadata, @Nullable TlsPeer> callers;
   private final ThrottledWarning warning =
       new ThrottledWarning(LoggerFactory.getLogger(RpcAuthorizer.class));
 
   /** Identifies callers by the certificate of their connection. */
-RpcAuthorizer(Security security) {
-this(security, (connection, _) -> connection.get(PEER));
-}
+  RpcAuthorizer(Security security) {
+    this(security, (connection, _) -> connection.get(PEER));
+  }
 
-RpcAuthorizer(Security security, BiFunction<Attributes, Metadata, @Nullable TlsPeer> callers) {
-this.callers = callers;
+  RpcAuthorizer(Security security, BiFunction<Attributes, Metadata, @Nullable TlsPeer> callers) {
+    this.callers = callers;
     this.security = security;
   }
 

@@ -1,10 +1,9 @@
 package dev.stator.runtime.memory;
 
-import java.util.function.ToDoubleFunction;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.function.ToIntFunction;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The heap that a process may fill with user data, divided into one account for each {@link
@@ -14,18 +13,19 @@ import java.util.function.ToIntFunction;
  * <p>A process has one budget. In local mode the router and the three storage nodes share it.
  */
 public final class MemoryBudget {
-// The roles' shares of the heap of a server. The rest is for its control plane member.
-private static final double SERVER_ROUTER_SHARE = 0.4;
-private static final double SERVER_NODE_SHARE = 0.5;
+  // The roles' shares of the heap of a server. The rest is for its control plane member.
+  private static final double SERVER_ROUTER_SHARE = 0.4;
+  private static final double SERVER_NODE_SHARE = 0.5;
 
-private final double routerShare;
+  private final double routerShare;
   private final Map<MemoryUse, MemoryAccount> accounts = new EnumMap<>(MemoryUse.class);
 
   private MemoryBudget(long heapBytes, double routerShare, ToDoubleFunction<MemoryUse> percent) {
-this.routerShare = routerShare;
+    this.routerShare = routerShare;
     for (var use : MemoryUse.values()) {
       if (percent.applyAsDouble(use) > 0) {
-        accounts.put(use, new MemoryAccount((long) ((double) heapBytes * percent.applyAsDouble(use) / 100)));
+        accounts.put(
+            use, new MemoryAccount((long) ((double) heapBytes * percent.applyAsDouble(use) / 100)));
       }
     }
   }
@@ -43,16 +43,21 @@ this.routerShare = routerShare;
   }
 
   /** Returns the budget of a process that runs all roles. */
-public static MemoryBudget forServer(long heapBytes) {
-return new MemoryBudget(heapBytes, SERVER_ROUTER_SHARE, use -> use.routerPercent() * SERVER_ROUTER_SHARE + use.storageNodePercent() * SERVER_NODE_SHARE);
-}
+  public static MemoryBudget forServer(long heapBytes) {
+    return new MemoryBudget(
+        heapBytes,
+        SERVER_ROUTER_SHARE,
+        use ->
+            use.routerPercent() * SERVER_ROUTER_SHARE
+                + use.storageNodePercent() * SERVER_NODE_SHARE);
+  }
 
-/** Returns the part of this JVM's heap from which a router derives its connection limit. */
-public long routerHeapBytes() {
-return (long) ((double) heapBytes() * routerShare);
-}
+  /** Returns the part of this JVM's heap from which a router derives its connection limit. */
+  public long routerHeapBytes() {
+    return (long) ((double) heapBytes() * routerShare);
+  }
 
-/** Returns the maximum heap size of this JVM. */
+  /** Returns the maximum heap size of this JVM. */
   public static long heapBytes() {
     return Runtime.getRuntime().maxMemory();
   }

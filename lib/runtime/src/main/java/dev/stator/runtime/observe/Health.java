@@ -17,7 +17,7 @@ public final class Health {
   private final Map<String, Supplier<@Nullable String>> readiness = new ConcurrentSkipListMap<>();
   private final Map<String, Supplier<@Nullable String>> liveness = new ConcurrentSkipListMap<>();
   private final Map<String, Supplier<@Nullable String>> replicas = new ConcurrentSkipListMap<>();
-private volatile Supplier<@Nullable String> hint = () -> null;
+  private volatile Supplier<@Nullable String> hint = () -> null;
   private volatile @Nullable String clientsBlockedBecause;
 
   /**
@@ -42,27 +42,30 @@ private volatile Supplier<@Nullable String> hint = () -> null;
     readiness.put(name, check);
   }
 
-  /** Adds or replaces a readiness check of this process's replicas, which its router does not need. */
-public void requireToBeCaughtUp(String name, Supplier<@Nullable String> check) {
-replicas.put(name, check);
-}
+  /**
+   * Adds or replaces a readiness check of this process's replicas, which its router does not need.
+   */
+  public void requireToBeCaughtUp(String name, Supplier<@Nullable String> check) {
+    replicas.put(name, check);
+  }
 
-/** Adds a check that must fail only for conditions that a restart of this process cures. */
+  /** Adds a check that must fail only for conditions that a restart of this process cures. */
   public void requireToBeAlive(String name, Supplier<@Nullable String> check) {
     liveness.put(name, check);
   }
 
   /** Returns the reasons of the failing readiness and liveness checks, by check. */
   public Map<String, String> notReadyBecause() {
-var reasons = failures(replicas);
-reasons.putAll(notRoutingBecause());
-return reasons;
-}
+    var reasons = failures(replicas);
+    reasons.putAll(notRoutingBecause());
+    return reasons;
+  }
 
-/**
- * The same without the checks of replicas. Otherwise one partition without a leader would make a load balancer drop every server that has a replica of it.
- */
-public Map<String, String> notRoutingBecause() {
+  /**
+   * The same without the checks of replicas. Otherwise one partition without a leader would make a
+   * load balancer drop every server that has a replica of it.
+   */
+  public Map<String, String> notRoutingBecause() {
     var reasons = failures(readiness);
     reasons.putAll(failures(liveness));
     return reasons;

@@ -1,14 +1,14 @@
 package dev.stator.runtime.pki;
 
-import dev.stator.runtime.security.ProcessRole;
-import java.util.stream.Stream;
 import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.security.MasterKey;
+import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The file {@code secured}, which binds a role's data directory to the master key of its cluster.
@@ -72,7 +72,12 @@ public final class SecuredData {
       return List.of();
     }
     try (var children = Files.list(parent)) {
-      return children.flatMap(child -> Stream.of(child, child.resolve(ProcessRole.STORAGE_NODE.id()))).filter(Files::isDirectory).filter(SecuredData::isSecured).sorted().toList();
+      return children
+          .flatMap(child -> Stream.of(child, child.resolve(ProcessRole.STORAGE_NODE.id())))
+          .filter(Files::isDirectory)
+          .filter(SecuredData::isSecured)
+          .sorted()
+          .toList();
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.runtime.grpc;
 
-import dev.stator.testing.TestPorts;
 import static dev.stator.runtime.security.ProcessRole.ADMIN;
 import static dev.stator.runtime.security.ProcessRole.CONTROL_PLANE;
 import static dev.stator.runtime.security.ProcessRole.ROUTER;
@@ -24,6 +23,7 @@ import dev.stator.runtime.security.connection.PendingHandshakes;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
+import dev.stator.testing.TestPorts;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -171,22 +171,30 @@ class SecureGrpcTest {
   }
 
   @Test
-void callsWithinAServerAreAuthorizedAndAuditedByRole() throws IOException {
-int port = TestPorts.reserve();
-// Nothing listens on the advertised address, so a call over a socket would fail.
-var transport = InProcessTransport.forAddresses("::1", List.of(port));
-var admin = closing.add(transport.start(() -> new GrpcChannels(open(ADMIN)))).to("[::1]:" + port);
-var node = closing.add(transport.start(() -> new GrpcChannels(open(STORAGE_NODE)))).to("[::1]:" + port);
-closing.add(transport.start(() -> GrpcServer.start("127.0.0.1", port, open(CONTROL_PLANE), service(SUBMIT))));
+  void callsWithinAServerAreAuthorizedAndAuditedByRole() throws IOException {
+    int port = TestPorts.reserve();
+    // Nothing listens on the advertised address, so a call over a socket would fail.
+    var transport = InProcessTransport.forAddresses("::1", List.of(port));
+    var admin =
+        closing.add(transport.start(() -> new GrpcChannels(open(ADMIN)))).to("[::1]:" + port);
+    var node =
+        closing
+            .add(transport.start(() -> new GrpcChannels(open(STORAGE_NODE))))
+            .to("[::1]:" + port);
+    closing.add(
+        transport.start(
+            () -> GrpcServer.start("127.0.0.1", port, open(CONTROL_PLANE), service(SUBMIT))));
 
-var allowed = ClientCalls.blockingServerStreamingCall(admin, SUBMIT, CallOptions.DEFAULT, "");
-assertEquals("done", allowed.next());
-var denied = ClientCalls.blockingServerStreamingCall(node, SUBMIT, CallOptions.DEFAULT, "");
-assertEquals(Status.Code.PERMISSION_DENIED, assertThrows(StatusRuntimeException.class, denied::next).getStatus().getCode());
-assertContains("OU=stator-storage-node", awaitAudit(AuditEvent.Category.DENIED));
-}
+    var allowed = ClientCalls.blockingServerStreamingCall(admin, SUBMIT, CallOptions.DEFAULT, "");
+    assertEquals("done", allowed.next());
+    var denied = ClientCalls.blockingServerStreamingCall(node, SUBMIT, CallOptions.DEFAULT, "");
+    assertEquals(
+        Status.Code.PERMISSION_DENIED,
+        assertThrows(StatusRuntimeException.class, denied::next).getStatus().getCode());
+    assertContains("OU=stator-storage-node", awaitAudit(AuditEvent.Category.DENIED));
+  }
 
-/** The kernel accepts connections for a paused process, as it does for this listener. */
+  /** The kernel accepts connections for a paused process, as it does for this listener. */
   private int silentPort() throws IOException {
     return closing.add(new ServerSocket(0, 8, InetAddress.getLoopbackAddress())).getLocalPort();
   }

@@ -252,11 +252,11 @@ public final class ProcessTls {
   }
 
   /** Returns this role as its peers see it. */
-public TlsPeer self() {
-return own.get().self();
-}
+  public TlsPeer self() {
+    return own.get().self();
+  }
 
-/** Returns the own certificate, its intermediate CAs, and the trusted CA. */
+  /** Returns the own certificate, its intermediate CAs, and the trusted CA. */
   public List<X509Certificate> path() {
     return own.get().self().path();
   }
@@ -271,7 +271,7 @@ return own.get().self();
   }
 
   /** Returns the metrics of the roles of one process. The list may grow later. */
-public static Collector metrics(List<ProcessTls> roles) {
-return new TlsMetrics(roles);
-}
+  public static Collector metrics(List<ProcessTls> roles) {
+    return new TlsMetrics(roles);
+  }
 }

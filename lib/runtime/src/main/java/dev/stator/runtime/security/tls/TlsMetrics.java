@@ -1,10 +1,10 @@
 package dev.stator.runtime.security.tls;
 
-import java.util.TreeMap;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;
+import java.util.TreeMap;
 
 /** Exports the state of a process's certificates. With several roles, the first expiry counts. */
 final class TlsMetrics extends Collector {
@@ -22,10 +22,12 @@ final class TlsMetrics extends Collector {
             "When a certificate in use expires, in seconds since 1970",
             List.of("certificate"));
     var earliest = new TreeMap<String, Long>();
-for (var tls : roles) {
-tls.certificates().forEach((name, certificate) -> earliest.merge(name, TrustBundle.expiry(certificate).getEpochSecond(), Math::min));
-}
-earliest.forEach((name, seconds) -> expiry.addMetric(List.of(name), seconds.doubleValue()));
+    for (var tls : roles) {
+      tls.certificates()
+          .forEach((name, certificate) ->
+              earliest.merge(name, TrustBundle.expiry(certificate).getEpochSecond(), Math::min));
+    }
+    earliest.forEach((name, seconds) -> expiry.addMetric(List.of(name), seconds.doubleValue()));
     return List.of(
         expiry,
         new GaugeMetricFamily(
