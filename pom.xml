@@ -60,6 +60,7 @@
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <pcollections.version>5.0.0</pcollections.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <dax-client.version>2.0.10</dax-client.version>
     <dax-client-v1.version>1.0.230341.0</dax-client-v1.version>
     <dax-client-v1.awssdk.version>1.12.780</dax-client-v1.awssdk.version>
@@ -135,6 +136,7 @@
       <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>${opentelemetry-proto.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus-jose-jwt.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson-annotations.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>

@@ -40,6 +40,12 @@ security:
   # If the supplied Secrets hold only certificates, as cert-manager's do: a Secret with master.key, admin.bootstrap
   # and credentials. Each pod gets only the files of its role.
   keysSecret: ""
+  # Lets pods assume roles with their service account tokens; see docs/operate/security/web-identity.md.
+  webIdentity:
+    # The "issuer" in the output of "kubectl get --raw /.well-known/openid-configuration". Default: off.
+    issuer: ""
+    # The audience of the pods' tokens.
+    audience: stator
 
 # Stores backups and the files of exports, imports and bulk puts; see docs/operate/backup/object-store.md. Set either url or volumeClaim.
 objectStore:

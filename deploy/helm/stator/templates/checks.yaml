@@ -51,6 +51,9 @@
 {{- end -}}
 
 {{- with $values.security -}}
+{{- if and (.webIdentity | default dict).issuer (not .enabled) -}}
+{{- fail "security.webIdentity needs security.enabled=true." -}}
+{{- end -}}
 {{- if and .enabled .generate (or .keysSecret (compact (values .secrets))) -}}
 {{- fail "security.secrets and security.keysSecret name Secrets that you supply. Also set security.generate=false." -}}
 {{- end -}}

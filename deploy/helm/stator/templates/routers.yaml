@@ -1,4 +1,11 @@
 {{- $router := .Values.router }}
+{{- $webIdentity := dict }}
+{{- if (.Values.security.webIdentity | default dict).issuer }}
+{{- $webIdentity = include "stator.webIdentity" .Values.security.webIdentity | fromYaml }}
+{{- $router = deepCopy $router }}
+{{- $_ := set $router "volumes" (append ($router.volumes | default list) $webIdentity.volume) }}
+{{- $_ := set $router "volumeMounts" (append ($router.volumeMounts | default list) $webIdentity.volumeMount) }}
+{{- end }}
 {{- $regions := $router.regions | default dict }}
 {{- $ports := dict "api" 8000 "metrics" 7302 }}
 {{- if $regions.enabled }}{{ $_ := set $ports "region" 7400 }}{{ end }}
@@ -15,6 +22,7 @@
   (printf "--account=%s" $.Values.account)
   (printf "--advertised-endpoint=%s" ($router.advertisedEndpoint | default (include "stator.apiAddress" $)))
   (and $router.daxPort $router.daxAdvertisedEndpoint (printf "--dax-advertised-endpoint=%s" $router.daxAdvertisedEndpoint) | default "")
+  ($webIdentity.arg | default "")
   (printf "--shutdown-delay=%ds" (int $router.shutdownDelaySeconds))
   (ternary (printf "--az=%s" $zone) "" (eq $.Values.placement "zones"))
   (ternary (ternary "--plain-http" "" $router.plainHttp) "--insecure" $.Values.security.enabled) }}

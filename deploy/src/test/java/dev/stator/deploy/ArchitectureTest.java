@@ -238,6 +238,11 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyTheWebIdentityPackageImportsNimbus() {
+    assertImportedOnlyBy("com.nimbusds..", "dev.stator.router.security.webidentity");
+  }
+
+  @Test
   void onlyTheFilterPackageImportsEventRuler() {
     assertImportedOnlyBy("software.amazon.event.ruler..", "dev.stator.coordination.filter..");
   }

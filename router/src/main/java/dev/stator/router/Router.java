@@ -172,7 +172,8 @@ public final class Router implements AutoCloseable {
       var apiFrontEnd =
           identities == null
               ? FrontEnd.open(config, services, registry)
-              : FrontEnd.secure(config, services, identities, map::image, registry);
+              : FrontEnd.secure(
+                  config, services, identities, map::image, findings, parts, registry);
       map.addListener(apiFrontEnd.operations().faults()::update);
       var reporter = apiFrontEnd.operations().reporter();
       var slowRequests = reporter.slowRequests();

@@ -3,6 +3,7 @@ package dev.stator.router;
 import dev.stator.router.console.endpoint.ConsoleConfig;
 import dev.stator.router.delivery.kinesis.KinesisConfig;
 import dev.stator.router.security.origin.OriginRules;
+import dev.stator.router.security.webidentity.IssuerConfig;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.net.Hosts;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param security the certificates and keys of this process
  * @param console the settings of the web console
  * @param kinesis the service that receives Kinesis destinations
+ * @param issuers the issuers whose web identity tokens can assume roles
  */
 public record RouterConfig(
     Path data,
@@ -59,7 +61,8 @@ public record RouterConfig(
     boolean plainHttp,
     Security security,
     ConsoleConfig console,
-    KinesisConfig kinesis) {
+    KinesisConfig kinesis,
+    List<IssuerConfig> issuers) {
 
   public static final String DEFAULT_ACCOUNT = "000000000000";
   public static final String DEFAULT_REGION = "us-east-1";
@@ -135,7 +138,8 @@ public record RouterConfig(
         false,
         Security.NONE,
         ConsoleConfig.DEFAULT,
-        KinesisConfig.NONE);
+        KinesisConfig.NONE,
+        List.of());
   }
 
   /** Returns this configuration for a secure process. */
@@ -159,6 +163,7 @@ public record RouterConfig(
         plainHttp,
         other,
         console,
-        kinesis);
+        kinesis,
+        issuers);
   }
 }

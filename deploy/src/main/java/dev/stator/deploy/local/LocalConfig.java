@@ -10,6 +10,7 @@ import dev.stator.router.RouterConfig;
 import dev.stator.router.console.endpoint.ConsoleConfig;
 import dev.stator.router.delivery.kinesis.KinesisConfig;
 import dev.stator.router.security.origin.OriginRules;
+import dev.stator.router.security.webidentity.IssuerConfig;
 import dev.stator.runtime.audit.AuditLog;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
@@ -20,6 +21,7 @@ import dev.stator.storage.store.resources.StoreSizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +59,8 @@ public record LocalConfig(
       boolean realLag,
       OriginRules origins,
       ConsoleConfig console,
-      KinesisConfig kinesis) {}
+      KinesisConfig kinesis,
+      List<IssuerConfig> issuers) {}
 
   /**
    * The control plane's settings.
@@ -140,7 +143,8 @@ public record LocalConfig(
             /* realLag= */ false,
             OriginRules.DEFAULT,
             ConsoleConfig.DEFAULT,
-            KinesisConfig.NONE),
+            KinesisConfig.NONE,
+            List.of()),
         new Control(
             splitNewTables,
             ControlPlaneConfig.STREAM_RETENTION,

@@ -38,7 +38,8 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         /* plainHttp= */ false,
         config.security(ProcessRole.ROUTER),
         config.api().console(),
-        config.api().kinesis());
+        config.api().kinesis(),
+        config.api().issuers());
   }
 
   ControlPlaneConfig controlPlane(CollectorRegistry metrics) throws IOException {

@@ -24,6 +24,7 @@ import dev.stator.deploy.role.options.OriginSettings;
 import dev.stator.deploy.role.options.RegionPortSettings;
 import dev.stator.deploy.role.options.StartupSettings;
 import dev.stator.deploy.role.options.TraceSettings;
+import dev.stator.deploy.role.options.WebIdentitySettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
@@ -73,12 +74,14 @@ final class LocalRole implements Role {
   private final Setting<Path> initFiles;
   private final KinesisSettings kinesis;
   private final TraceSettings traces;
+  private final WebIdentitySettings webIdentity;
 
   LocalRole(Environment environment) {
     this.environment = environment;
     this.initFiles = LocalInit.setting(environment);
     this.kinesis = new KinesisSettings(environment);
     this.traces = new TraceSettings(environment);
+    this.webIdentity = new WebIdentitySettings(environment);
     this.objectStore =
         new ObjectStoreSettings(environment, "Default: object-store in the data directory.");
     // A container that has data in ./stator-data keeps using it instead of the image's volume.
@@ -122,6 +125,7 @@ final class LocalRole implements Role {
                         ACCOUNT,
                         OriginSettings.CORS,
                         OriginSettings.TRUSTED_PROXIES,
+                        webIdentity.setting(),
                         ConsoleSettings.CONSOLE,
                         ConsoleSettings.CONSOLE_HOSTS,
                         ConsoleSettings.CONSOLE_PRICES,
@@ -181,7 +185,8 @@ final class LocalRole implements Role {
                 settings.get(LAG).equals("real"),
                 OriginSettings.read(settings),
                 ConsoleSettings.read(settings, /* local= */ true),
-                kinesis.read(settings, warnings)),
+                kinesis.read(settings, warnings),
+                webIdentity.read(settings)),
             new LocalConfig.Control(
                 settings.get(SPLIT_NEW_TABLES),
                 settings.get(STREAM_RETENTION),

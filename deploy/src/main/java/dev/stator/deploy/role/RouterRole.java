@@ -16,6 +16,7 @@ import dev.stator.deploy.role.options.KinesisSettings;
 import dev.stator.deploy.role.options.OriginSettings;
 import dev.stator.deploy.role.options.RegionPortSettings;
 import dev.stator.deploy.role.options.TraceSettings;
+import dev.stator.deploy.role.options.WebIdentitySettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
@@ -66,11 +67,13 @@ final class RouterRole implements Role {
   private final Setting<Path> data;
   private final KinesisSettings kinesis;
   private final TraceSettings traces;
+  private final WebIdentitySettings webIdentity;
 
   RouterRole(Environment environment) {
     this.environment = environment;
     this.kinesis = new KinesisSettings(environment);
     this.traces = new TraceSettings(environment);
+    this.webIdentity = new WebIdentitySettings(environment);
     this.data = DataDirectory.setting(environment, "router", "map");
   }
 
@@ -100,6 +103,7 @@ final class RouterRole implements Role {
                     LOCAL_TRIGGERS,
                     OriginSettings.CORS,
                     OriginSettings.TRUSTED_PROXIES,
+                    webIdentity.setting(),
                     ConsoleSettings.CONSOLE,
                     ConsoleSettings.CONSOLE_HOSTS,
                     ConsoleSettings.CONSOLE_PRICES,
@@ -136,7 +140,8 @@ final class RouterRole implements Role {
             settings.get(PLAIN_HTTP),
             process.security(ProcessRole.ROUTER),
             ConsoleSettings.read(settings, /* local= */ false),
-            kinesis.read(settings, warnings));
+            kinesis.read(settings, warnings),
+            webIdentity.read(settings));
     VersionFile.requireSupported(config.data());
     // An existing directory may be read-only: the router only caches the cluster map in it.
     if (!Files.isDirectory(config.data())) {

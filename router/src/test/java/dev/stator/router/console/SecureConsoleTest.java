@@ -68,7 +68,7 @@ class SecureConsoleTest {
     var api = new IamApi(parts.directory, parts.authorizer, () -> iam.now);
     return new ConsoleServer(
         router,
-        new QueryRunner(router.runner.authenticator(), api, auditor),
+        new QueryRunner(router.runner.authenticator(), api, auditor, null),
         new ConsoleAccess(
             IamFixture.ACCOUNT, "us-east-1", new AllowedHosts(List::of), parts.authorizer, secure),
         new OriginRules(null, proxies),

@@ -35,6 +35,8 @@ class EveryOperationTest {
   void everySupportedOperationHasOneSample() {
     var operations = new ArrayList<>(Catalogue.allTargets());
     IamApi.operations().forEach(each -> operations.add(each.service() + ":" + each.action()));
+    // It needs no signature. AssumeRoleWithWebIdentityTest checks its callers.
+    operations.remove("sts:AssumeRoleWithWebIdentity");
 
     assertEquals(
         operations.stream().sorted().toList(),

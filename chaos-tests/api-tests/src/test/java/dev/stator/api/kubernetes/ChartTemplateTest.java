@@ -54,6 +54,7 @@ class ChartTemplateTest {
           fullnameOverride=a-name-that-is-too-long-for-its-statefulsets | shorter fullnameOverride
           router.settings.insecure=true                     | The chart sets 'insecure'
           security.secrets.router=mine                      | security.generate=false
+          security.enabled=false,security.webIdentity.issuer=https://k8s.example | security.enabled=true
           router.ingress.enabled=true                       | router.ingress.hosts
           objectStore.url=s3://b,objectStore.volumeClaim=c  | only one of
           router.autoscaling.minPerZone=9                   | must not exceed
@@ -102,6 +103,24 @@ class ChartTemplateTest {
         "--dax-advertised-endpoint=db.example.com",
         "- {name: dax, port: 9111, targetPort: dax}",
         "- ports: [{port: 8000}, {port: 9111}]");
+  }
+
+  @Test
+  void givesOnlyRoutersATokenForWebIdentity() {
+    assertFalse(render().contains("web-identity"));
+    String text =
+        render(
+            "--set=security.webIdentity.issuer=https://k8s.example",
+            "--set=router.volumes[0].name=mine,router.volumes[0].emptyDir.medium=Memory");
+    for (String part :
+        List.of(
+            "--web-identity=issuer=https://k8s.example,audience=stator,keys=https://kubernetes.default.svc/",
+            "mountPath: /web-identity",
+            "- serviceAccountToken:",
+            "name: kube-root-ca.crt",
+            "name: mine")) {
+      assertEquals(3, count(text, Pattern.quote(part)), part);
+    }
   }
 
   @Test

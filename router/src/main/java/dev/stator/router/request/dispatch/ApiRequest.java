@@ -29,11 +29,20 @@ public interface ApiRequest extends SignedRequest {
 
   /**
    * Returns the body if it is uncompressed and declared to be under 1,000 bytes, and otherwise no
-   * bytes. No more than this is examined for a caller that is not authenticated.
+   * bytes. No more than this is examined for a caller that is not authenticated, except to find a
+   * web identity token.
    */
   default byte[] bodyIfSmall() {
+    return bodyIfAtMost(999);
+  }
+
+  /** Returns the body if it is uncompressed and declared to fit, and otherwise no bytes. */
+  default byte[] bodyIfAtMost(int bytesMax) {
     var length = header("content-length");
-    return length != null && length.length() <= 3 && header("content-encoding") == null
+    return length != null
+            && length.matches("[0-9]{1,9}")
+            && Integer.parseInt(length) <= bytesMax
+            && header("content-encoding") == null
         ? body()
         : new byte[0];
   }

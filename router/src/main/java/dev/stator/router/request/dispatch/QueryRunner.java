@@ -10,27 +10,49 @@ import dev.stator.router.security.auth.Principal;
 import dev.stator.router.security.iam.IamApi;
 import dev.stator.router.security.iam.QueryReply;
 import dev.stator.router.security.iam.QueryRequest;
+import dev.stator.router.security.identity.entity.IamException;
+import dev.stator.router.security.webidentity.WebIdentityVerifier;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates and audits requests in the AWS Query protocol (IAM and STS). Thread-safe. */
 public final class QueryRunner {
+  /** Fits the largest web identity token and session policy. */
+  private static final int UNSIGNED_BODY_BYTES_MAX = 32 << 10;
+
   private final Authenticator authenticator;
   private final IamApi api;
   private final @Nullable RequestAuditor auditor;
+  private final @Nullable WebIdentityVerifier tokens;
 
   /**
    * @param auditor null on an open router
+   * @param tokens null on an open router
    */
-  public QueryRunner(Authenticator authenticator, IamApi api, @Nullable RequestAuditor auditor) {
+  public QueryRunner(
+      Authenticator authenticator,
+      IamApi api,
+      @Nullable RequestAuditor auditor,
+      @Nullable WebIdentityVerifier tokens) {
     this.authenticator = authenticator;
     this.api = api;
     this.auditor = auditor;
+    this.tokens = tokens;
   }
 
-  /** An open router takes only requests that are signed for IAM or STS, and knows no others. */
+  /**
+   * An open router takes only requests that are signed for IAM or STS, or have a web identity
+   * token.
+   */
   public boolean accepts(ApiRequest request) {
-    return authenticator.verifies() || isSignedFor("iam", request) || isSignedFor("sts", request);
+    try {
+      return authenticator.verifies()
+          || isSignedFor("iam", request)
+          || isSignedFor("sts", request)
+          || unsignedWebIdentityQuery(request) != null;
+    } catch (RequestException e) {
+      return true; // The body cannot be read, so run() returns an error.
+    }
   }
 
   /** Runs a request and returns its response. */
@@ -43,6 +65,10 @@ public final class QueryRunner {
   }
 
   private QueryReply authenticateAndRun(ApiRequest request) {
+    var unsigned = unsignedWebIdentityQuery(request);
+    if (unsigned != null) {
+      return runWithToken(request, unsigned);
+    }
     // The body names the service too, but it is not parsed before the signature is verified.
     var service = isSignedFor("sts", request) ? "sts" : "iam";
     Principal principal;
@@ -61,7 +87,33 @@ public final class QueryRunner {
               principal.accessKeyId());
       return reject(request, query, failure);
     }
-    return runAs(principal, query, request.requestId());
+    return query.usesWebIdentity()
+        ? runWithToken(request, query)
+        : runAs(principal, query, request.requestId());
+  }
+
+  private static @Nullable QueryRequest unsignedWebIdentityQuery(ApiRequest request) {
+    if (credential(request) != null) {
+      return null;
+    }
+    var query = parse(request, request.bodyIfAtMost(UNSIGNED_BODY_BYTES_MAX));
+    return query.usesWebIdentity() ? query : null;
+  }
+
+  /** Only the token identifies the caller, even if the request is also signed. */
+  private QueryReply runWithToken(ApiRequest request, QueryRequest query) {
+    var requestId = request.requestId();
+    if (tokens == null || auditor == null) {
+      return QueryReply.error(query, IamApi.needsSecureCluster(query.action()), requestId);
+    }
+    Principal principal;
+    try {
+      principal = tokens.authenticate(query.webIdentityToken(), request.origin());
+    } catch (IamException e) {
+      auditor.rejectedToken(audited(query), request.origin(), requestId, e.error());
+      return QueryReply.error(query, e, requestId);
+    }
+    return runAs(principal, query, requestId);
   }
 
   /** Runs and audits a request of a caller who is already authenticated. */
@@ -83,9 +135,13 @@ public final class QueryRunner {
   }
 
   private static boolean isSignedFor(String service, ApiRequest request) {
-    var header = request.header("authorization");
-    var credential = header != null ? header : request.query("X-Amz-Credential");
+    var credential = credential(request);
     return credential != null && credential.contains("/" + service + "/aws4_request");
+  }
+
+  private static @Nullable String credential(ApiRequest request) {
+    var header = request.header("authorization");
+    return header != null ? header : request.query("X-Amz-Credential");
   }
 
   private static QueryRequest parse(ApiRequest request, byte[] body) {

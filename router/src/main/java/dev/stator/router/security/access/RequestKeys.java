@@ -38,6 +38,12 @@ record RequestKeys(Principal principal, Identity identity, AccessCheck check, In
         yield session == null ? List.of() : time(session.issuedAt());
       }
       case PRINCIPAL_TAG -> ConditionContext.tag(identity.tags(), tagKey);
+      case WEB_IDENTITY_CLAIM -> {
+        var token = identity.webIdentity();
+        yield token == null
+            ? List.of()
+            : ConditionContext.of(token.conditionKeys()).values(key, tagKey);
+      }
       case RESOURCE_TAG -> {
         var values = ConditionContext.tag(check.resource().tags().get(), tagKey);
         yield values.isEmpty() ? check.keys().values(key, tagKey) : values;

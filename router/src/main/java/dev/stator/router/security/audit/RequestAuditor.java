@@ -2,9 +2,11 @@ package dev.stator.router.security.audit;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.router.security.auth.AuthenticationException;
+import dev.stator.router.security.auth.AuthenticationException.Reason;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.security.auth.RequestAudit;
 import dev.stator.router.security.auth.RequestOrigin;
+import dev.stator.router.security.identity.entity.IamError;
 import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.audit.AuditEvent.Category;
 import dev.stator.runtime.audit.AuditLog;
@@ -30,7 +32,7 @@ public final class RequestAuditor {
                 "Requests that were rejected before their caller was identified")
             .labelNames("reason")
             .register(registry);
-    for (var reason : AuthenticationException.Reason.values()) {
+    for (var reason : Reason.values()) {
       failures.labels(reason.label());
     }
   }
@@ -41,14 +43,36 @@ public final class RequestAuditor {
       RequestOrigin origin,
       String requestId,
       AuthenticationException failure) {
-    failures.labels(failure.reason().label()).inc();
     log.record(
-        event(Category.UNAUTHENTICATED, operation, origin)
+        countRejection(operation, origin, failure.reason())
             .accessKeyId(failure.accessKeyId())
             .requestId(requestId)
             .error(failure.error().code().wireName())
-            .detail("reason", failure.reason().label())
             .build());
+  }
+
+  /** Records a request whose web identity token was not accepted. */
+  public void rejectedToken(
+      AuditedOperation operation, RequestOrigin origin, String requestId, IamError error) {
+    var reason =
+        switch (error) {
+          case INVALID_IDENTITY_TOKEN -> Reason.INVALID_IDENTITY_TOKEN;
+          case EXPIRED_IDENTITY_TOKEN -> Reason.EXPIRED_TOKEN;
+          case IDP_COMMUNICATION_ERROR -> Reason.UNAVAILABLE;
+          default -> Reason.MALFORMED;
+        };
+    log.record(
+        countRejection(operation, origin, reason)
+            .requestId(requestId)
+            .error(error.wireName())
+            .build());
+  }
+
+  /** Counts a failed authentication, and returns the start of its record. */
+  private AuditEvent.Builder countRejection(
+      AuditedOperation operation, RequestOrigin origin, Reason reason) {
+    failures.labels(reason.label()).inc();
+    return event(Category.UNAUTHENTICATED, operation, origin).detail("reason", reason.label());
   }
 
   /**
@@ -71,7 +95,7 @@ public final class RequestAuditor {
       var event =
           event(category, operation, principal.origin())
               .principal(identity.arn())
-              .accessKeyId(principal.accessKeyId())
+              .accessKeyId(identity.webIdentity() == null ? principal.accessKeyId() : null)
               .requestId(requestId)
               .error(error);
       principal.audit().addTo(event);

@@ -19,6 +19,7 @@ public final class AuthenticationException extends RuntimeException {
     CLOCK_SKEW,
     UNKNOWN_KEY,
     EXPIRED_TOKEN,
+    INVALID_IDENTITY_TOKEN,
     WRONG_SIGNATURE,
     WRONG_SECRET,
     TLS_REQUIRED,

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The caller of one request.
  *
  * @param account twelve digits
+ * @param accessKeyId empty for a caller with a web identity token
  * @param region the region whose tables are meant
  * @param signingRegion the region in the request's signature; an alias of {@code region}
  * @param identity the authenticated user or role session. It is null on an open cluster and for the

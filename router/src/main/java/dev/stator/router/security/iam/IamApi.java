@@ -70,7 +70,7 @@ public final class IamApi {
     try {
       return QueryReply.ok(request, execute(request, principal), requestId);
     } catch (IamException e) {
-      return QueryReply.error(request, e.error(), e.text(), requestId);
+      return QueryReply.error(request, e, requestId);
     } catch (RequestException e) {
       return QueryReply.error(request, e, requestId);
     } catch (ControlPlaneUnavailableException e) {
@@ -89,6 +89,11 @@ public final class IamApi {
     var identities = directory;
     if (identities == null || principal.identity() == null) {
       return executeOnOpenCluster(operation, principal);
+    }
+    // Without identities, every role would seem to be missing, and SDKs do not retry a denial.
+    if (request.usesWebIdentity() && identities.sessionKeyId() == null) {
+      throw IamError.SERVICE_UNAVAILABLE.because(
+          "The router cannot issue credentials now. Try again, or see the router's log.");
     }
     form.check(operation.name(), operation.parameters());
     for (String name : AUDITED) {
@@ -117,6 +122,9 @@ public final class IamApi {
    */
   private static Principal refresh(Principal principal, IdentityImage image) {
     var authenticated = Objects.requireNonNull(principal.identity());
+    if (authenticated.webIdentity() != null) {
+      return principal;
+    }
     var identity = IdentityResolver.refresh(image, authenticated, principal.accessKeyId());
     if (identity == null) {
       throw IamError.INVALID_CLIENT_TOKEN_ID.because(
@@ -144,13 +152,18 @@ public final class IamApi {
 
   private static Xml executeOnOpenCluster(Operation operation, Principal principal) {
     if (!operation.name().equals(StsOperations.GET_CALLER_IDENTITY)) {
-      throw IamError.INVALID_ACTION.because(
-          operation.name()
-              + " needs a secure cluster. This cluster has no identities and accepts any"
-              + " credentials. Run 'stator init' and start it with --security-dir, or use --secure.");
+      throw needsSecureCluster(operation.name());
     }
     var out = new Xml();
     StsOperations.writeCaller(principal, out);
     return out;
+  }
+
+  /** Returns an open cluster's error for an operation. */
+  public static IamException needsSecureCluster(String operation) {
+    return IamError.INVALID_ACTION.because(
+        operation
+            + " needs a secure cluster. This cluster has no identities and accepts any"
+            + " credentials. Run 'stator init' and start it with --security-dir, or use --secure.");
   }
 }

@@ -3,6 +3,7 @@ package dev.stator.router.security.iam;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.security.iam.query.Xml;
 import dev.stator.router.security.identity.entity.IamError;
+import dev.stator.router.security.identity.entity.IamException;
 import org.jspecify.annotations.Nullable;
 
 /** The XML response to an IAM or STS request. */
@@ -38,6 +39,10 @@ public final class QueryReply {
         request.service().namespace(),
         () -> out.element("Error", members).value("RequestId", requestId));
     return new QueryReply(error, out);
+  }
+
+  public static QueryReply error(QueryRequest request, IamException e, String requestId) {
+    return error(request, e.error(), e.text(), requestId);
   }
 
   /** Translates an error of the components that IAM shares with the DynamoDB API. */

@@ -1,6 +1,7 @@
 package dev.stator.router.security.iam;
 
 import dev.stator.router.security.iam.operation.Operation;
+import dev.stator.router.security.iam.operation.StsOperations;
 import dev.stator.router.security.iam.query.Form;
 import dev.stator.router.security.iam.query.QueryService;
 import dev.stator.router.security.identity.entity.IamError;
@@ -55,6 +56,21 @@ public final class QueryRequest {
   /** Returns the name of a supported operation, or "Unknown". */
   public String action() {
     return operation == null ? "Unknown" : operation.name();
+  }
+
+  /** Whether a web identity token identifies the caller, instead of a signature. */
+  public boolean usesWebIdentity() {
+    return action().equals(StsOperations.ASSUME_ROLE_WITH_WEB_IDENTITY);
+  }
+
+  /**
+   * Returns the web identity token.
+   *
+   * @throws IamException if a parameter of the request is missing or invalid
+   */
+  public String webIdentityToken() {
+    form.check(action(), operation().parameters());
+    return form.text(StsOperations.WEB_IDENTITY_TOKEN.name());
   }
 
   QueryService service() {

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user or a role session, with the policies that currently apply to it.
+ * A user or a role session, with the policies that currently apply to it. During
+ * AssumeRoleWithWebIdentity, it is the holder of a token: see {@link WebIdentity#asCaller}.
  *
  * @param arn the user's ARN, or {@code arn:aws:sts::ACCOUNT:assumed-role/ROLE/SESSION}
  * @param principalArn the ARN of the user or role ({@code aws:PrincipalArn})
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the name of the user or role
  * @param policies inline and attached policies, including those of a user's groups
  * @param session null for a user
+ * @param webIdentity null for a user or role session
  */
 public record Identity(
     String arn,
@@ -23,7 +25,20 @@ public record Identity(
     String name,
     Map<String, String> tags,
     List<NamedPolicy> policies,
-    @Nullable Session session) {
+    @Nullable Session session,
+    @Nullable WebIdentity webIdentity) {
+
+  /** Creates a user or role session. */
+  public Identity(
+      String arn,
+      String principalArn,
+      String userId,
+      String name,
+      Map<String, String> tags,
+      List<NamedPolicy> policies,
+      @Nullable Session session) {
+    this(arn, principalArn, userId, name, tags, policies, session, null);
+  }
 
   /**
    * The result of one AssumeRole call.
@@ -34,13 +49,16 @@ public record Identity(
   public record Session(
       String name, Instant issuedAt, Instant expiresAt, @Nullable List<NamedPolicy> policies) {}
 
-  /** Returns {@code aws:username}, which role sessions do not have. */
+  /** Returns {@code aws:username}, which only users have. */
   public @Nullable String userName() {
-    return session == null ? name : null;
+    return session == null && webIdentity == null ? name : null;
   }
 
   /** Returns {@code aws:PrincipalType}. */
   public String principalType() {
+    if (webIdentity != null) {
+      return "WebIdentityUser";
+    }
     return session == null ? "User" : "AssumedRole";
   }
 }

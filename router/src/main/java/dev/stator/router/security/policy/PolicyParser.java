@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,12 @@ final class PolicyParser {
     var statement =
         new PolicyStatement(
             name, denies, relevant, actions, resources, principals, conditions(block, relevant));
+    if (!relevant
+        && kind == PolicyKind.TRUST
+        && principals != null
+        && !principals.providers().isEmpty()) {
+      return webIdentityStatement(statement, principals, block);
+    }
     return !relevant
             && kind == PolicyKind.IDENTITY
             && resource != null
@@ -134,6 +141,31 @@ final class PolicyParser {
     }
     return new PolicyStatement(
         ignored.name(), ignored.denies(), true, ignored.actions(), resources, null, conditions);
+  }
+
+  /**
+   * Activates a trust statement that concerns only web identities. Stored policies may use any
+   * claim, so an unsupported key is not an error: an Allow then grants nothing, and a Deny applies
+   * without its conditions.
+   */
+  private PolicyStatement webIdentityStatement(
+      PolicyStatement ignored, PrincipalElement principals, Object block) {
+    List<PolicyCondition> conditions = List.of();
+    try {
+      conditions = conditions(block, true, principals::hasClaim);
+    } catch (InvalidValueException e) {
+      if (!ignored.denies()) {
+        return ignored;
+      }
+    }
+    return new PolicyStatement(
+        ignored.name(),
+        ignored.denies(),
+        true,
+        ignored.actions(),
+        ignored.resources(),
+        principals,
+        conditions);
   }
 
   private String name(Map<String, Object> members, int position) {
@@ -187,6 +219,11 @@ final class PolicyParser {
   }
 
   private List<PolicyCondition> conditions(Object block, boolean relevant) {
+    return conditions(block, relevant, _ -> false);
+  }
+
+  private List<PolicyCondition> conditions(
+      Object block, boolean relevant, Predicate<String> isClaim) {
     var conditions = new ArrayList<PolicyCondition>();
     PolicyJson.object(block, "Condition")
         .forEach((operatorName, keys) -> {
@@ -198,7 +235,10 @@ final class PolicyParser {
                         .map(each -> conditionValue(each, key))
                         .toList();
                 if (relevant) {
-                  conditions.add(PolicyCondition.parse(operator, key, values, variables));
+                  conditions.add(
+                      isClaim.test(key)
+                          ? PolicyCondition.onClaim(operator, key, values, variables)
+                          : PolicyCondition.parse(operator, key, values, variables));
                 }
               });
         });

@@ -5,9 +5,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The caller, as Principal elements can name it.
  *
- * @param arn the ARN of the user or of the role session
+ * @param arn the ARN of the user, the role session, or the provider of a web identity token
  * @param roleArn the ARN of the session's role; null for a user
  * @param uniqueId the ID of the user or role, without a session name
  */
 public record PolicyPrincipal(
-    String account, String arn, @Nullable String roleArn, String uniqueId) {}
+    String account, String arn, @Nullable String roleArn, String uniqueId) {
+  private static final int RESOURCE_OFFSET = "arn:aws:iam::000000000000:".length();
+
+  boolean isWebIdentity() {
+    return arn.startsWith("oidc-provider/", RESOURCE_OFFSET);
+  }
+}

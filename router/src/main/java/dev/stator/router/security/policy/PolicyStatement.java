@@ -90,9 +90,13 @@ record PolicyStatement(
   }
 
   private Match matchPrincipal(AccessRequest request, Policy policy) {
-    return principals == null
-        ? Match.CALLER
-        : principals.match(request.principal(), policy.principalIds());
+    if (principals == null) {
+      return Match.CALLER;
+    }
+    var caller = request.principal();
+    return caller.isWebIdentity()
+        ? principals.matchWebIdentity(caller, denies)
+        : principals.match(caller, policy.principalIds());
   }
 
   private boolean matchesResource(AccessRequest request) {

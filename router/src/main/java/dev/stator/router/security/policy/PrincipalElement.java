@@ -11,14 +11,21 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A Principal or NotPrincipal element. Service, Federated and CanonicalUser principals are accepted
- * and match no caller.
+ * A Principal or NotPrincipal element. Service and CanonicalUser principals, and Federated ones
+ * other than OpenID Connect providers, are accepted and match no caller.
  *
  * @param arns users, roles and role sessions
+ * @param providers the ARNs of OpenID Connect providers
  */
-record PrincipalElement(boolean everyone, Set<String> accounts, Set<String> arns, boolean negated) {
+record PrincipalElement(
+    boolean everyone,
+    Set<String> accounts,
+    Set<String> arns,
+    Set<String> providers,
+    boolean negated) {
   private static final List<String> TYPES = List.of("AWS", "Service", "Federated", "CanonicalUser");
   private static final Pattern ACCOUNT = Pattern.compile("(\\d{12})|arn:aws:iam::(\\d{12}):root");
+  private static final Pattern PROVIDER = Pattern.compile("arn:aws:iam::\\d{12}:oidc-provider/.+");
   private static final Pattern ARN =
       Pattern.compile(
           "arn:aws:(iam::\\d{12}:(user|role)/[!-~&&[^*?]]+|sts::\\d{12}:(assumed-role/[\\w+=,.@-]+|federated-user)/[\\w+=,.@-]+)");
@@ -36,13 +43,14 @@ record PrincipalElement(boolean everyone, Set<String> accounts, Set<String> arns
 
   static PrincipalElement parse(Object value, boolean negated) {
     if (value.equals("*")) {
-      return new PrincipalElement(true, Set.of(), Set.of(), negated);
+      return new PrincipalElement(true, Set.of(), Set.of(), Set.of(), negated);
     }
     if (!(value instanceof Map<?, ?> given) || given.isEmpty()) {
       throw new MalformedPolicyException(
           "A principal must be \"*\" or an object such as {\"AWS\": \"ARN\"}.");
     }
     var names = new ArrayList<String>();
+    var providers = new HashSet<String>();
     PolicyJson.object(value, "Principal")
         .forEach((type, each) -> {
           if (!TYPES.contains(type)) {
@@ -52,12 +60,14 @@ record PrincipalElement(boolean everyone, Set<String> accounts, Set<String> arns
           var strings = PolicyJson.strings(each, type);
           if (type.equals("AWS")) {
             names.addAll(strings);
+          } else if (type.equals("Federated")) {
+            strings.stream().filter(PROVIDER.asMatchPredicate()).forEach(providers::add);
           }
         });
-    return of(names, negated);
+    return of(names, Set.copyOf(providers), negated);
   }
 
-  private static PrincipalElement of(List<String> names, boolean negated) {
+  private static PrincipalElement of(List<String> names, Set<String> providers, boolean negated) {
     var accounts = new HashSet<String>();
     var arns = new HashSet<String>();
     for (var name : names) {
@@ -73,7 +83,7 @@ record PrincipalElement(boolean everyone, Set<String> accounts, Set<String> arns
       }
     }
     return new PrincipalElement(
-        names.contains("*"), Set.copyOf(accounts), Set.copyOf(arns), negated);
+        names.contains("*"), Set.copyOf(accounts), Set.copyOf(arns), providers, negated);
   }
 
   List<String> usersAndRoles() {
@@ -83,6 +93,19 @@ record PrincipalElement(boolean everyone, Set<String> accounts, Set<String> arns
   /** Whether the element can match a user or role session. */
   boolean canMatch() {
     return negated || everyone || !accounts.isEmpty() || !arns.isEmpty();
+  }
+
+  /** Whether a condition key is the subject or the audience of one of the providers. */
+  boolean hasClaim(String key) {
+    return providers.stream()
+        .map(arn -> arn.substring(arn.indexOf('/') + 1))
+        .anyMatch(
+            name -> key.equalsIgnoreCase(name + ":sub") || key.equalsIgnoreCase(name + ":aud"));
+  }
+
+  /** An Allow must name the provider, so that a new issuer gets no role that trusts "*". */
+  Match matchWebIdentity(PolicyPrincipal caller, boolean inDeny) {
+    return providers.contains(caller.arn()) || (everyone && inDeny) ? Match.CALLER : Match.NONE;
   }
 
   /**

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.stator.router.security.auth.Principal;
 import dev.stator.router.security.iam.operation.IamCall;
 import dev.stator.router.security.iam.operation.Operation;
 import dev.stator.router.security.iam.query.Form;
@@ -15,6 +16,7 @@ import dev.stator.router.security.iam.query.QueryService;
 import dev.stator.router.security.iam.query.RecordingForm;
 import dev.stator.router.security.iam.query.Xml;
 import dev.stator.router.security.identity.IamFixture;
+import dev.stator.router.security.identity.WebIdentity;
 import dev.stator.router.security.identity.entity.IamException;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -44,6 +46,9 @@ class EveryParameterTest {
           "iam:" + simulation + " ContextEntries[].ContextKeyType",
           "A condition's operator decides how a value is compared");
     }
+    HARMLESS.put(
+        "sts:AssumeRoleWithWebIdentity WebIdentityToken",
+        "Authentication reads it before the handler runs");
     HARMLESS.put("iam:ListVirtualMFADevices AssignmentStatus", "It filters an empty list");
     for (var list :
         List.of(
@@ -80,6 +85,7 @@ class EveryParameterTest {
     put(policy(trust(ARN + "root")), "AssumeRolePolicyDocument");
     put(ARN + "policy/sample", "PolicyArn", "PolicyArns[].arn");
     put(ARN + "role/sample", "RoleArn", "PolicySourceArn", "ResourceArns[]");
+    put("token", "WebIdentityToken");
     put("v1", "VersionId");
     put("Active", "Status");
     put("dynamodb:Scan", "ActionNames[]");
@@ -124,17 +130,34 @@ class EveryParameterTest {
     var reads = new HashSet<String>();
     var form = new RecordingForm(Form.parse(body(operation, List.of())), "", reads);
     var directory = iam.router.directory;
-    var admin = iam.router.principal(iam.admin);
+    var caller = caller(operation);
     assertThrows(
         CancellationException.class,
         () ->
             directory
                 .store()
                 .update(draft -> {
-                  run(operation, new IamCall(admin, form, directory, draft, iam.now, new Xml()));
+                  run(operation, new IamCall(caller, form, directory, draft, iam.now, new Xml()));
                   throw new CancellationException();
                 }));
     return reads;
+  }
+
+  private Principal caller(Operation operation) {
+    var admin = iam.router.principal(iam.admin);
+    if (!operation.name().equals("AssumeRoleWithWebIdentity")) {
+      return admin;
+    }
+    var identity =
+        new WebIdentity("issuer", "subject", List.of("stator")).asCaller(admin.account());
+    return new Principal(
+        admin.account(),
+        "",
+        admin.region(),
+        admin.region(),
+        identity,
+        admin.origin(),
+        admin.audit());
   }
 
   private static void run(Operation operation, IamCall call) {

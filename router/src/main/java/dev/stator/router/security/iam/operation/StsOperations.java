@@ -20,9 +20,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** GetCallerIdentity and AssumeRole. Neither needs the control plane. */
+/** GetCallerIdentity, AssumeRole and AssumeRoleWithWebIdentity. None needs the control plane. */
 public final class StsOperations {
   public static final String GET_CALLER_IDENTITY = "GetCallerIdentity";
+  public static final String ASSUME_ROLE_WITH_WEB_IDENTITY = "AssumeRoleWithWebIdentity";
+  public static final Parameter WEB_IDENTITY_TOKEN =
+      Parameter.text("WebIdentityToken", 4, 20_000, ".*").asRequired();
 
   private static final int SESSION_SECONDS_MIN = 900;
   private static final int CHAINED_SECONDS_MAX = 3600;
@@ -38,6 +41,7 @@ public final class StsOperations {
   private static final Parameter EXTERNAL_ID =
       Parameter.text("ExternalId", 2, 1224, "[\\w+=,.@:/-]+");
   private static final Parameter INLINE_POLICY = POLICY_DOCUMENT.named("Policy");
+  private static final Parameter POLICY_ARNS = POLICY_ARN.named("PolicyArns[].arn");
 
   /** Stands in for the trust policy of a missing role, so that both cases get the same error. */
   private static final PolicyDocument TRUST_NOBODY =
@@ -60,12 +64,18 @@ public final class StsOperations {
             call -> writeCaller(call.principal(), call.out()),
             List.of()),
         new Operation(
-                QueryService.STS,
-                "AssumeRole",
-                StsOperations::trust,
-                StsOperations::assumeRole,
-                List.of(ROLE_ARN, SESSION_NAME, DURATION, EXTERNAL_ID, INLINE_POLICY))
-            .with(POLICY_ARN.named("PolicyArns[].arn")));
+            QueryService.STS,
+            "AssumeRole",
+            StsOperations::trust,
+            StsOperations::assumeRole,
+            List.of(ROLE_ARN, SESSION_NAME, DURATION, EXTERNAL_ID, INLINE_POLICY, POLICY_ARNS)),
+        new Operation(
+            QueryService.STS,
+            ASSUME_ROLE_WITH_WEB_IDENTITY,
+            StsOperations::trust,
+            StsOperations::assumeRoleWithWebIdentity,
+            List.of(
+                ROLE_ARN, SESSION_NAME, WEB_IDENTITY_TOKEN, DURATION, INLINE_POLICY, POLICY_ARNS)));
   }
 
   /** On an open cluster every caller is the account's root user. */
@@ -124,6 +134,16 @@ public final class StsOperations {
     if (policyPercent > 0) {
       out.value("PackedPolicySize", policyPercent);
     }
+  }
+
+  /** The caller was authenticated with the request's token. */
+  private static void assumeRoleWithWebIdentity(IamCall call) {
+    var token = Objects.requireNonNull(call.caller().webIdentity());
+    assumeRole(call);
+    call.out()
+        .value("SubjectFromWebIdentityToken", token.subject())
+        .value("Audience", token.audiences().getFirst())
+        .value("Provider", call.caller().arn());
   }
 
   private static int durationSeconds(IamCall call, Entity role) {

@@ -42,7 +42,9 @@ public enum ConditionKey {
   S3_PREFIX("s3:prefix"),
   EXTERNAL_ID("sts:ExternalId"),
   ROLE_SESSION_NAME("sts:RoleSessionName"),
-  POLICY_ARN("iam:PolicyARN");
+  POLICY_ARN("iam:PolicyARN"),
+  /** ISSUER:sub or ISSUER:aud. The name depends on the issuer, so it is passed as the tag key. */
+  WEB_IDENTITY_CLAIM("");
 
   private final String keyName;
 
@@ -68,7 +70,9 @@ public enum ConditionKey {
     for (var key : values()) {
       int length = key.keyName.length();
       boolean fits = key.keyName.endsWith("/") ? name.length() > length : name.length() == length;
-      if (fits && name.regionMatches(true, 0, key.keyName, 0, length)) {
+      if (fits
+          && key != WEB_IDENTITY_CLAIM
+          && name.regionMatches(true, 0, key.keyName, 0, length)) {
         return key;
       }
     }

@@ -49,6 +49,13 @@ public final class PolicyCondition {
     }
   }
 
+  /** Returns a condition on a claim of a web identity token, such as {@code example.com:sub}. */
+  public static PolicyCondition onClaim(
+      ConditionOperator operator, String keyName, List<String> values, boolean variables) {
+    var key = new KeyReference(ConditionKey.WEB_IDENTITY_CLAIM, keyName);
+    return new PolicyCondition(operator, key, values, variables);
+  }
+
   /** Returns the key that the operator is applied to. */
   public ConditionKey key() {
     return key.key();
