@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A migration between two clusters that is killed in both phases, while the source splits. */
+/** A migration to another cluster and back that is killed in each phase, while the tables split. */
 @Soak
 class MigrateSoakTest {
   private static final int SMALL_ITEMS = 2_000;
@@ -64,11 +64,26 @@ class MigrateSoakTest {
         source.delete(SMALL_ITEMS);
       }
 
-      var result = TestProcess.run(migrate(from, to, "--cut-over", "--quiet-period=1"));
+      var result =
+          TestProcess.run(migrate(from, to, "--cut-over", "--keep-way-back", "--quiet-period=1"));
       System.out.print(result.output());
       assertEquals(0, result.exitCode(), result.output());
       assertTrue(source.items().equals(target.items()), "The tables differ");
       assertEquals(7, state().shards().size(), "One shard, and two more for each split");
+
+      try (var _ = new RandomWriter(target, SMALL_ITEMS)) {
+        split(to);
+        try (var reversing = TestProcess.start(migrate(from, to, "--reverse"))) {
+          Await.until(
+              "the reverse direction saves progress", () -> state().reverse().appliedChanges() > 0);
+          putLargeItems(target, "c");
+          split(to);
+          reversing.kill();
+        }
+      }
+      var back = TestProcess.run(migrate(from, to, "--reverse", "--cut-over", "--quiet-period=1"));
+      assertEquals(0, back.exitCode(), back.output());
+      assertTrue(source.items().equals(target.items()), "The tables differ after the return");
     }
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.stator.api.harness.Conformance;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
@@ -88,6 +91,40 @@ class MigrateTest {
     source.put(501, "written after the cut-over");
     migrate("--cut-over").expectExit(0);
     assertFalse(target.has(501));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void keepsTheOldTableCurrentAndReturnsToIt(boolean hasStream) throws IOException {
+    source.create(hasStream ? MigrateTest::withIndexesTagsAndStream : _ -> {}).fill(30);
+    dynamo.updateTimeToLive(r ->
+        r.tableName(source.name())
+            .timeToLiveSpecification(s -> s.enabled(true).attributeName("expires")));
+    var json = new ObjectMapper();
+    var forward =
+        json.readTree(
+            migrate("--enable-stream", "--cut-over", "--keep-way-back", "--json").expectExit(0));
+    assertTrue(forward.path("wayBack").asBoolean());
+    var saved = json.readTree(state.toFile());
+    for (var shard : saved.at("/reverse/shards")) {
+      assertFalse(
+          shard.path("applied").asBoolean(), "The end was found by reading the copy's records");
+      ((ObjectNode) shard).putNull("cursor"); // As if the iterator had expired.
+    }
+    json.writeValue(state.toFile(), saved);
+
+    target.put(1, "large", AttributeValue.fromS("x".repeat(400_000)));
+    try (var run = migrate("--enable-stream", "--reverse")) {
+      run.awaitLog("Caught up");
+      target.put(500, "written while the command runs");
+      Await.until("the write arrives", () -> source.has(500));
+    }
+    target.delete(2);
+    var reverse = json.readTree(migrate("--reverse", "--cut-over", "--json").expectExit(0));
+
+    assertTrue(source.items().equals(target.items()), "The tables differ");
+    assertEquals(3, reverse.path("appliedChanges").asInt());
+    assertEquals(source.name(), reverse.at("/target/table").asText());
   }
 
   @Test

@@ -6,8 +6,6 @@ import dev.stator.client.Terminals;
 import dev.stator.client.data.migrate.clock.MigrationClock;
 import dev.stator.client.data.migrate.state.StateFile;
 import dev.stator.client.data.migrate.table.RemoteTable;
-import dev.stator.client.support.discovery.EndpointOptions;
-import dev.stator.client.support.http.SdkConnection;
 import dev.stator.client.support.progress.Progress;
 import dev.stator.client.support.table.Endpoints;
 import java.io.IOException;
@@ -36,7 +34,7 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
     sortOptions = false,
     abbreviateSynopsis = true,
     description = {
-      "Copies a live table from any DynamoDB endpoint into this cluster.",
+      "Copies a live table between Stator and any DynamoDB endpoint.",
       "Creates the table, scans the source, then applies its stream until you stop the command. Repeat the command to resume."
     },
     footer = {
@@ -47,10 +45,13 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
       "  3. Stop the command, and repeat it with --cut-over.",
       "  4. If it exits with 0, point the application at the target.",
       "",
+      "To keep the old table current, add --keep-way-back in step 3. Then repeat the first command with --reverse, and leave it running.",
+      "",
       "Exits with 0 on success, 3 if the tables differ, 2 for a usage error and 1 for any other failure.",
       "",
       "Examples:",
       "  stator migrate Music --source-endpoint https://dynamodb.eu-west-1.amazonaws.com --source-profile prod",
+      "  stator migrate Music --source-endpoint 127.0.0.1:8000 --endpoint https://dynamodb.eu-west-1.amazonaws.com --target-profile prod",
       "  stator migrate Music --source-endpoint 127.0.0.1:4567 --scan-only",
       "  stator migrate Music --source-endpoint 127.0.0.1:4567 --compare-only --json"
     })
@@ -63,7 +64,7 @@ public final class MigrateCommand implements Callable<Integer> {
   private String table = "";
 
   @Mixin private final SourceOptions source = new SourceOptions();
-  @Mixin private final EndpointOptions target = new EndpointOptions();
+  @Mixin private final TargetOptions target = new TargetOptions();
 
   @Option(
       names = "--target-table",
@@ -109,50 +110,69 @@ public final class MigrateCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     int connections = 2 * options.workers + 1;
     var routers = target.routers();
+    // Messages name each side by the direction in which changes go.
+    String sourceRole = options.reverse ? "target" : "source";
+    String targetRole = options.reverse ? "source" : "target";
     try (var progress =
             Progress.withTimestamps(spec.commandLine().getErr(), Terminals.isInteractive());
         var sourceApi =
             new Endpoints<DynamoDbClient>(
-                "source",
+                sourceRole,
                 source.addresses(),
                 address -> build(source.configure(DynamoDbClient.builder(), address, connections)),
                 progress::say);
         var streamsApi =
             new Endpoints<DynamoDbStreamsClient>(
-                "source's stream",
+                sourceRole + "'s stream",
                 source.streamsAddresses(),
                 address ->
                     build(source.configure(DynamoDbStreamsClient.builder(), address, connections)),
                 progress::say);
         var targetApi =
             new Endpoints<DynamoDbClient>(
-                "target",
+                targetRole,
                 routers.endpoints(),
                 address ->
                     build(
-                        SdkConnection.configure(
+                        target.configure(
                             DynamoDbClient.builder(), address, routers.security(), connections)),
+                progress::say);
+        var targetStreamsApi =
+            new Endpoints<DynamoDbStreamsClient>(
+                targetRole + "'s stream",
+                routers.endpoints().stream().map(AwsEndpoint::streamsAddress).toList(),
+                address ->
+                    build(
+                        target.configure(
+                            DynamoDbStreamsClient.builder(),
+                            address,
+                            routers.security(),
+                            connections)),
                 progress::say)) {
-      var migration =
-          new Migration(
-              new MigrationSetup(
-                  new RemoteTable(sourceApi, sourceName),
-                  streamsApi,
-                  new RemoteTable(targetApi, targetName),
-                  options,
-                  progress,
-                  MigrationClock.SYSTEM));
-      if (options.compareOnly) {
-        return migration.compareOnly();
-      }
-      try (var file =
-          StateFile.open(state != null ? state : Path.of("migrate-" + targetName + ".json"))) {
-        return migration.run(file);
-      }
+      return run(
+          new MigrationSetup(
+              new RemoteTable(sourceApi, sourceName),
+              streamsApi,
+              new RemoteTable(targetApi, targetName),
+              targetStreamsApi,
+              options,
+              progress,
+              MigrationClock.SYSTEM));
     } catch (SdkException e) {
       throw new CommandFailure(
           "A request failed: " + e.getMessage() + ".",
           "Correct the cause, then repeat the command to resume.");
+    }
+  }
+
+  private Summary run(MigrationSetup setup) throws IOException, InterruptedException {
+    var migration = new Migration(setup);
+    if (options.compareOnly) {
+      return migration.compareOnly();
+    }
+    var path = state != null ? state : Path.of("migrate-" + setup.target().name() + ".json");
+    try (var file = StateFile.open(path)) {
+      return migration.run(file);
     }
   }
 

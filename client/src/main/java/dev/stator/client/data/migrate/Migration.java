@@ -39,8 +39,8 @@ final class Migration {
   private final TableWriter target;
   private final TableReader targetReader;
 
-  Migration(MigrationSetup setup) throws InterruptedException {
-    this.setup = setup;
+  Migration(MigrationSetup forward) throws InterruptedException {
+    this.setup = forward.options().reverse ? forward.reversed() : forward;
     this.options = setup.options();
     this.progress = setup.progress();
     this.definition = setup.describeSource();
@@ -72,6 +72,7 @@ final class Migration {
     if (arn == null) {
       scan.run(
           workers, estimatedItems, new PeriodicTask(setup.clock(), IDENTITY_INTERVAL, identities));
+      checkWayBack(state);
       return finish(checkpoints, options.noCompare ? null : compare(() -> {}));
     }
     var replicator =
@@ -91,9 +92,18 @@ final class Migration {
       showLag("stream", replicator, checkpoints);
       replicator.follow(() ->
           progress.say(
-              "Caught up. To cut over: stop all writes to the source, stop this command, and repeat it with --cut-over."));
+              "Caught up. To cut over: stop all writes to the %s, stop this command, and repeat it with --cut-over."
+                  .formatted(setup.source())));
     }
+    checkWayBack(state);
     return finish(checkpoints, drainAndCompare(replicator, checkpoints));
+  }
+
+  /** A missing permission must not first appear after the comparison, which would be repeated. */
+  private void checkWayBack(MigrationState state) throws InterruptedException {
+    if (options.keepWayBack) {
+      var _ = WayBack.prepare(setup, state);
+    }
   }
 
   /**
@@ -157,13 +167,22 @@ final class Migration {
     setup.checkIdentities(checkpoints.state());
     String ttlAttribute = null;
     if (comparison == null || comparison.equal()) {
-      ttlAttribute = setup.source().ttlAttribute();
-      if (ttlAttribute != null) {
-        setup.target().enableTtl(ttlAttribute);
-      }
-      checkpoints.complete();
+      // The positions are taken first, so that they precede the target's TTL deletions.
+      var reverse = options.keepWayBack ? WayBack.prepare(setup, checkpoints.state()) : null;
+      ttlAttribute = copyTtl();
+      checkpoints.complete(reverse);
     }
     return summary(checkpoints.state(), comparison, ttlAttribute);
+  }
+
+  /** Returns the attribute for which TTL was enabled on the target, or null. */
+  private @Nullable String copyTtl() throws InterruptedException {
+    String attribute = setup.source().ttlAttribute();
+    if (attribute == null || (options.reverse && attribute.equals(setup.target().ttlAttribute()))) {
+      return null;
+    }
+    setup.target().enableTtl(attribute);
+    return attribute;
   }
 
   private Summary summary(

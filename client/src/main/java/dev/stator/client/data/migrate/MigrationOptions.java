@@ -13,7 +13,7 @@ final class MigrationOptions {
   @Option(
       names = "--enable-stream",
       description =
-          "Enable a NEW_IMAGE stream on the source if it has no stream. Without this option the source is never changed.")
+          "Enable a NEW_IMAGE stream on the source if it has no stream. Only this option and --reverse change the source.")
   boolean enableStream;
 
   @Option(
@@ -21,6 +21,18 @@ final class MigrationOptions {
       description =
           "Finish: apply the remaining changes, compare the tables, and enable TTL if the source has it.")
   boolean cutOver;
+
+  @Option(
+      names = "--keep-way-back",
+      description =
+          "With --cut-over or --scan-only: prepare for --reverse. Enables a NEW_IMAGE stream on the target if it has no stream.")
+  boolean keepWayBack;
+
+  @Option(
+      names = "--reverse",
+      description =
+          "After --keep-way-back: apply the new table's changes to the old table. Keep the addresses and names as they were. With --cut-over, return to the old table.")
+  boolean reverse;
 
   @Option(
       names = "--scan-only",
@@ -65,6 +77,11 @@ final class MigrationOptions {
     require(
         !compareOnly || !(scanOnly || cutOver || enableStream || noCompare),
         "--compare-only excludes --scan-only, --cut-over, --enable-stream and --no-compare.");
+    require(
+        !keepWayBack || cutOver || scanOnly, "--keep-way-back needs --cut-over or --scan-only.");
+    require(
+        !reverse || !(keepWayBack || scanOnly),
+        "--reverse excludes --keep-way-back and --scan-only. To keep the old table current, also omit --cut-over.");
   }
 
   private static void require(boolean condition, String problem) {

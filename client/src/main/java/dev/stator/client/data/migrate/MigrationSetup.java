@@ -20,14 +20,23 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
-/** Starts a migration, or checks that a saved one can continue. */
+/**
+ * Starts a migration, or checks that a saved one can continue. Changes always go from {@code
+ * source} to {@code target}, so with {@code --reverse} the source is the new table.
+ */
 record MigrationSetup(
     RemoteTable source,
     Endpoints<DynamoDbStreamsClient> streams,
     RemoteTable target,
+    Endpoints<DynamoDbStreamsClient> targetStreams,
     MigrationOptions options,
     Progress progress,
     MigrationClock clock) {
+
+  /** Returns the setup with the source and the target exchanged. */
+  MigrationSetup reversed() {
+    return new MigrationSetup(target, targetStreams, source, streams, options, progress, clock);
+  }
 
   /** Returns the source's description, after checking that the target is another table. */
   TableDescription describeSource() throws InterruptedException {
@@ -45,6 +54,9 @@ record MigrationSetup(
   Checkpoints open(StateFile file, TableDescription definition)
       throws IOException, InterruptedException {
     var saved = file.read();
+    if (options.reverse) {
+      return WayBack.open(this, file, saved);
+    }
     if (saved == null) {
       var checkpoints = new Checkpoints(file, start(definition));
       checkpoints.save();
@@ -61,6 +73,7 @@ record MigrationSetup(
       progress.say("Resuming from " + file.path() + ".");
     }
     checkIdentities(saved);
+    WayBack.checkForwardRun(saved, options);
     return new Checkpoints(file, saved);
   }
 
@@ -105,7 +118,7 @@ record MigrationSetup(
         : Objects.requireNonNullElse(target.describe().creationDateTime(), Instant.EPOCH);
   }
 
-  private String enableStream() throws InterruptedException {
+  String enableStream() throws InterruptedException {
     progress.say("Enabling a stream on the " + source + ". It stays enabled after the migration.");
     var request =
         UpdateTableRequest.builder()
@@ -118,8 +131,8 @@ record MigrationSetup(
             source.endpoints().call(client -> client.updateTable(request)).tableDescription());
     if (arn == null) {
       throw new CommandFailure(
-          "The source did not enable a stream.",
-          "If it has no streams, stop all writes and use --scan-only.");
+          "The " + source + " did not get a stream.",
+          "A source without streams needs --scan-only, with all writes stopped. A target without streams cannot use --keep-way-back.");
     }
     return arn;
   }
@@ -149,7 +162,7 @@ record MigrationSetup(
       throw new CommandFailure(
           "The %s is not the table that the state file belongs to (%s at %s): it is another table, or was deleted or recreated."
               .formatted(table, expected.name(), expected.address()),
-          "Check the addresses and --state. To start again, delete the target table and the state file.");
+          "Check the addresses and --state. " + StateFile.START_AGAIN);
     }
     return current;
   }

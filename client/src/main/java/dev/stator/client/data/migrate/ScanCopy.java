@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.data.migrate.clock.PeriodicTask;
 import dev.stator.client.data.migrate.state.Checkpoints;
+import dev.stator.client.data.migrate.state.StateFile;
 import dev.stator.client.data.migrate.table.ItemKeys;
 import dev.stator.client.data.migrate.table.TableReader;
 import dev.stator.client.data.migrate.table.TableWriter;
@@ -68,8 +69,7 @@ record ScanCopy(
       return json == null ? null : ItemKeys.fromJson(JsonMappers.standard().readTree(json));
     } catch (JsonProcessingException e) {
       throw new CommandFailure(
-          "The state file has a damaged scan position.",
-          "Delete the target table and the state file, then start again.");
+          "The state file has a damaged scan position.", StateFile.START_AGAIN);
     }
   }
 

@@ -9,14 +9,12 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
@@ -27,9 +25,6 @@ import software.amazon.awssdk.regions.Region;
  * The address and credentials of the source. It is never discovered or taken from the environment.
  */
 final class SourceOptions {
-  private static final Pattern AWS_HOST =
-      Pattern.compile("dynamodb\\.([a-z0-9-]+)\\.amazonaws\\.com(\\.cn)?");
-
   @Option(
       names = "--source-endpoint",
       required = true,
@@ -82,12 +77,7 @@ final class SourceOptions {
     if (streamsEndpoint != null) {
       return parse(streamsEndpoint);
     }
-    return addresses().stream()
-        .map(address ->
-            AWS_HOST.matcher(address.host()).matches()
-                ? new HostPort("streams." + address.host(), address.port(), address.tls())
-                : address)
-        .toList();
+    return addresses().stream().map(AwsEndpoint::streamsAddress).toList();
   }
 
   private List<HostPort> parse(String text) {
@@ -99,11 +89,7 @@ final class SourceOptions {
   }
 
   Region region() {
-    if (region != null && !region.isBlank()) {
-      return Region.of(region);
-    }
-    var host = AWS_HOST.matcher(addresses().getFirst().host());
-    return host.matches() ? Region.of(host.group(1)) : Region.US_EAST_1;
+    return AwsEndpoint.signingRegion(region, addresses().getFirst());
   }
 
   <C, B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>> B configure(
@@ -131,7 +117,7 @@ final class SourceOptions {
 
   AwsCredentialsProvider credentials(HostPort address, Map<String, String> environment) {
     if (profile != null) {
-      return profileCredentials(profile);
+      return ProfileCredentials.of(profile, "--source-profile");
     }
     String keyId = environment.getOrDefault("SOURCE_AWS_ACCESS_KEY_ID", "");
     String secret = environment.getOrDefault("SOURCE_AWS_SECRET_ACCESS_KEY", "");
@@ -152,19 +138,5 @@ final class SourceOptions {
             ? ClientSecurity.of(null)
             : ClientSecurity.administrator(securityDirectory);
     return security.providerFor(address);
-  }
-
-  private static AwsCredentialsProvider profileCredentials(String name) {
-    var provider = ProfileCredentialsProvider.create(name);
-    return () -> {
-      try {
-        return provider.resolveCredentials();
-      } catch (RuntimeException e) {
-        // The SDK's message can quote a line of a credentials file.
-        throw new CommandFailure(
-            "The AWS profile " + name + " has no usable credentials.",
-            "Check --source-profile. For single sign-on, use a profile with credential_process.");
-      }
-    };
   }
 }

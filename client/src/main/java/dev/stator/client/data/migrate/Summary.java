@@ -52,7 +52,13 @@ record Summary(
               ? "The migration is complete. Point the application at "
                   + target.endpoints().url()
                   + "."
-              : "The migration is not complete. Correct these items in the target and repeat the command, or start again with a new table.");
+              : "The migration is not complete. Correct these items in the %s and repeat the command, or start again with a new table."
+                  .formatted(target));
+      if (state.reverse() != null) {
+        lines.add(
+            "To keep the old table current, repeat the command now with --reverse instead of %s --keep-way-back."
+                .formatted(state.streamArn() == null ? "--scan-only" : "--cut-over"));
+      }
       if (!state.complete() && state.streamArn() != null) {
         lines.add(
             "The stream may have unread changes after empty pages, so first try a longer --quiet-period.");
@@ -88,6 +94,7 @@ record Summary(
     json.putObject("target").put("endpoint", target.endpoints().url()).put("table", target.name());
     if (state != null) {
       json.put("complete", state.complete());
+      json.put("wayBack", state.reverse() != null);
       json.put("copiedItems", state.copiedItems());
       json.put("appliedChanges", state.appliedChanges());
       json.put("ttlAttribute", ttlAttribute);

@@ -5,6 +5,8 @@ import dev.stator.client.data.migrate.table.ItemKeys;
 import dev.stator.client.data.migrate.table.RemoteTable;
 import dev.stator.client.data.migrate.table.VectorIndexes;
 import dev.stator.client.support.progress.Progress;
+import dev.stator.runtime.retry.Poll;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +71,12 @@ final class TargetTable {
             "Cannot create the " + target + ": " + e.getMessage() + ".",
             "Correct the cause, or create an empty table with the same keys, then repeat the command.");
       }
+    }
+    // DynamoDB's DescribeTable is eventually consistent, and can miss a new table.
+    var poll = Poll.of(Duration.ofSeconds(30), Duration.ofMillis(200));
+    var found = target.find();
+    while (found == null && poll.pause()) {
+      found = target.find();
     }
   }
 

@@ -17,6 +17,11 @@ public final class EndpointOptions {
   @Mixin private final SecurityOption security = new SecurityOption();
   @Mixin final ConnectTimeout connectTimeout = new ConnectTimeout();
 
+  /** Whether the command line has {@code --endpoint}. */
+  public boolean isGiven() {
+    return !endpoints.isEmpty();
+  }
+
   public Routers routers() {
     var locator = security.locator();
     return locator.withSecurity(

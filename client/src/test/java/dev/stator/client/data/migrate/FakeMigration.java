@@ -62,6 +62,7 @@ abstract class FakeMigration {
             new RemoteTable(endpoints("source", table), "table"),
             endpoints("stream", stream),
             new RemoteTable(endpoints("target", target), "table"),
+            endpoints("stream", target.stream),
             options,
             progress,
             clock));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -65,6 +66,9 @@ final class FakeServer implements AutoCloseable {
   volatile String serverName = "Server";
   volatile List<Map<String, String>> vectorIndexes = List.of();
 
+  /** The access key and the region of each signature, as "KEY REGION". */
+  final Set<String> signers = ConcurrentHashMap.newKeySet();
+
   private final FakeTable table;
   private final ServerSocket listener;
 
@@ -74,10 +78,14 @@ final class FakeServer implements AutoCloseable {
     Thread.ofVirtual().start(this::accept);
   }
 
+  String url() {
+    return "http://127.0.0.1:" + listener.getLocalPort();
+  }
+
   <C, B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>> C connect(B builder) {
     return builder
         .httpClientBuilder(ApacheHttpClient.builder())
-        .endpointOverride(URI.create("http://127.0.0.1:" + listener.getLocalPort()))
+        .endpointOverride(URI.create(url()))
         .region(Region.US_EAST_1)
         .credentialsProvider(() -> AwsBasicCredentials.create("test", "test"))
         .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()))
@@ -108,6 +116,9 @@ final class FakeServer implements AutoCloseable {
         for (int left = Integer.parseInt(headers.get("content-length")); left > 0; left--) {
           body.append((char) in.read());
         }
+        String[] scope =
+            headers.get("authorization").replaceFirst(".*Credential=", "").split("/", -1);
+        signers.add(scope[0] + " " + scope[2]);
         String operation = headers.get("x-amz-target").replaceFirst(".*\\.", "");
         var fault = faultOfOperation.apply(operation);
         byte[] response = respond(operation, body.toString(), fault).getBytes(ISO_8859_1);

@@ -19,6 +19,8 @@ import software.amazon.awssdk.services.dynamodb.model.BatchGetItemRequest;
 import software.amazon.awssdk.services.dynamodb.model.BatchGetItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemRequest;
 import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemResponse;
+import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.CreateTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTableResponse;
 import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveRequest;
@@ -26,6 +28,7 @@ import software.amazon.awssdk.services.dynamodb.model.DescribeTimeToLiveResponse
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
 import software.amazon.awssdk.services.dynamodb.model.ScanResponse;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
@@ -41,6 +44,9 @@ final class FakeTable implements DynamoDbClient {
   volatile boolean ttlDenied;
   volatile boolean ttlEnabled;
   volatile Instant created;
+
+  /** The number of further DescribeTable calls that do not find the table. */
+  final AtomicInteger missingDescriptions = new AtomicInteger();
 
   /** The segments that were scanned to their end. */
   final AtomicInteger scans = new AtomicInteger();
@@ -60,10 +66,12 @@ final class FakeTable implements DynamoDbClient {
     stream = new FakeStream(newImages, clock);
   }
 
-  synchronized void put(String key, long value) {
-    var item =
-        Map.of("pk", AttributeValue.fromS(key), "v", AttributeValue.fromN(Long.toString(value)));
-    stream.append(key, items.put(key, item), item);
+  void put(String key, long value) {
+    put(Map.of("pk", AttributeValue.fromS(key), "v", AttributeValue.fromN(Long.toString(value))));
+  }
+
+  private synchronized void put(Map<String, AttributeValue> item) {
+    stream.append(keyOf(item), items.put(keyOf(item), item), item);
   }
 
   /** Puts an item that expires if TTL is enabled, because "v" is then the TTL attribute. */
@@ -76,7 +84,16 @@ final class FakeTable implements DynamoDbClient {
   }
 
   @Override
+  public CreateTableResponse createTable(CreateTableRequest request) {
+    missingDescriptions.set(1);
+    return CreateTableResponse.builder().build();
+  }
+
+  @Override
   public DescribeTableResponse describeTable(DescribeTableRequest request) {
+    if (missingDescriptions.getAndDecrement() > 0) {
+      throw ResourceNotFoundException.builder().statusCode(400).build();
+    }
     var key = KeySchemaElement.builder().attributeName("pk").build();
     var table =
         TableDescription.builder()
@@ -101,6 +118,7 @@ final class FakeTable implements DynamoDbClient {
 
   @Override
   public UpdateTimeToLiveResponse updateTimeToLive(UpdateTimeToLiveRequest request) {
+    ttlEnabled = true;
     return UpdateTimeToLiveResponse.builder().build();
   }
 
@@ -151,10 +169,10 @@ final class FakeTable implements DynamoDbClient {
     int processed = Math.min(writes.size(), 10);
     for (var write : writes.subList(0, processed)) {
       if (write.putRequest() != null) {
-        items.put(keyOf(write.putRequest().item()), write.putRequest().item());
+        put(write.putRequest().item());
         writtenValues.add(Long.parseLong(write.putRequest().item().get("v").n()));
       } else {
-        items.remove(keyOf(write.deleteRequest().key()));
+        delete(keyOf(write.deleteRequest().key()));
       }
     }
     return BatchWriteItemResponse.builder()

@@ -145,6 +145,14 @@ class SdkMigrationTest extends FakeMigration {
     assertTrue(log.toString().contains("vector indexes of the source: similar."), log::toString);
   }
 
+  @Test
+  void waitsUntilDescribeTableFindsTheCreatedTarget() throws Exception {
+    source.put("a", 1);
+    target.missingDescriptions.set(Integer.MAX_VALUE);
+    assertEquals(0, migrate(table, stream).exitCode());
+    assertEquals(source.items, target.items);
+  }
+
   private void crashInScan() {
     source.put("a", 1);
     target.beforeWrite =

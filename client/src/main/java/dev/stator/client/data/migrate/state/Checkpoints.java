@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,22 +18,34 @@ import org.jspecify.annotations.Nullable;
 public final class Checkpoints {
   private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
 
-  private final StateFile file;
+  private final Consumer<MigrationState> writer;
   private final MigrationState initial;
   private final List<Segment> segments;
   private final Map<String, ShardPosition> shards;
   private long appliedChanges;
   private boolean complete;
+  private @Nullable MigrationState reverse;
   private boolean changed = true;
   private long savedNanos = System.nanoTime();
 
   public Checkpoints(StateFile file, MigrationState state) {
-    this.file = file;
+    this(file::write, state);
+  }
+
+  private Checkpoints(Consumer<MigrationState> writer, MigrationState state) {
+    this.writer = writer;
     this.initial = state;
     this.segments = new ArrayList<>(state.segments());
     this.shards = new TreeMap<>(state.shards());
     this.appliedChanges = state.appliedChanges();
     this.complete = state.complete();
+    this.reverse = state.reverse();
+  }
+
+  /** Returns the checkpoints of the reverse direction, which are saved inside the forward state. */
+  public static Checkpoints ofReverse(StateFile file, MigrationState forward) {
+    return new Checkpoints(
+        state -> file.write(forward.withReverse(state)), Objects.requireNonNull(forward.reverse()));
   }
 
   public synchronized MigrationState state() {
@@ -44,7 +58,8 @@ public final class Checkpoints {
         List.copyOf(segments),
         new TreeMap<>(shards),
         appliedChanges,
-        complete);
+        complete,
+        reverse);
   }
 
   public synchronized @Nullable ShardPosition shard(String shardId) {
@@ -76,7 +91,8 @@ public final class Checkpoints {
     saveIfDue();
   }
 
-  public synchronized void complete() {
+  public synchronized void complete(@Nullable MigrationState reverse) {
+    this.reverse = reverse;
     complete = true;
     changed = true;
     save();
@@ -90,7 +106,7 @@ public final class Checkpoints {
 
   public synchronized void save() {
     if (changed) {
-      file.write(state());
+      writer.accept(state());
       changed = false;
       savedNanos = System.nanoTime();
     }

@@ -1,5 +1,6 @@
 package dev.stator.client.data.migrate.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *     earlier release
  * @param shards every shard seen so far, by ID
  * @param complete whether the cut-over is done, after which the target is never written again
+ * @param reverse the migration of later changes back to the source, or null. It is saved together
+ *     with {@code complete}, so the two directions never run at once. A file without it stays
+ *     readable by earlier releases
  */
 public record MigrationState(
     int format,
@@ -24,7 +28,8 @@ public record MigrationState(
     List<Segment> segments,
     Map<String, ShardPosition> shards,
     long appliedChanges,
-    boolean complete) {
+    boolean complete,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable MigrationState reverse) {
   static final int FORMAT = 1;
 
   /**
@@ -96,7 +101,21 @@ public record MigrationState(
       Map<String, ShardPosition> shards) {
     var unread = Collections.nCopies(segments, new Segment(null, 0, false));
     return new MigrationState(
-        FORMAT, source, target, streamArn, scanStartMillis, unread, shards, 0, false);
+        FORMAT, source, target, streamArn, scanStartMillis, unread, shards, 0, false, null);
+  }
+
+  MigrationState withReverse(MigrationState other) {
+    return new MigrationState(
+        format,
+        source,
+        target,
+        streamArn,
+        scanStartMillis,
+        segments,
+        shards,
+        appliedChanges,
+        complete,
+        other);
   }
 
   public long copiedItems() {

@@ -1,6 +1,7 @@
 package dev.stator.client.data.migrate.state;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.stator.client.CommandFailure;
 import dev.stator.proto.json.JsonMappers;
 import dev.stator.runtime.file.DurableFile;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The state file, locked against other processes while it is open. */
 public final class StateFile implements AutoCloseable {
+  /** Does not advise deleting the target, which has the only current data after a cut-over. */
+  public static final String START_AGAIN =
+      "To start again, migrate the table that the application uses to a new table, with a new state file.";
+
   private final Path path;
   private final FileChannel lock;
 
@@ -65,14 +70,19 @@ public final class StateFile implements AutoCloseable {
     }
     try {
       var json = JsonMappers.standard().readTree(Files.readAllBytes(path));
-      if (json.path("format").asInt() == MigrationState.FORMAT
-          && Stream.of("source", "target", "segments", "shards").allMatch(json::hasNonNull)) {
+      if (isState(json)) {
         return JsonMappers.standard().treeToValue(json, MigrationState.class);
       }
     } catch (JsonProcessingException e) {
       throw unreadable();
     }
     throw unreadable();
+  }
+
+  private static boolean isState(JsonNode json) {
+    return json.path("format").asInt() == MigrationState.FORMAT
+        && Stream.of("source", "target", "segments", "shards").allMatch(json::hasNonNull)
+        && (!json.has("reverse") || isState(json.path("reverse")));
   }
 
   /** Replaces the file atomically. */
@@ -88,7 +98,7 @@ public final class StateFile implements AutoCloseable {
   private CommandFailure unreadable() {
     return new CommandFailure(
         path + " is damaged, or is not a state file of this version of 'stator migrate'.",
-        "Check --state. To start again, delete the file and the target table.");
+        "Check --state. " + START_AGAIN);
   }
 
   private static CommandFailure unwritable(Path path, IOException e) {

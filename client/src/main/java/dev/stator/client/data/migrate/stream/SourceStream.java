@@ -4,6 +4,7 @@ import dev.stator.client.CommandFailure;
 import dev.stator.client.data.migrate.clock.MigrationClock;
 import dev.stator.client.data.migrate.state.MigrationState.Cursor;
 import dev.stator.client.data.migrate.state.MigrationState.ShardPosition;
+import dev.stator.client.data.migrate.state.StateFile;
 import dev.stator.client.support.table.Endpoints;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.runtime.concurrent.Parallel;
@@ -11,12 +12,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.retry.ClockSkew;
 import software.amazon.awssdk.services.dynamodb.model.ExpiredIteratorException;
 import software.amazon.awssdk.services.dynamodb.model.GetRecordsResponse;
+import software.amazon.awssdk.services.dynamodb.model.GetShardIteratorResponse;
 import software.amazon.awssdk.services.dynamodb.model.Record;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.Shard;
@@ -66,8 +70,12 @@ public final class SourceStream {
 
   /** Whether Stator has marked the page. It is empty if its writes changed nothing. */
   static boolean hasMoreRecords(GetRecordsResponse page) {
-    var http = page.sdkHttpResponse();
-    return http != null && http.firstMatchingHeader("X-Stator-More-Records").isPresent();
+    return header(page, "X-Stator-More-Records").isPresent();
+  }
+
+  private static Optional<String> header(SdkResponse response, String name) {
+    return Optional.ofNullable(response.sdkHttpResponse())
+        .flatMap(http -> http.firstMatchingHeader(name));
   }
 
   Duration delayAfterRecords() {
@@ -77,8 +85,7 @@ public final class SourceStream {
   /** Returns the failure for changes that can no longer be read. */
   public static CommandFailure changesLost(String cause) {
     return new CommandFailure(
-        cause + ", so the target may have missed changes.",
-        "Delete the target table and the state file, then start again.");
+        cause + ", so the target may have missed changes.", StateFile.START_AGAIN);
   }
 
   /** Whether the stream still records changes. */
@@ -120,14 +127,20 @@ public final class SourceStream {
 
   /**
    * Returns a LATEST iterator, and a sequence number for when it has expired. Unlike TRIM_HORIZON,
-   * a sequence number makes the source report trimmed records. A busy shard soon has a new record.
-   * In an idle one, old records are skipped up to the first empty page, which may not be the end.
+   * a sequence number makes the source report trimmed records. Stator returns that number. At other
+   * sources, a busy shard soon has a new record. In an idle one, old records are skipped up to the
+   * first empty page, which may not be the end.
    */
   private ShardPosition recentPosition(Shard shard, long startNanos) throws InterruptedException {
     var position = startOf(shard);
     long latestMillis = nowMillis();
-    String latest = iterator(shard.shardId(), ShardIteratorType.LATEST, null);
-    String oldest = iterator(shard.shardId(), ShardIteratorType.TRIM_HORIZON, null);
+    var end = iterator(shard.shardId(), ShardIteratorType.LATEST, null);
+    String latest = end.shardIterator();
+    var endNumber = header(end, "X-Stator-Sequence-Number");
+    if (endNumber.isPresent()) {
+      return position.at(endNumber.get(), latestMillis).with(new Cursor(latest, latestMillis));
+    }
+    String oldest = iterator(shard.shardId(), ShardIteratorType.TRIM_HORIZON, null).shardIterator();
     try {
       while (latest != null && oldest != null) {
         var recent = recordsWithDelay(latest);
@@ -215,7 +228,7 @@ public final class SourceStream {
             ? ShardIteratorType.AFTER_SEQUENCE_NUMBER
             : ShardIteratorType.AT_SEQUENCE_NUMBER;
     try {
-      return iterator(shardId, type, position.sequenceNumber());
+      return iterator(shardId, type, position.sequenceNumber()).shardIterator();
     } catch (TrimmedDataAccessException | ResourceNotFoundException e) {
       throw trimmed(shardId);
     }
@@ -225,13 +238,11 @@ public final class SourceStream {
     return changesLost("The source has trimmed unread records of the stream shard " + shardId);
   }
 
-  private String iterator(String shardId, ShardIteratorType type, @Nullable String number)
-      throws InterruptedException {
-    return endpoints
-        .call(client ->
-            client.getShardIterator(r ->
-                r.streamArn(arn).shardId(shardId).shardIteratorType(type).sequenceNumber(number)))
-        .shardIterator();
+  private GetShardIteratorResponse iterator(
+      String shardId, ShardIteratorType type, @Nullable String number) throws InterruptedException {
+    return endpoints.call(client ->
+        client.getShardIterator(
+            r -> r.streamArn(arn).shardId(shardId).shardIteratorType(type).sequenceNumber(number)));
   }
 
   GetRecordsResponse records(String iterator) throws InterruptedException {

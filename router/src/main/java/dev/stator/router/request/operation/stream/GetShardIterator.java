@@ -10,9 +10,13 @@ import dev.stator.router.request.operation.Reply;
 import dev.stator.router.request.plan.StreamPlan;
 import dev.stator.router.request.table.StreamArn;
 import dev.stator.router.request.table.TableStream;
+import java.util.Map;
 
 /** GetShardIterator: returns an iterator for GetRecords. */
 public final class GetShardIterator implements OperationHandler {
+  /** The position of a LATEST iterator, for AT_SEQUENCE_NUMBER after the iterator has expired. */
+  private static final String POSITION_HEADER = "X-Stator-Sequence-Number";
+
   @Override
   public Reply handle(Call call) {
     var start = new IteratorStart(call);
@@ -31,7 +35,9 @@ public final class GetShardIterator implements OperationHandler {
             start.trimHorizon(),
             call.nowMillis());
     var out = new JsonOutput().beginObject();
-    return Reply.ok(out.name("ShardIterator").text(iterator.text()).endObject());
+    out.name("ShardIterator").text(iterator.text()).endObject();
+    return new Reply(
+        null, out, start.latest() ? Map.of(POSITION_HEADER, iterator.from().text()) : Map.of());
   }
 
   private static Shard shard(Call call, TableStream stream) {

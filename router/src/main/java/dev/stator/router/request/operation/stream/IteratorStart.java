@@ -25,6 +25,10 @@ final class IteratorStart {
     return type.equals("TRIM_HORIZON");
   }
 
+  boolean latest() {
+    return type.equals("LATEST");
+  }
+
   /** Checks that the request has exactly the members that its iterator type needs. */
   void check() {
     boolean timed = type.equals("AT_TIMESTAMP");
