@@ -23,7 +23,12 @@ final class WayBack {
     var stream = setup.stream(arn);
     var positions = stream.currentPositions(setup.options().workers);
     return MigrationState.initial(
-        /* source= */ state.target(), /* target= */ state.source(), arn, stream.nowMillis(), /* segments= */ 0, positions);
+        /* source= */ state.target(),
+        /* target= */ state.source(),
+        arn,
+        stream.nowMillis(),
+        /* segments= */ 0,
+        positions);
   }
 
   /** Returns the checkpoints for {@code --reverse}, given the reversed setup. */
