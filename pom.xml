@@ -86,6 +86,7 @@
     <junit.version>6.1.3</junit.version>
     <lucene.version>10.6.0</lucene.version>
     <lz4.version>1.10.1</lz4.version>
+    <netty.version>4.1.137.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
@@ -107,6 +108,8 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-bom</artifactId><version>${testcontainers.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
+      <!-- Precedes Helidon's BOM, which would select an older Netty. -->
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.helidon</groupId><artifactId>helidon-dependencies</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <dependency><groupId>dev.stator</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
