@@ -1,5 +1,6 @@
 package dev.stator.storage.health;
 
+import dev.stator.runtime.file.DiskSpace;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.DiskNotice;
@@ -47,8 +48,8 @@ public final class DiskGuard {
   /** Measures the free space again. */
   public void measure() {
     try {
-      var disk = Files.getFileStore(folder);
-      update(disk.getUsableSpace(), disk.getTotalSpace());
+      var disk = DiskSpace.measure(folder);
+      update(disk.usableBytes(), disk.totalBytes());
     } catch (IOException e) {
       LOG.warn("Cannot measure the free disk space at {}", folder, e);
     }

@@ -1,5 +1,6 @@
 package dev.stator.storage.heat;
 
+import dev.stator.runtime.file.DiskSpace;
 import dev.stator.model.heat.NodeHeat;
 import dev.stator.runtime.cpu.CpuMeter;
 import java.io.IOException;
@@ -18,7 +19,6 @@ final class MachineLoad {
   private final Path folder;
   private final CpuMeter meter = CpuMeter.ofProcess();
   private final ProcessMeter process = new ProcessMeter();
-  private @Nullable FileStore disk;
 
   MachineLoad(Path folder) {
     this.folder = folder;
@@ -27,15 +27,13 @@ final class MachineLoad {
   NodeHeat measure(String nodeId, Map<Long, Long> replicaBytes) {
     var cpu = meter.measure();
     try {
-      var store = disk == null ? Files.getFileStore(folder) : disk;
-      disk = store;
-      long total = store.getTotalSpace();
+      var disk = DiskSpace.measure(folder);
       return new NodeHeat(
           nodeId,
           cpu.process(),
           cpu.busy(),
-          total - store.getUsableSpace(),
-          total,
+          disk.totalBytes() - disk.usableBytes(),
+          disk.totalBytes(),
           replicaBytes,
           process.measure());
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.stator.storage.snapshot;
 
+import dev.stator.runtime.file.DiskSpace;
 import com.google.protobuf.ByteString;
 import dev.stator.model.key.XxHash64;
 import dev.stator.model.version.ClusterVersion;
@@ -111,7 +112,7 @@ final class IncomingSnapshot implements AutoCloseable {
       }
     }
     files.keySet().retainAll(names);
-    long freeBytes = Files.getFileStore(folder).getUsableSpace();
+    long freeBytes = DiskSpace.measure(folder).usableBytes();
     if (neededBytes > freeBytes) {
       throw new IOException(
           "the snapshot needs %d more bytes, but the disk of %s has %d free"

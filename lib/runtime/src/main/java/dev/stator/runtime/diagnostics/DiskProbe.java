@@ -1,5 +1,6 @@
 package dev.stator.runtime.diagnostics;
 
+import dev.stator.runtime.file.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -77,8 +78,8 @@ public final class DiskProbe {
       return unmeasured(existing + " is not a directory");
     }
     try {
-      var store = Files.getFileStore(existing);
-      long totalBytes = store.getTotalSpace();
+      var space = DiskSpace.measure(existing);
+      long totalBytes = space.totalBytes();
       var times = List.of(Duration.ZERO);
       String error = "";
       try {
@@ -88,9 +89,9 @@ public final class DiskProbe {
       }
       return new DiskFacts(
           directory.toString(),
-          store.type(),
+          fileSystemType(existing),
           totalBytes,
-          store.getUsableSpace(),
+          space.usableBytes(),
           Math.max(freeBytesMin, (long) (totalBytes * freeFractionMin)),
           durable,
           times.get(times.size() / 2),
@@ -98,6 +99,14 @@ public final class DiskProbe {
           error);
     } catch (IOException e) {
       return unmeasured(explain(e));
+    }
+  }
+
+  private static String fileSystemType(Path path) {
+    try {
+      return Files.getFileStore(path).type();
+    } catch (IOException notInMountTable) {
+      return "unknown";
     }
   }
 
