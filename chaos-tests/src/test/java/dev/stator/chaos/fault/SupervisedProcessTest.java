@@ -2,6 +2,7 @@ package dev.stator.chaos.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ class SupervisedProcessTest {
   }
 
   private List<String> exitAndKill(boolean affected) throws IOException {
+    Prerequisites.processList();
     var pid = Files.createFile(folder.resolve("pid"));
     var process = supervised(affected, "sh", "-c", "echo $$ >\"$0\"; exit 4", pid.toString());
     synchronized (process) { // so that the supervising thread cannot see the exit first

@@ -211,7 +211,7 @@ class SecureEndpointTest {
 
   @Test
   void theConsoleAcceptsConfiguredAndCertifiedHostNames() throws Exception {
-    Prerequisites.require(System.getProperty("os.name").equals("Linux"), "127.0.0.2 needs Linux");
+    Prerequisites.loopbackAddresses("127.0.0.2");
     try (var client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -253,7 +253,7 @@ class SecureEndpointTest {
   @Test
   void signaturesAndClientAddressesSurviveNginx() throws Exception {
     var nginx = Prerequisites.program("nginx").toString();
-    Prerequisites.require(System.getProperty("os.name").equals("Linux"), "127.0.0.2 needs Linux");
+    Prerequisites.loopbackAddresses("127.0.0.2");
     int plainPort = TestPorts.reserve();
     int tlsPort = TestPorts.reserve();
     var config = directory.resolve("nginx.conf");

@@ -3,6 +3,9 @@ package dev.stator.testing;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import java.net.ServerSocket;
+import java.net.InetAddress;
+import java.io.IOException;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +25,22 @@ public final class Prerequisites {
             .findFirst();
     require(found.isPresent(), name + " is not installed");
     return found.orElseThrow();
+  }
+
+  /** Continues only if these loopback addresses exist. By default, macOS has only 127.0.0.1. */
+  public static void loopbackAddresses(String... addresses) {
+    for (String address : addresses) {
+      try {
+        new ServerSocket(0, 1, InetAddress.ofLiteral(address)).close();
+      } catch (IOException e) {
+        require(false, "cannot listen on " + address + " (" + e.getMessage() + ")");
+      }
+    }
+  }
+
+  /** Continues only if {@link ProcessHandle} can find processes. On Linux, that needs /proc. */
+  public static void processList() {
+    require(ProcessHandle.of(ProcessHandle.current().pid()).isPresent(), "the JDK cannot list processes");
   }
 
   /** Continues only if {@code available}; {@code problem} says what is missing otherwise. */

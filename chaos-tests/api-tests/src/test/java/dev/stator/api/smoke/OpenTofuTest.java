@@ -24,9 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Applies the configurations in the docs, in a network that has only loopback. */
 @Soak
 class OpenTofuTest {
+  /** Where .ci/run installs the provider. In a container, HOME can differ from user.home. */
   private static final Path PLUGINS =
       Path.of(
-          System.getProperty("user.home"), ".cache/stator/terraform-provider-aws-6.46.0/plugins");
+          System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache"), "stator/terraform-provider-aws-6.46.0/plugins");
 
   /** The provider sleeps for 90 seconds after it creates a replica, and is slow to start. */
   private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(6);

@@ -1,28 +1,50 @@
 package dev.stator.client.support.cluster;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
-/** CPU time of a process as Linux counts it, in steps of 10 ms. */
+/** Measures the CPU time of a process, usually in steps of 10 ms. */
 public final class ProcessCpu {
-  /** The kernel reports in units of 1/100 s on every platform Java runs on (USER_HZ). */
-  private static final long MICROS_PER_TICK = 10_000;
+  /** POSIX specifies [DAYS-]HH:MM:SS, and macOS prints MINUTES:SS.hh. */
+  private static final Pattern PS_TIME =
+      Pattern.compile("(?:(\\d+)-)?(?:(\\d+):)?(\\d+):(\\d+(?:[.,]\\d+)?)");
 
   private ProcessCpu() {}
 
   /** User and system time in microseconds since the process started; 0 when it is gone. */
   public static long micros(long pid) {
-    try {
-      return parse(Files.readString(Path.of("/proc", Long.toString(pid), "stat")));
+    return ProcessHandle.of(pid)
+        .map(process -> process.info().totalCpuDuration().orElseGet(() -> fromPs(pid)))
+        .map(TimeUnit.MICROSECONDS::convert)
+        .orElse(0L);
+  }
+
+  /** On macOS, the JDK reports the time only for its own process. */
+  private static Duration fromPs(long pid) {
+    var ps = new ProcessBuilder("ps", "-o", "time=", "-p", Long.toString(pid));
+    try (var output = ps.redirectError(ProcessBuilder.Redirect.DISCARD).start().getInputStream()) {
+      return parse(new String(output.readAllBytes(), StandardCharsets.US_ASCII));
     } catch (IOException e) {
-      return 0;
+      return Duration.ZERO;
     }
   }
 
-  /** The process name is in parentheses, and may contain parentheses and spaces. */
-  static long parse(String stat) {
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
+  /** Parses the output of ps, which is empty if the process is gone. */
+  static Duration parse(String output) {
+    var time = PS_TIME.matcher(output.strip());
+    if (!time.matches()) {
+      return Duration.ZERO;
+    }
+    return Duration.parse(
+        "P%sDT%sH%sM%sS"
+            .formatted(
+                Objects.requireNonNullElse(time.group(1), "0"),
+                Objects.requireNonNullElse(time.group(2), "0"),
+                time.group(3),
+                time.group(4)));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.Prerequisites;
 import dev.stator.client.HostPort;
 import dev.stator.testing.Await;
 import java.io.IOException;
@@ -36,6 +37,7 @@ class ShellCommandTest {
 
   @Test
   void reportsTheExitCodeAndEndsChildrenThatRemain() throws IOException {
+    Prerequisites.processList();
     var command = start("sleep 300 & echo $!; printf 'a\\033b' >&2; exit 7");
     try (command) {
       Await.until("the command exits", () -> !command.isRunning());
@@ -48,6 +50,7 @@ class ShellCommandTest {
 
   @Test
   void closingEndsOrphanedAndPausedChildren() throws IOException {
+    Prerequisites.processList();
     var command =
         start("(sleep 300 & echo $!); sleep 300 & kill -STOP $!; echo $!; echo $$; sleep 300");
     try (command) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.Prerequisites;
 import dev.stator.client.experiment.lab.LabProcesses.State;
 import dev.stator.client.support.cluster.IdleProcesses;
 import dev.stator.client.support.cluster.ServerProcess;
@@ -100,6 +101,7 @@ class LabProcessesTest {
 
   @Test
   void reportsAndStartsAProcessThatExited() {
+    Prerequisites.processList();
     ProcessHandle.of(n1.pid()).orElseThrow().destroyForcibly();
     Await.until("the exit is noticed", () -> lab.state(n1) == State.EXITED);
     assertThrows(LabException.class, () -> apply("r1", "pause", "'process':'n1'"));

@@ -3,17 +3,32 @@ package dev.stator.client.support.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
+import dev.stator.testing.TestProcess;
+import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import org.junit.jupiter.api.Test;
 
 class ProcessCpuTest {
+  @ParameterizedTest
+  @CsvSource({"0:02.57, 2570", "'125:00,01', 7500010", "01:02:03, 3723000", "2-00:00:01, 172801000", "'', 0"})
+  void parsesTheTimeFormatsOfPs(String time, long millis) {
+    assertEquals(millis, ProcessCpu.parse("  " + time + "\n").toMillis());
+  }
+
   @Test
-  void readsUserAndSystemTimeBehindAnyName() {
-    String stat = "4711 (a) b (c) S 1 4711 4711 0 -1 4194304 100 0 0 0 250 50 0 0 20 0 30 0 99";
-    assertEquals(3_000_000, ProcessCpu.parse(stat));
+  void measuresAnotherProcess() {
+    Prerequisites.processList();
+    try (var busy = TestProcess.start(TestProcess.command(List.of("sh", "-c", "while kill -0 $PPID; do :; done")))) {
+      Await.until("CPU time is reported", () -> ProcessCpu.micros(busy.pid()) > 0);
+    }
   }
 
   @Test
   void ofThisProcessIsPositiveAndOfNoneZero() {
+    Prerequisites.processList();
     assertTrue(ProcessCpu.micros(ProcessHandle.current().pid()) > 0);
     assertEquals(0, ProcessCpu.micros(Integer.MAX_VALUE));
   }

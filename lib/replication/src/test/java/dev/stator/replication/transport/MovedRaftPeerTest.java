@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.BeforeAll;
+import dev.stator.testing.Prerequisites;
 import dev.stator.replication.memory.TestMemory;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.net.HostResolver;
@@ -35,6 +37,11 @@ class MovedRaftPeerTest {
     var resolver = new HostResolver(_ -> List.of(InetAddress.ofLiteral(published)));
     client = closing.add(new PeerClient(Duration.ofHours(1), Security.NONE, OURS, resolver));
     serve(NEW_IP, OURS.addTo(replying(NEW_IP)));
+  }
+
+  @BeforeAll
+  static void requireAddresses() {
+    Prerequisites.loopbackAddresses(OLD_IP, NEW_IP);
   }
 
   @AfterEach

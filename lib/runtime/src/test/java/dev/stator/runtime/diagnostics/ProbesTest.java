@@ -3,6 +3,7 @@ package dev.stator.runtime.diagnostics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.Prerequisites;
 import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,12 +23,17 @@ class ProbesTest {
     var facts = new DiskProbe(temp.resolve("a/b"), true, 1, 0.5).measure();
     assertEquals("", facts.error());
     assertEquals(temp.resolve("a/b").toString(), facts.path());
-    assertEquals(Files.getFileStore(temp).type(), facts.fileSystem());
     assertEquals(facts.totalBytes() / 2, facts.freeBytesMin());
     assertTrue(facts.fsyncMedian().isPositive());
     try (var files = Files.list(temp)) {
       assertEquals(List.of(), files.toList());
     }
+  }
+
+  @Test
+  void theTypeOfTheFileSystemIsReported() throws IOException {
+    Prerequisites.require(temp.getFileSystem().getFileStores().iterator().hasNext(), "the JDK cannot list mounts");
+    assertEquals(Files.getFileStore(temp).type(), new DiskProbe(temp, false, 0, 0).measure().fileSystem());
   }
 
   @Test

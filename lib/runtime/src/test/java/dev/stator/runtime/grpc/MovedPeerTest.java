@@ -2,6 +2,8 @@ package dev.stator.runtime.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.BeforeAll;
+import dev.stator.testing.Prerequisites;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.security.Security;
@@ -43,6 +45,11 @@ class MovedPeerTest {
     channels = closing.add(new GrpcChannels(Security.NONE, (_, _) -> {}, resolver));
     channels.setClusterId(() -> "ours");
     serve(NEW_IP, "node1", "ours");
+  }
+
+  @BeforeAll
+  static void requireAddresses() {
+    Prerequisites.loopbackAddresses(OLD_IP, NEW_IP);
   }
 
   @AfterEach

@@ -12,6 +12,13 @@ import java.util.List;
  * Runs the openssl program in a directory, as an independent source and checker of certificates.
  */
 public record OpenSsl(Path directory) {
+  /** On macOS, the program is LibreSSL, which has other options. */
+  public OpenSsl {
+    var command = List.of(Prerequisites.program("openssl").toString(), "version");
+    String version = TestProcess.run(TestProcess.command(command)).output();
+    Prerequisites.require(!version.contains("LibreSSL"), "openssl is LibreSSL instead of OpenSSL");
+  }
+
   /** Runs a command whose arguments are separated by spaces. */
   public TestProcess.Result tryRun(String arguments) {
     var command = new ArrayList<>(List.of(arguments.split(" ")));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import java.nio.file.Files;
@@ -77,6 +78,7 @@ class WorkerProcessTest {
 
   @Test
   void theTimeLimitEndsTheTestAndItsProcesses() throws Exception {
+    Prerequisites.processList();
     assertEquals(SoakResult.INTERRUPTED, run("hangs"));
 
     long pid = Long.parseLong(Files.readString(directory.resolve("pid")));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.Prerequisites;
 import dev.stator.model.Bytes;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.trigger.TriggerOptions;
@@ -75,6 +76,7 @@ class LocalDestinationsTest {
 
   @Test
   void aCommandThatTakesTooLongIsEndedWithAllThatItStarted() throws Exception {
+    Prerequisites.processList();
     var mark = folder.resolve("mark");
     var slow = command("sleep 600 & echo $! > " + mark + "; wait", 1);
     // The lease check precedes the timeout check, so the command cannot be killed too early.
