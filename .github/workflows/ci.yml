@@ -15,7 +15,7 @@ concurrency:
 
 jobs:
   ci:
-    timeout-minutes: 75
+    timeout-minutes: 120
     runs-on: ubuntu-24.04
     container:
       image: buildpack-deps:bookworm-scm

@@ -3,54 +3,78 @@ name: Release
 on:
   push:
     tags: ["v*"]
-  workflow_dispatch:
+  workflow_dispatch: # Tests and builds, but publishes nothing.
 
 permissions:
   contents: read
 
 jobs:
-  tests:
-    uses: ./.github/workflows/ci.yml
-
-  packages:
-    strategy:
-      matrix:
-        runner: [ubuntu-24.04, ubuntu-24.04-arm]
-    runs-on: ${{ matrix.runner }}
-    timeout-minutes: 30
+  version:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
-      - run: ./build dist
       - name: Check that the tag names this version
-        if: github.ref_type == 'tag'
-        run: test "$GITHUB_REF_NAME" = "v$(cat deploy/target/dist/stator/VERSION)"
-      - uses: actions/upload-artifact@v5
-        with:
-          name: packages-${{ matrix.runner }}
-          path: |
-            deploy/target/dist/*.tar.gz
-            deploy/target/dist/*.deb
-          if-no-files-found: error
+        run: |
+          version=$(.ci/version)
+          if [ "$GITHUB_REF_TYPE" = tag ] && [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "The tag must be v$version, to match pom.xml." >&2
+            exit 1
+          fi
 
-  draft:
-    if: github.ref_type == 'tag'
-    needs: [tests, packages]
+  tests:
+    needs: version
+    uses: ./.github/workflows/ci.yml
+
+  platforms:
+    needs: version
+    uses: ./.github/workflows/platforms.yml
+
+  # Publishes the packages and images that were tested, without building them again.
+  publish:
+    if: github.event_name == 'push'
+    needs: [tests, platforms]
     runs-on: ubuntu-24.04
+    timeout-minutes: 30
     permissions:
       contents: write
+      packages: write
     steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@v6
         with:
           pattern: packages-*
           merge-multiple: true
-      - name: Create a draft release
+          path: assets
+      - uses: actions/download-artifact@v6
+        with:
+          pattern: image-*
+      - uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
+      - name: Push the image and the chart
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}
+          version=$(.ci/version)
+          .ci/package-chart "$image" assets
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          for architecture in amd64 arm64; do
+            docker load -i "image-$architecture/image.tar"
+            docker tag "stator:$version" "$image:$version-$architecture"
+            docker push "$image:$version-$architecture"
+          done
+          docker buildx imagetools create -t "$image:$version" "$image:$version-"{amd64,arm64}
+          helm push "assets/stator-$version.tgz" "oci://$image/charts"
+      - name: Create the release
+        working-directory: assets
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
           sha256sum stator* >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes stator* SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes stator* SHA256SUMS

@@ -1,5 +1,5 @@
 name: Set up
-description: Installs what .ci/run expects in a Debian 12 container, and restores the build of the last release. The script installs the rest.
+description: Installs what .ci/run expects in a Debian 12 container, and restores the Maven repository and the build of the last release. The script installs the rest.
 runs:
   using: composite
   steps:
@@ -28,3 +28,9 @@ runs:
       with:
         path: ${{ steps.last-release.outputs.directory }}
         key: ${{ steps.last-release.outputs.name }}-${{ hashFiles('.ci/build-last-release') }}
+    # In a job container, Java's user.home is /root although HOME is not, so setup-java would cache the wrong directory.
+    - uses: actions/cache@v4
+      with:
+        path: /root/.m2/repository
+        key: maven-${{ github.job }}-${{ hashFiles('**/pom.xml') }}
+        restore-keys: maven-

@@ -2,8 +2,8 @@ package dev.stator.chaos.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

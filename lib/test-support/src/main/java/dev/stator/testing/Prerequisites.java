@@ -3,10 +3,10 @@ package dev.stator.testing;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import java.io.IOException;
 import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -40,7 +40,9 @@ public final class Prerequisites {
 
   /** Continues only if {@link ProcessHandle} can find processes. On Linux, that needs /proc. */
   public static void processList() {
-    require(ProcessHandle.of(ProcessHandle.current().pid()).isPresent(), "the JDK cannot list processes");
+    require(
+        ProcessHandle.of(ProcessHandle.current().pid()).isPresent(),
+        "the JDK cannot list processes");
   }
 
   /** Continues only if {@code available}; {@code problem} says what is missing otherwise. */

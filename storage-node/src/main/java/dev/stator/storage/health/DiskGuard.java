@@ -1,13 +1,12 @@
 package dev.stator.storage.health;
 
-import dev.stator.runtime.file.DiskSpace;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.DiskNotice;
+import dev.stator.runtime.file.DiskSpace;
 import dev.stator.storage.serving.WriteRefusal;
 import dev.stator.storage.store.resources.StoreLimits;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

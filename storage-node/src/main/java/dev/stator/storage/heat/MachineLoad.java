@@ -1,14 +1,11 @@
 package dev.stator.storage.heat;
 
-import dev.stator.runtime.file.DiskSpace;
 import dev.stator.model.heat.NodeHeat;
 import dev.stator.runtime.cpu.CpuMeter;
+import dev.stator.runtime.file.DiskSpace;
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package dev.stator.storage.snapshot;
 
-import dev.stator.runtime.file.DiskSpace;
 import com.google.protobuf.ByteString;
 import dev.stator.model.key.XxHash64;
 import dev.stator.model.version.ClusterVersion;
@@ -8,6 +7,7 @@ import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.proto.upgrade.VersionCodec;
 import dev.stator.proto.wire.FetchSnapshotRequest.HeldFile;
 import dev.stator.proto.wire.SnapshotChunk.SnapshotManifest;
+import dev.stator.runtime.file.DiskSpace;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

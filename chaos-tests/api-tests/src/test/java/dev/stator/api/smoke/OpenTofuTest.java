@@ -27,7 +27,8 @@ class OpenTofuTest {
   /** Where .ci/run installs the provider. In a container, HOME can differ from user.home. */
   private static final Path PLUGINS =
       Path.of(
-          System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache"), "stator/terraform-provider-aws-6.46.0/plugins");
+          System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache"),
+          "stator/terraform-provider-aws-6.46.0/plugins");
 
   /** The provider sleeps for 90 seconds after it creates a replica, and is slow to start. */
   private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(6);

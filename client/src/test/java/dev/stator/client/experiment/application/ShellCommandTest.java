@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.testing.Prerequisites;
 import dev.stator.client.HostPort;
 import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

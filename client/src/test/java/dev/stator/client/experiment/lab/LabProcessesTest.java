@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.testing.Prerequisites;
 import dev.stator.client.experiment.lab.LabProcesses.State;
 import dev.stator.client.support.cluster.IdleProcesses;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRole;
 import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -3,17 +3,23 @@ package dev.stator.client.support.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import dev.stator.testing.TestProcess;
 import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
+import dev.stator.testing.TestProcess;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessCpuTest {
   @ParameterizedTest
-  @CsvSource({"0:02.57, 2570", "'125:00,01', 7500010", "01:02:03, 3723000", "2-00:00:01, 172801000", "'', 0"})
+  @CsvSource({
+    "0:02.57, 2570",
+    "'125:00,01', 7500010",
+    "01:02:03, 3723000",
+    "2-00:00:01, 172801000",
+    "'', 0"
+  })
   void parsesTheTimeFormatsOfPs(String time, long millis) {
     assertEquals(millis, ProcessCpu.parse("  " + time + "\n").toMillis());
   }
@@ -21,7 +27,9 @@ class ProcessCpuTest {
   @Test
   void measuresAnotherProcess() {
     Prerequisites.processList();
-    try (var busy = TestProcess.start(TestProcess.command(List.of("sh", "-c", "while kill -0 $PPID; do :; done")))) {
+    try (var busy =
+        TestProcess.start(
+            TestProcess.command(List.of("sh", "-c", "while kill -0 $PPID; do :; done")))) {
       Await.until("CPU time is reported", () -> ProcessCpu.micros(busy.pid()) > 0);
     }
   }

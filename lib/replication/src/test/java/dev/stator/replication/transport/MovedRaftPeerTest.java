@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.BeforeAll;
-import dev.stator.testing.Prerequisites;
 import dev.stator.replication.memory.TestMemory;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Calls to a name that first resolves to an old address. */

@@ -32,8 +32,10 @@ class ProbesTest {
 
   @Test
   void theTypeOfTheFileSystemIsReported() throws IOException {
-    Prerequisites.require(temp.getFileSystem().getFileStores().iterator().hasNext(), "the JDK cannot list mounts");
-    assertEquals(Files.getFileStore(temp).type(), new DiskProbe(temp, false, 0, 0).measure().fileSystem());
+    Prerequisites.require(
+        temp.getFileSystem().getFileStores().iterator().hasNext(), "the JDK cannot list mounts");
+    assertEquals(
+        Files.getFileStore(temp).type(), new DiskProbe(temp, false, 0, 0).measure().fileSystem());
   }
 
   @Test

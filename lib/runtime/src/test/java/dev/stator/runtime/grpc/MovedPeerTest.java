@@ -2,12 +2,11 @@ package dev.stator.runtime.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.BeforeAll;
-import dev.stator.testing.Prerequisites;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import dev.stator.testing.TestPorts;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
@@ -22,6 +21,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A channel to a name that first resolves to an old address. */

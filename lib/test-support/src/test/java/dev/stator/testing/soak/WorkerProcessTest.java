@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;

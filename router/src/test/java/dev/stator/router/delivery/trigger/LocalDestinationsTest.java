@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.testing.Prerequisites;
 import dev.stator.model.Bytes;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.trigger.TriggerOptions;
@@ -17,6 +16,7 @@ import dev.stator.router.delivery.trigger.Destination.Unreachable;
 import dev.stator.router.support.memory.FairMemory;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.testing.Await;
+import dev.stator.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
