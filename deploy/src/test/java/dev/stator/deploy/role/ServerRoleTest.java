@@ -3,6 +3,7 @@ package dev.stator.deploy.role;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -170,6 +171,28 @@ class ServerRoleTest {
     try (var admin = admin()) {
       assertEquals(3, admin.image().nodes().size());
     }
+  }
+
+  @Test
+  void theOnlyMemberOfAnExistingControlPlaneRunsInAServer() throws Exception {
+    String single = " --replicas 1 --initial-nodes 1 --initial-partitions 1";
+    awaitReady(
+        List.of(
+            start(
+                ControlPlaneRole::new,
+                0,
+                "--data 0/control-plane --service-port %d --raft-port %d"
+                        .formatted(port(0, 0), port(0, 7))
+                    + single)));
+    stop("control-plane0");
+
+    awaitReady(List.of(server(0, "--join " + address(0) + single)));
+
+    assertMetricsAreDistinct(running.get("server0"));
+    createTable();
+    write(client(0));
+    assertNothingLost(client(0));
+    assertNull(bytesSent(running.get("server0"), zone(0)));
   }
 
   private static Double bytesSent(RoleProcess router, String zone) {
