@@ -99,9 +99,8 @@ public final class BackgroundPacer {
     long now = nanoTime.getAsLong();
     long inWindow = requests.sum() - requestsBeforeWindow;
     if (now - windowStartNanos >= WINDOW_NANOS) {
-      requestsBeforeWindow += inWindow;
-      inWindow /= (now - windowStartNanos) / WINDOW_NANOS;
       windowStartNanos = now;
+      requestsBeforeWindow += inWindow;
       previousWindowRequests = inWindow;
     }
     return Math.max(inWindow, previousWindowRequests) >= WINDOW_REQUESTS_MIN;
