@@ -276,6 +276,8 @@ final class BenchRun {
     double capacity =
         new CapacityProbe(settings.with(probeRetries, true, null), work, plan.crew(), progress)
             .capacity(burst, plan.timing().warmUp());
+    try (var connections = settings.connections()) {
+connections.open(settings, plan.crew().lanes(), progress);
     long begin = System.nanoTime();
     var meter = new BurstMeter(work, burst, capacity, begin, plan.timing().attemptTimeout());
     var scheduled =
@@ -283,6 +285,7 @@ final class BenchRun {
             .with(plan.traffic().retries(), plan.expectsThrottling(), null)
             .withArrivals(meter.newArrivals());
     return measure(scheduled, meter, workload, faults, begin);
+}
   }
 
   private Measurement measure(

@@ -65,6 +65,7 @@ public record CapacityProbe(
     var size =
         new LoadDriverPool.Crew(
             Math.clamp(lanes, crew.drivers(), crew.lanes()), crew.drivers(), crew.seed());
+    settings.connections().open(settings, size.lanes(), _ -> {});
     long stopAt = System.nanoTime() + ignored.plus(measured).toNanos();
     var pool = LoadDriverPool.start(settings, work, size, now -> {}, stopAt);
     pool.await(ignored);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param pacer schedules the operations; if null, each starts as soon as a lane is free
  * @param daxEndpoints unless empty, the lanes send GetItem to these DAX ports instead
  * @param arrivals unless null, schedules an overload test, in which timeouts are not errors
+ * @param connections lanes use these before they open their own
  */
 public record DriverSettings(
     Routers routers,
@@ -26,7 +27,8 @@ public record DriverSettings(
     Duration drainTimeout,
     @Nullable Pacer pacer,
     List<HostPort> daxEndpoints,
-    @Nullable Arrivals arrivals) {
+    @Nullable Arrivals arrivals,
+    OpenConnections connections) {
 
   /** Creates the settings for requests over HTTP. */
   public DriverSettings(
@@ -46,7 +48,8 @@ public record DriverSettings(
         drainTimeout,
         pacer,
         List.of(),
-        null);
+        null,
+        new OpenConnections());
   }
 
   List<HostPort> endpoints() {
@@ -63,7 +66,8 @@ public record DriverSettings(
         drainTimeout,
         pacer,
         endpoints,
-        arrivals);
+        arrivals,
+        connections);
   }
 
   public DriverSettings with(
@@ -77,7 +81,8 @@ public record DriverSettings(
         drainTimeout,
         newPacer,
         daxEndpoints,
-        arrivals);
+        arrivals,
+        connections);
   }
 
   /** Operations that are still retried one timeout after the last arrival are given up. */
@@ -91,6 +96,7 @@ public record DriverSettings(
         attemptTimeout,
         null,
         daxEndpoints,
-        newArrivals);
+        newArrivals,
+        connections);
   }
 }

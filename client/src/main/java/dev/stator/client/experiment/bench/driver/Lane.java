@@ -149,8 +149,13 @@ final class Lane {
 
   private void connect() throws IOException {
     phase = Phase.CONNECTING;
-    var context = router().tls() ? driver.tlsContext() : null;
-    var opened = new LaneConnection(router(), context, driver.selector, this);
+    var opened = driver.settings.connections().take(router());
+    if (opened != null) {
+      opened.assign(driver.selector, this);
+    } else {
+      var context = router().tls() ? driver.tlsContext() : null;
+      opened = new LaneConnection(router(), context, driver.selector, this);
+    }
     connection = opened;
     protocol.connected();
     if (opened.isConnected()) {

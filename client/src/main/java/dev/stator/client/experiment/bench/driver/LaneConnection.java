@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
+import java.time.Duration;
+import java.net.SocketTimeoutException;
 import dev.stator.client.HostPort;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
@@ -19,7 +21,7 @@ import tlschannel.NeedsWriteException;
 final class LaneConnection implements AutoCloseable {
   private final SocketChannel socket;
   private final ByteChannel channel;
-  private final SelectionKey key;
+  private SelectionKey key;
   private final boolean tls;
   private @Nullable ByteBuffer unsent;
 
@@ -28,7 +30,7 @@ final class LaneConnection implements AutoCloseable {
    *
    * @param context null for a connection without TLS
    */
-  LaneConnection(HostPort endpoint, @Nullable SSLContext context, Selector selector, Lane lane)
+  LaneConnection(HostPort endpoint, @Nullable SSLContext context, Selector selector, @Nullable Lane lane)
       throws IOException {
     var address = endpoint.socketAddress();
     if (address.isUnresolved()) {
@@ -58,6 +60,37 @@ final class LaneConnection implements AutoCloseable {
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     engine.setSSLParameters(parameters);
     return ClientTlsChannel.newBuilder(socket, engine).withReleaseBuffers(false).build();
+  }
+
+  /** Blocks until the handshake is complete, or closes the connection. Then call {@link #assign}. */
+  void establish(Duration timeout) throws IOException {
+    try {
+      while (!socket.finishConnect() || !tryHandshake()) {
+        if (key.selector().select(_ -> {}, timeout.toMillis()) == 0) {
+          throw new SocketTimeoutException("the TLS handshake timed out");
+        }
+      }
+      key.cancel();
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private boolean tryHandshake() throws IOException {
+    try {
+      ((ClientTlsChannel) channel).handshake();
+      return true;
+    } catch (NeedsReadException e) {
+      key.interestOps(SelectionKey.OP_READ);
+    } catch (NeedsWriteException e) {
+      key.interestOps(SelectionKey.OP_WRITE);
+    }
+    return false;
+  }
+
+  void assign(Selector selector, Lane lane) throws IOException {
+    key = socket.register(selector, SelectionKey.OP_READ, lane);
   }
 
   boolean isConnected() {
