@@ -277,15 +277,15 @@ final class BenchRun {
         new CapacityProbe(settings.with(probeRetries, true, null), work, plan.crew(), progress)
             .capacity(burst, plan.timing().warmUp());
     try (var connections = settings.connections()) {
-connections.open(settings, plan.crew().lanes(), progress);
-    long begin = System.nanoTime();
-    var meter = new BurstMeter(work, burst, capacity, begin, plan.timing().attemptTimeout());
-    var scheduled =
-        settings
-            .with(plan.traffic().retries(), plan.expectsThrottling(), null)
-            .withArrivals(meter.newArrivals());
-    return measure(scheduled, meter, workload, faults, begin);
-}
+      connections.open(settings, plan.crew().lanes(), progress);
+      long begin = System.nanoTime();
+      var meter = new BurstMeter(work, burst, capacity, begin, plan.timing().attemptTimeout());
+      var scheduled =
+          settings
+              .with(plan.traffic().retries(), plan.expectsThrottling(), null)
+              .withArrivals(meter.newArrivals());
+      return measure(scheduled, meter, workload, faults, begin);
+    }
   }
 
   private Measurement measure(

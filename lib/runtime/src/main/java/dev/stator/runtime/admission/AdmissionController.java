@@ -92,8 +92,20 @@ public final class AdmissionController {
     /** Closes a ticket whose client left during the wait. */
     public void abandon() {
       markAbandoned();
-      resize(0); // It does not count as finished work.
+      suspend();
+    }
+
+    /** Closes this ticket without counting it as finished work. */
+    public void suspend() {
+      resize(0);
       close();
+    }
+
+    /** Returns a new ticket for a request that can continue after a failover. */
+    public Ticket resubmit() {
+      locked(limit::endStall);
+      suspend();
+      return submit(tenant, cost, retry);
     }
 
     @Override

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Work stops counting after one or two periods, because it is then probably waiting for
  * something other than CPU, such as an election.
  *
- * <p>Thread-safe, but one thread at a time calls {@link #adjust}. Concurrent callers can exceed the
- * limit by one request each.
+ * <p>Thread-safe, but one thread at a time calls {@link #adjust} or {@link #endStall}. Concurrent
+ * callers can exceed the limit by one request each.
  */
 final class InFlightLimit {
   /** About 128 small requests or half a full page. */
@@ -143,6 +143,11 @@ final class InFlightLimit {
         Math.max(
             Math.max(minimum(contended), minimumBeside(waiting)),
             wasIdle ? 0 : (long) (limit * (grow ? target.growth : target.decay)));
+  }
+
+  /** Undoes the growth from a time when cores were idle because no request could progress. */
+  void endStall() {
+    limit = Math.min(limit, Math.max(cores * UNIFORM_MIN_PER_CORE, finishedInPrevious / 2));
   }
 
   private boolean hasSeveralTenants() {

@@ -424,6 +424,7 @@ final class RetryLoop {
         recordUnsent(call.partitionId(), node, "unknown node");
         return new StorageReply.NoPartition();
       }
+      awaitTurnAtNewLeader(partition, node);
       reply = send(exchange, node, call);
     }
     var answer = awaitReply(partition, node, reply);
@@ -431,6 +432,19 @@ final class RetryLoop {
       copies.add(node, reply);
     }
     return answer;
+  }
+
+  private void awaitTurnAtNewLeader(PartitionRecord partition, String node) {
+    var permit = memory.permit();
+    if (lastSent != null
+        && permit != null
+        && purpose == Purpose.REQUEST
+        && lastOverload == null
+        && !backoff.isInSecondHalf()
+        && node.equals(responsiveLeader(partition))
+        && !mayHaveBeenApplied()) {
+      permit.reacquire();
+    }
   }
 
   private CompletableFuture<StorageReply> send(

@@ -26,6 +26,7 @@ public final class RequestPermit implements AutoCloseable {
   private long checkedNanos;
   private boolean abandoned;
   private boolean closed;
+  private boolean resubmitted;
   private volatile boolean retry;
 
   /**
@@ -76,8 +77,29 @@ public final class RequestPermit implements AutoCloseable {
     keep(submitted);
   }
 
+  /**
+   * Waits for a second turn, so that the requests that a failover has delayed do not all reach the
+   * new leader at once. The parts of a batch share that turn.
+   *
+   * @throws RequestException a throttling error, so the calling part must have had no effect
+   */
+  public void reacquire() {
+    var second = resubmit();
+    if (second != null && (!second.await() || isAbandoned())) {
+      throw throttled();
+    }
+  }
+
+  private synchronized AdmissionController.@Nullable Ticket resubmit() {
+    if (ticket != null && !resubmitted && !closed) {
+      resubmitted = true;
+      ticket = ticket.resubmit();
+    }
+    return ticket;
+  }
+
   private synchronized boolean resize(long cost) {
-    if (ticket != null) {
+    if (ticket != null && ticket.isDecided()) {
       ticket.resize(cost);
     }
     return ticket != null;
@@ -128,15 +150,17 @@ public final class RequestPermit implements AutoCloseable {
 
   /** Returns the capacity. The request may continue. */
   public synchronized void release() {
-    if (ticket != null) {
-      ticket.close();
+    if (ticket != null && ticket.isDecided()) {
+      ticket.suspend();
     }
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    release();
+    if (ticket != null) {
+      ticket.close();
+    }
   }
 
   private static RequestException throttled() {

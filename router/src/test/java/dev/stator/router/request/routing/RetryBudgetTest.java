@@ -86,6 +86,34 @@ class RetryBudgetTest extends StorageClientFixture {
     replies.forEach(reply -> assertEquals(WRITTEN, reply.join()));
   }
 
+  @Test
+  void aRequestWaitsForAdmissionAgainBeforeItGoesToANewLeader() {
+    var controller = new AdmissionController(1, () -> 0, () -> 1, _ -> {});
+    var admission = new RouterAdmission(controller, () -> 0);
+    var permit = new RequestPermit(admission, () -> false, false, RequestTimeline.NONE);
+    var memory =
+        new RequestMemory(new MemoryAccount(1 << 20), Duration.ZERO, RequestTimeline.NONE, permit);
+    permit.acquire(1, 100 << 10);
+    var others = Stream.generate(() -> controller.submit(2, 1 << 20)).limit(2).toList();
+    nodes.when(
+        "n1",
+        _ -> {
+          client.leaders.learn(7, "n2");
+          return CompletableFuture.completedFuture(new StorageReply.NotLeader("n2"));
+        });
+    nodes.answers("n2", WRITTEN);
+    var outcome =
+        CompletableFuture.supplyAsync(
+            () -> client.write(TABLE, KEY, _ -> COMMAND, memory), Thread::startVirtualThread);
+
+    Await.until("the write waits or ends", () -> controller.waiting() == 1 || outcome.isDone());
+    assertEquals(List.of("n1"), nodes.asked);
+    others.forEach(AdmissionController.Ticket::close);
+    assertEquals(APPLIED, outcome.join());
+    permit.close();
+    assertEquals(0, controller.inFlightCost());
+  }
+
   private static RequestMemory departedClient() {
     var clock = new AtomicLong();
     var admission = new RouterAdmission(AdmissionController.ofProcess(), clock::get);

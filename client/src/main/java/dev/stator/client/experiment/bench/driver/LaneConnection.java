@@ -1,9 +1,8 @@
 package dev.stator.client.experiment.bench.driver;
 
-import java.time.Duration;
-import java.net.SocketTimeoutException;
 import dev.stator.client.HostPort;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -11,6 +10,7 @@ import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tlschannel.ClientTlsChannel;
@@ -30,7 +30,8 @@ final class LaneConnection implements AutoCloseable {
    *
    * @param context null for a connection without TLS
    */
-  LaneConnection(HostPort endpoint, @Nullable SSLContext context, Selector selector, @Nullable Lane lane)
+  LaneConnection(
+      HostPort endpoint, @Nullable SSLContext context, Selector selector, @Nullable Lane lane)
       throws IOException {
     var address = endpoint.socketAddress();
     if (address.isUnresolved()) {
@@ -62,7 +63,9 @@ final class LaneConnection implements AutoCloseable {
     return ClientTlsChannel.newBuilder(socket, engine).withReleaseBuffers(false).build();
   }
 
-  /** Blocks until the handshake is complete, or closes the connection. Then call {@link #assign}. */
+  /**
+   * Blocks until the handshake is complete, or closes the connection. Then call {@link #assign}.
+   */
   void establish(Duration timeout) throws IOException {
     try {
       while (!socket.finishConnect() || !tryHandshake()) {
