@@ -7,6 +7,7 @@ import static dev.stator.deploy.role.SharedSettings.SPLIT_NEW_TABLES;
 import static dev.stator.deploy.role.SharedSettings.STREAM_RETENTION;
 import static dev.stator.deploy.role.options.AddressSettings.HOST;
 
+import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.control.ControlPlane;
 import dev.stator.control.ControlPlaneConfig;
 import dev.stator.control.MemberSupervisor;

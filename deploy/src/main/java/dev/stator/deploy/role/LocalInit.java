@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.init.InitApi;
 import dev.stator.deploy.init.InitPlan;
 import dev.stator.deploy.init.InitRecord;

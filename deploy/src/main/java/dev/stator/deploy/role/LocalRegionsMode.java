@@ -1,5 +1,7 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.role.check.StartException;
+import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.client.HostPort;
 import dev.stator.deploy.local.LocalCluster;
 import dev.stator.deploy.local.LocalConfig;

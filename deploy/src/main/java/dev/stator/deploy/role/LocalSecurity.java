@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.role.check.KeyFileChecks;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.role.check.KeyFileChecks;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.RouterRegistry;
 import dev.stator.client.support.discovery.RunningRouter;

@@ -1,5 +1,9 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.role.check.AddressChecks;
+import dev.stator.deploy.role.check.KeyFileChecks;
+import dev.stator.deploy.role.check.StartException;
+import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.control.MemberSupervisor;
 import dev.stator.deploy.local.StartupWait;
 import dev.stator.deploy.role.options.AddressSettings;

@@ -1,4 +1,4 @@
-package dev.stator.deploy.role;
+package dev.stator.deploy.role.check;
 
 import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.deploy.local.LocalLayout;
@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Declares a role's {@code data} setting, and inspects the directory without changing it. */
-final class DataDirectory {
+public final class DataDirectory {
   private static final String REMEDY = "Choose another directory with --data.";
 
   /** Entries that file systems and tools put into an otherwise empty volume. */
@@ -47,7 +47,7 @@ final class DataDirectory {
    *
    * @param marker a file, relative to the directory, that exists once the role has stored data
    */
-  static Setting<Path> setting(Environment environment, String defaultPath, String marker) {
+  public static Setting<Path> setting(Environment environment, String defaultPath, String marker) {
     return Setting.of("data", "DIR", environment::path, "Data directory.")
         .withDefault(ContainerVolume.relocateDefault(environment, defaultPath))
         .keepingLiteral((literal, _) -> {
@@ -61,7 +61,7 @@ final class DataDirectory {
   }
 
   /** Requires that the directory is writable or can be created. */
-  static void requireWritable(Path directory) {
+  public static void requireWritable(Path directory) {
     Path existing = directory;
     while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
       existing = existing.getParent();
@@ -78,7 +78,7 @@ final class DataDirectory {
    * UTF-8, which garbles characters above U+FFFF. A relative path avoids those of parent
    * directories.
    */
-  static Path forRocksDb(Path directory, Environment environment) {
+  public static Path forRocksDb(Path directory, Environment environment) {
     Path base = environment.workingDirectory();
     return Stream.of(directory, base.relativize(directory))
         .filter(path -> path.toString().codePoints().allMatch(Character::isBmpCodePoint))
@@ -94,7 +94,7 @@ final class DataDirectory {
   /**
    * Rejects a directory with unrelated files for local mode, since its name is probably mistyped.
    */
-  static void requireLocalOrEmpty(Path directory, Consumer<String> warnings) throws IOException {
+  public static void requireLocalOrEmpty(Path directory, Consumer<String> warnings) throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
     }
@@ -128,7 +128,7 @@ final class DataDirectory {
   }
 
   /** Returns the tables in the cluster map that a router has cached in its directory. */
-  static Collection<TableRecord> cachedTables(Path routerDirectory) {
+  public static Collection<TableRecord> cachedTables(Path routerDirectory) {
     try {
       return new MapFile(routerDirectory.resolve("map")).load().tables().values();
     } catch (IOException | RuntimeException e) {
@@ -137,7 +137,7 @@ final class DataDirectory {
   }
 
   /** Returns an entry of a storage node's identity file or a control plane member's file. */
-  static Optional<String> recorded(Path directory, String name) {
+  public static Optional<String> recorded(Path directory, String name) {
     for (String file : List.of("identity", "member")) {
       try {
         for (String line : MirroredFile.of(directory.resolve(file)).readString().lines().toList()) {
@@ -154,7 +154,7 @@ final class DataDirectory {
   }
 
   /** Returns whether a storage node's identity file has the given entry. */
-  static boolean identityHas(Path nodeDirectory, String name, String value) {
+  public static boolean identityHas(Path nodeDirectory, String name, String value) {
     try {
       return MirroredFile.of(nodeDirectory.resolve("identity"))
           .readString()

@@ -1,4 +1,4 @@
-package dev.stator.deploy.role;
+package dev.stator.deploy.role.check;
 
 import dev.stator.deploy.local.StartupWait;
 import dev.stator.runtime.net.Hosts;
@@ -13,11 +13,11 @@ import java.util.stream.Stream;
  * change once the node holds replicas, and a new node replaces the node that has the same address.
  * Two nodes that advertise 0.0.0.0 or 127.0.0.1 on different machines would replace each other.
  */
-final class NewNodeAddress {
+public final class NewNodeAddress {
   private NewNodeAddress() {}
 
   /** Waits for the names that the check needs. */
-  static void check(String host, List<String> controlPlane, StartupWait wait) throws IOException {
+  public static void check(String host, List<String> controlPlane, StartupWait wait) throws IOException {
     if (!Hosts.isLocalOnly(host)) {
       wait.until(() ->
           AddressChecks.resolve(host) != null

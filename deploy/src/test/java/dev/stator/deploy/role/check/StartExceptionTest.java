@@ -1,4 +1,4 @@
-package dev.stator.deploy.role;
+package dev.stator.deploy.role.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package dev.stator.deploy.role;
+package dev.stator.deploy.role.check;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,11 +8,11 @@ import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether names resolve and addresses can be bound. */
-final class AddressChecks {
+public final class AddressChecks {
   private AddressChecks() {}
 
   /** Returns null if the name does not resolve now. */
-  static @Nullable InetAddress resolve(String host) {
+  public static @Nullable InetAddress resolve(String host) {
     try {
       return InetAddress.getByName(host);
     } catch (UnknownHostException e) {
@@ -21,14 +21,14 @@ final class AddressChecks {
   }
 
   /** Binds without listening, so that no client can mistake the check for the server. */
-  static void tryBind(InetAddress address, int port) throws IOException {
+  public static void tryBind(InetAddress address, int port) throws IOException {
     try (var socket = new Socket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(address, port));
     }
   }
 
-  static boolean isOfThisMachine(InetAddress address) {
+  public static boolean isOfThisMachine(InetAddress address) {
     try {
       tryBind(address, 0);
       return true;

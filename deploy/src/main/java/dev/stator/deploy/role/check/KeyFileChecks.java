@@ -1,4 +1,4 @@
-package dev.stator.deploy.role;
+package dev.stator.deploy.role.check;
 
 import dev.stator.runtime.security.SecurityFiles;
 import java.io.IOException;
@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Detects common mistakes with a server's security directory. */
-final class KeyFileChecks {
+public final class KeyFileChecks {
   private static final List<String> KEY_FILES =
       List.of(SecurityFiles.KEY, SecurityFiles.API_KEY, SecurityFiles.MASTER_KEY);
 
   private KeyFileChecks() {}
 
   /** The script admin/env sets STATOR_SECURITY_DIR to such a directory, for client commands. */
-  static boolean isAdminDirectory(Path directory) {
+  public static boolean isAdminDirectory(Path directory) {
     return Files.exists(directory.resolve(SecurityFiles.CREDENTIALS))
         && !Files.exists(directory.resolve(SecurityFiles.MASTER_KEY));
   }
 
-  static void rejectAdminDirectory(Path directory) {
+  public static void rejectAdminDirectory(Path directory) {
     if (isAdminDirectory(directory)) {
       throw new StartException(
           directory + " holds the administrator's files, which a server cannot use.",
@@ -30,7 +30,7 @@ final class KeyFileChecks {
   }
 
   /** Group access is accepted, because Kubernetes uses it to share a Secret with a container. */
-  static void warnIfWorldReadable(Path directory, Consumer<String> warnings) throws IOException {
+  public static void warnIfWorldReadable(Path directory, Consumer<String> warnings) throws IOException {
     for (String name : KEY_FILES) {
       Path file = directory.resolve(name);
       if (Files.exists(file)

@@ -1,4 +1,4 @@
-package dev.stator.deploy.role;
+package dev.stator.deploy.role.check;
 
 import dev.stator.deploy.settings.Environment;
 import java.io.IOException;

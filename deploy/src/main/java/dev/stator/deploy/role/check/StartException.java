@@ -1,29 +1,29 @@
-package dev.stator.deploy.role;
+package dev.stator.deploy.role.check;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 
 /** A failure to start a role, with the problem and its remedy. */
-final class StartException extends RuntimeException {
+public final class StartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String remedy;
 
-  StartException(String problem, String remedy) {
+  public StartException(String problem, String remedy) {
     super(problem);
     this.remedy = remedy;
   }
 
-  static String portRemedy(String portFlag) {
+  public static String portRemedy(String portFlag) {
     return "Stop the process that uses the port, or choose another port with " + portFlag + ".";
   }
 
-  String remedy() {
+  public String remedy() {
     return remedy;
   }
 
   /** Adds the likely remedy to an I/O failure, unless its message has one as a second sentence. */
-  static StartException of(IOException failure, String portFlag) {
+  public static StartException of(IOException failure, String portFlag) {
     String problem = String.valueOf(failure.getMessage());
     int end = problem.indexOf(". ");
     if (end > 0) {
