@@ -52,6 +52,7 @@ final class MemberLog {
   private volatile @Nullable LatencyMonitor latency;
   private volatile @Nullable Rejoin rejoin;
   private volatile @Nullable String startFault;
+  private volatile boolean closed;
 
   /**
    * @param shared a Raft server that this process already has, or null to start one
@@ -79,6 +80,7 @@ final class MemberLog {
         Thread.ofVirtual().name("join").unstarted(new EssentialTask(() -> finishStart(startup)));
     joining.start();
     closing.add(() -> {
+      closed = true;
       joining.interrupt();
       var _ = joining.join(JOIN_THREAD_TIMEOUT); // it may be starting the Raft server
     });
@@ -114,7 +116,11 @@ final class MemberLog {
     } catch (InterruptedException e) {
       LOG.debug("{} was closed before its start finished", memberId);
     } catch (IOException | RuntimeException e) {
-      LOG.error("Member {} cannot take part: {}", memberId, e.getMessage());
+      if (closed) { // The interrupt has closed a file or ended a call.
+        LOG.debug("{} was closed before its start finished", memberId, e);
+        return;
+      }
+      LOG.error("Member {} cannot take part: {}", memberId, Faults.describe(e));
       if (!joined.completeExceptionally(e)) {
         startFault = Faults.describe(e);
       }

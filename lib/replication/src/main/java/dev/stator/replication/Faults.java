@@ -26,7 +26,7 @@ public final class Faults {
     while (cause.getCause() instanceof RuntimeException deeper) {
       cause = deeper;
     }
-    var what = String.valueOf(cause.getMessage());
+    var what = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
