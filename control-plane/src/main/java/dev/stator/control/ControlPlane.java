@@ -63,7 +63,16 @@ public final class ControlPlane implements AutoCloseable {
   /** Starts a member whose group runs in an existing Raft server of this process. */
   public static ControlPlane start(ControlPlaneConfig config, @Nullable Replication replication)
       throws IOException {
-    return start(new ControlPlane(config, replication, /* awaitsRestore= */ false));
+    return start(new ControlPlane(config, replication, /* awaitsRestore= */ false), Duration.ZERO);
+  }
+
+  /**
+   * Starts a member that forms no cluster with other empty members during a delay. The surviving
+   * processes of an existing cluster can call it in that time, which prevents a second cluster.
+   */
+  public static ControlPlane startWithFoundingDelay(ControlPlaneConfig config, Duration delay)
+      throws IOException {
+    return start(new ControlPlane(config, null, /* awaitsRestore= */ false), delay);
   }
 
   /**
@@ -71,12 +80,12 @@ public final class ControlPlane implements AutoCloseable {
    * is empty.
    */
   public static ControlPlane startAwaitingRestore(ControlPlaneConfig config) throws IOException {
-    return start(new ControlPlane(config, null, !config.rejoins() && config.join().isEmpty()));
+    return start(new ControlPlane(config, null, !config.rejoins() && config.join().isEmpty()), Duration.ZERO);
   }
 
-  private static ControlPlane start(ControlPlane controlPlane) throws IOException {
+  private static ControlPlane start(ControlPlane controlPlane, Duration foundingDelay) throws IOException {
     try {
-      controlPlane.open();
+      controlPlane.open(foundingDelay);
       return controlPlane;
     } catch (IOException | RuntimeException e) {
       controlPlane.close();
@@ -121,7 +130,7 @@ public final class ControlPlane implements AutoCloseable {
     }
   }
 
-  private void open() throws IOException {
+  private void open(Duration foundingDelay) throws IOException {
     member.directory().restore(member.folder().members());
     closing.add(startServer());
     leader.startKeys();
@@ -134,7 +143,7 @@ public final class ControlPlane implements AutoCloseable {
             member::metadata,
             member.channels(),
             member.probe(),
-            restore::waiting));
+            new MemberAdmission.Founding(restore::waiting, foundingCheck::callingCluster, foundingDelay)));
     closing.add(new BackgroundLoop("generation-check", generationCheck::runRound)).start();
     var scrubber = new MemberFileScrubber(member, versionFile);
     closing.add(new BackgroundLoop("scrub-files", scrubber::runRound)).start();
@@ -163,7 +172,7 @@ public final class ControlPlane implements AutoCloseable {
             directory::current,
             member.state(),
             folder::clusterId,
-            restore::waiting,
+            () -> restore.waiting() || foundingCheck.callingCluster() != null,
             log::seesLeader);
     var services = new ArrayList<>(leader.start(log::latency));
     services.add(CallerAddress.intercept(new DiagnosticsEndpoint(facts(), startHealthMonitor())));

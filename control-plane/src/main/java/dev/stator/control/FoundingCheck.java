@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>While they call, this member accepts no new node, member or table, so its cluster stays empty.
  * When their leader lists this member's ID and addresses, this member starts a {@link Rejoin}. A
  * cluster that has partitions or was restored ignores such calls.
+ *
+ * <p>Three members that have all lost their disks do not form a cluster at all during such calls.
  */
 final class FoundingCheck implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(FoundingCheck.class);
@@ -57,6 +59,7 @@ final class FoundingCheck implements ServerInterceptor {
   private final Supplier<String> emptyCluster;
   private final LongSupplier nanoClock;
   private volatile @Nullable Contact contact;
+  private volatile @Nullable Contact lastBoundCall;
   private volatile @Nullable Rejoin rejoin;
 
   /**
@@ -85,12 +88,15 @@ final class FoundingCheck implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
+    String caller = CallTarget.callerCluster(headers);
+    if (caller != null && (BOUND_CALLS.contains(method) || method.equals("RegisterNode"))) {
+      lastBoundCall = new Contact(caller, nanoClock.getAsLong());
+    }
     String own = emptyCluster.get();
     if (own.isEmpty()) {
       return next.startCall(call, headers);
     }
-    String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
-    String caller = CallTarget.callerCluster(headers);
     String wanted =
         caller != null && BOUND_CALLS.contains(method) ? caller : ClusterHeader.required(headers);
     if (wanted != null && !wanted.equals(own)) {
@@ -124,11 +130,19 @@ final class FoundingCheck implements ServerInterceptor {
   /** Returns why this member's cluster must stay empty, or null. */
   @Nullable String notReadyBecause() {
     var last = contact;
-    return last == null
-            || nanoClock.getAsLong() - last.nanos() > SILENCE_MAX.toNanos()
-            || emptyCluster.get().isEmpty()
+    return last == null || isOld(last) || emptyCluster.get().isEmpty()
         ? null
         : describe(last.clusterId());
+  }
+
+  /** Returns the cluster whose node or member has recently called this member, or null. */
+  @Nullable String callingCluster() {
+    var last = lastBoundCall;
+    return last == null || isOld(last) ? null : last.clusterId();
+  }
+
+  private boolean isOld(Contact last) {
+    return nanoClock.getAsLong() - last.nanos() > SILENCE_MAX.toNanos();
   }
 
   private static String describe(String clusterId) {

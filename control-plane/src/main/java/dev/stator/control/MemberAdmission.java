@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>A voter that lost its disk has forgotten its votes and acknowledged entries. Together with a
  * member that missed an entry, it could form a majority without that entry. So an empty directory
  * counts as a first start only if the leader has never known this member, or no other member has
- * ever seen a cluster. An operator who knows that the disk is lost passes --rejoin: the member is
+ * ever seen a cluster and no process of a cluster calls them. An operator who knows that the disk is lost passes --rejoin: the member is
  * removed from the voters, joins as a learner, and votes again once it has caught up.
  */
 final class MemberAdmission {
@@ -29,7 +31,16 @@ final class MemberAdmission {
   private final MemberDirectory directory;
   private final MemberClient client;
   private final boolean rejoins;
-  private final BooleanSupplier awaitsRestore;
+  private final Founding founding;
+
+  /**
+   * What keeps empty members from forming a cluster.
+   *
+   * @param callingCluster see {@link FoundingCheck#callingCluster}
+   * @param delay how long to wait for such a call
+   */
+  record Founding(
+      BooleanSupplier awaitsRestore, Supplier<@Nullable String> callingCluster, Duration delay) {}
 
   /**
    * @param rejoins whether this member enters a running group as a learner
@@ -39,8 +50,8 @@ final class MemberAdmission {
       MemberDirectory directory,
       MemberClient client,
       boolean rejoins,
-      BooleanSupplier awaitsRestore) {
-    this.awaitsRestore = awaitsRestore;
+      Founding founding) {
+    this.founding = founding;
     this.folder = folder;
     this.memberId = directory.selfId();
     this.directory = directory;
@@ -50,7 +61,7 @@ final class MemberAdmission {
 
   /** Whether {@link #await} returns at once. */
   boolean granted() {
-    boolean waits = awaitsRestore.getAsBoolean();
+    boolean waits = founding.awaitsRestore().getAsBoolean();
     return folder.started()
         || folder.restored()
         || (!rejoins && !waits && directory.others().isEmpty());
@@ -67,10 +78,11 @@ final class MemberAdmission {
       // group.
       folder.noteJoins();
     }
-    if (awaitsRestore.getAsBoolean()) {
+    if (founding.awaitsRestore().getAsBoolean()) {
       awaitRestore();
       return;
     }
+    long startNanos = System.nanoTime();
     for (int round = 0; !granted(); round++) {
       var others = directory.others();
       if (others.isEmpty()) {
@@ -88,12 +100,20 @@ final class MemberAdmission {
           return;
         }
       }
+      String calling = founding.callingCluster().get();
       if (!rejoins
+          && calling == null
+          && System.nanoTime() - startNanos >= founding.delay().toNanos()
           && greetings.size() == others.size()
           && greetings.stream().allMatch(Greeting::fresh)) {
         return;
       }
-      if (round % 50 == 0) {
+      if (round % 50 == 0 && round > 0 && calling != null) {
+        LOG.warn(
+            "{} has no data, and forms no cluster while processes of cluster {} call it. Start the other members. If most members have lost their data, see docs/operate/recovery/metadata.md. To start a new cluster, stop those processes.",
+            memberId,
+            calling);
+      } else if (round % 50 == 0) {
         LOG.info(
             "{} waits for the other members to admit it: {} of {} answer",
             memberId,

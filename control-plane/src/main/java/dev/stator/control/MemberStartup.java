@@ -22,7 +22,6 @@ import dev.stator.runtime.grpc.GrpcChannels;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +50,7 @@ final class MemberStartup {
       Supplier<Metadata> metadata,
       GrpcChannels channels,
       MemberProbe probe,
-      BooleanSupplier awaitsRestore) {
+      MemberAdmission.Founding founding) {
     this.config = config;
     this.folder = folder;
     this.directory = directory;
@@ -67,7 +66,7 @@ final class MemberStartup {
                 config.memberId(),
                 address -> folder.rejoining() ? ownChannel(address) : channels.to(address)),
             config.rejoins() || !config.join().isEmpty(),
-            awaitsRestore);
+            founding);
   }
 
   /** Returns a channel on which only this member's cluster and generation can admit it. */

@@ -298,6 +298,31 @@ class MemberRecoveryTest {
     }
   }
 
+  @Test
+  void anEmptyMemberThatAClusterCallsKeepsTheOthersFromFormingOne() throws Exception {
+    var c1 = TestControlPlane.newPeer("c1");
+    var members = List.of(c1, TestControlPlane.newPeer("c2"), TestControlPlane.newPeer("c3"));
+    try (var _ = ControlPlane.start(TestControlPlane.config(c1, folder, members, List.of(), false));
+        var survivor = new GrpcChannels();
+        var empty = new GrpcChannels()) {
+      Await.until("an answer", () -> isGreetedAs(true, empty, c1));
+
+      survivor.setClusterId(() -> "earlier");
+      Await.until("the refusal", () -> {
+        new MemberProbe(survivor::to, Await.TIMEOUT).describe(c1.serviceAddress());
+        return isGreetedAs(false, empty, c1);
+      });
+    }
+  }
+
+  private static boolean isGreetedAs(boolean fresh, GrpcChannels channels, Peer member) {
+    try {
+      return greet(channels, member, 0).fresh() == fresh;
+    } catch (IOException timeout) {
+      return false;
+    }
+  }
+
   private static void announce(GrpcChannels channels, String address, String members) {
     var channel =
         FoundingCheck.announce(

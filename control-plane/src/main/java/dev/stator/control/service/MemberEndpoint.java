@@ -27,14 +27,14 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
   private final Supplier<ControlPlaneMembers> members;
   private final MetadataState state;
   private final Supplier<String> clusterSeen;
-  private final BooleanSupplier awaitsRestore;
+  private final BooleanSupplier knowsOfCluster;
   private final BiPredicate<UUID, String> seesLeader;
 
   /**
    * @param members all members of the control plane
    * @param clusterSeen id of the cluster that this member's folder is bound to, or empty
-   * @param awaitsRestore whether this member waits for a restore, so that the others must not form
-   *     a cluster
+   * @param knowsOfCluster whether this member waits for a restore or is called by a cluster, so that
+   *     the others must not form one
    * @param seesLeader tests whether this process follows a given leader of a group
    */
   public MemberEndpoint(
@@ -42,13 +42,13 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
       Supplier<ControlPlaneMembers> members,
       MetadataState state,
       Supplier<String> clusterSeen,
-      BooleanSupplier awaitsRestore,
+      BooleanSupplier knowsOfCluster,
       BiPredicate<UUID, String> seesLeader) {
     this.leadership = leadership;
     this.members = members;
     this.state = state;
     this.clusterSeen = clusterSeen;
-    this.awaitsRestore = awaitsRestore;
+    this.knowsOfCluster = knowsOfCluster;
     this.seesLeader = seesLeader;
   }
 
@@ -120,7 +120,7 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
         metadata.image().clusterId().isEmpty() ? clusterSeen.get() : metadata.image().clusterId();
     observer.onNext(
         reply
-            .setFresh(cluster.isEmpty() && !awaitsRestore.getAsBoolean())
+            .setFresh(cluster.isEmpty() && !knowsOfCluster.getAsBoolean())
             .setGeneration(RestorePoint.of(metadata.image()).generation())
             .setClusterId(cluster)
             .setKnownFolderId(metadata.members().getOrDefault(request.getMemberId(), ""))

@@ -25,6 +25,7 @@ import dev.stator.runtime.pki.SecuredData;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -164,7 +165,7 @@ final class ControlPlaneRole implements Role {
   @Override
   public Startup prepare(Settings settings, RoleProcess process, Consumer<String> warnings)
       throws IOException {
-    var member = prepareMember(settings, process, warnings);
+    var member = prepareMember(settings, Duration.ZERO, process, warnings);
     return () -> {
       var controlPlane = member.run();
       process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
@@ -179,7 +180,7 @@ final class ControlPlaneRole implements Role {
 
   /** Like {@link #prepare}, but leaves the member's failure or rejection to the caller. */
   SecuredData.Start<MemberSupervisor> prepareMember(
-      Settings settings, RoleProcess process, Consumer<String> warnings) throws IOException {
+      Settings settings, Duration foundingDelay, RoleProcess process, Consumer<String> warnings) throws IOException {
     objectStore.check(settings, warnings);
     var config =
         new ControlPlaneConfig(
@@ -210,17 +211,17 @@ final class ControlPlaneRole implements Role {
     VersionFile.requireSupported(config.data());
     DataDirectory.requireWritable(config.data());
     process.checkSecurity(config.data(), warnings);
-    return () -> start(config, settings.get(AWAIT_RESTORE), process);
+    return () -> start(config, settings.get(AWAIT_RESTORE), foundingDelay, process);
   }
 
   private static MemberSupervisor start(
-      ControlPlaneConfig config, boolean awaitsRestore, RoleProcess process) throws IOException {
+      ControlPlaneConfig config, boolean awaitsRestore, Duration foundingDelay, RoleProcess process) throws IOException {
     MemberSupervisor.Start member =
         () ->
             process.connect(() ->
                 awaitsRestore
                     ? ControlPlane.startAwaitingRestore(config)
-                    : ControlPlane.start(config));
+                    : ControlPlane.startWithFoundingDelay(config, foundingDelay));
     var controlPlane = process.start(config.data(), () -> MemberSupervisor.start(config, member));
     process.health.requireToBeCaughtUp("member", controlPlane::notReadyBecause);
     process.lifecycle.onDrain(controlPlane::drain);

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * member. It derives the settings of these roles and starts them in one process.
  */
 final class ServerRole implements Role {
+  /** A surviving node reconnects once a second, and sends two heartbeats a second. */
+  private static final Duration FOUNDING_DELAY = Duration.ofSeconds(3);
+
   private final ServerSettings own;
   private final ControlPlaneRole memberRole;
   private final StorageNodeRole nodeRole;
@@ -155,7 +158,7 @@ final class ServerRole implements Role {
             .with(own.data, directory.member())
             .with(SharedSettings.SERVICE_PORT, settings.get(own.internalPort))
             .with(SharedSettings.RAFT_PORT, settings.get(own.memberRaftPort));
-    var prepared = memberRole.prepareMember(memberSettings, process, warnings);
+    var prepared = memberRole.prepareMember(memberSettings, FOUNDING_DELAY, process, warnings);
     return () -> {
       plan.storeIn(directory);
       var member = prepared.run();
@@ -184,7 +187,7 @@ final class ServerRole implements Role {
    */
   private static void awaitAdmission(MemberSupervisor member) throws IOException {
     var rejected = member.rejected().toCompletableFuture();
-    new StartupWait(Duration.ofSeconds(5))
+    new StartupWait()
         .until(() -> {
           if (rejected.isCompletedExceptionally()) {
             throw new IOException(rejected.exceptionNow().getMessage(), rejected.exceptionNow());

@@ -23,6 +23,7 @@ import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +115,45 @@ class ServerRoleTest {
   }
 
   @Test
+  @Soak
+  void emptyServersFormNoClusterWhileAnotherServerSurvives() throws Exception {
+    awaitReady(List.of(server(0, ""), server(1, ""), server(2, ""), server(3, "")));
+    loseDisks(0, 1);
+    for (var start : List.of(server(0, ""), server(1, ""))) {
+      var refusal = assertThrows(ExecutionException.class, () -> awaitReady(List.of(start)));
+      assertTrue(refusal.getMessage().contains("has run before"), refusal.toString());
+    }
+
+    loseDisks(0, 1, 2);
+    var waits = new AtomicBoolean();
+    var log = Logger.getLogger("dev.stator.control.MemberAdmission");
+    log.setFilter(line -> {
+      waits.compareAndSet(false, line.getMessage().contains("forms no cluster while"));
+      return true;
+    });
+    try {
+      var starts = List.of(server(0, ""), server(1, ""), server(2, ""));
+      Await.until(
+          "the members wait or start",
+          () -> waits.get() || starts.stream().anyMatch(Future::isDone));
+      assertFalse(starts.stream().anyMatch(Future::isDone));
+
+      stop("server3");
+      awaitReady(starts);
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  private void loseDisks(int... machines) throws IOException {
+    for (int machine : machines) {
+      running.remove("server" + machine).close();
+      DurableFile.delete(directory.resolve(Integer.toString(machine)));
+    }
+  }
+
+  @Test
+  @Soak
   void separateRolesSwitchOneMachineAtATimeDuringWrites() throws Exception {
     String members =
         "--members "
