@@ -110,7 +110,8 @@ final class RecoveryCheck implements ClusterProbe {
 
   private boolean listening(List<String> members) {
     for (var member : members) {
-      boolean router = cluster.topology().combined() || cluster.topology().routerNames().contains(member);
+      boolean router =
+          cluster.topology().combined() || cluster.topology().routerNames().contains(member);
       var address = driver.reach(member, router ? Topology.HTTP_PORT : Topology.SERVICE_PORT);
       try (var socket = new Socket()) {
         socket.connect(new InetSocketAddress(address.getHost(), address.getPort()), CONNECT_MILLIS);

@@ -80,10 +80,13 @@ public final class ControlPlane implements AutoCloseable {
    * is empty.
    */
   public static ControlPlane startAwaitingRestore(ControlPlaneConfig config) throws IOException {
-    return start(new ControlPlane(config, null, !config.rejoins() && config.join().isEmpty()), Duration.ZERO);
+    return start(
+        new ControlPlane(config, null, !config.rejoins() && config.join().isEmpty()),
+        Duration.ZERO);
   }
 
-  private static ControlPlane start(ControlPlane controlPlane, Duration foundingDelay) throws IOException {
+  private static ControlPlane start(ControlPlane controlPlane, Duration foundingDelay)
+      throws IOException {
     try {
       controlPlane.open(foundingDelay);
       return controlPlane;
@@ -143,7 +146,8 @@ public final class ControlPlane implements AutoCloseable {
             member::metadata,
             member.channels(),
             member.probe(),
-            new MemberAdmission.Founding(restore::waiting, foundingCheck::callingCluster, foundingDelay)));
+            new MemberAdmission.Founding(
+                restore::waiting, foundingCheck::callingCluster, foundingDelay)));
     closing.add(new BackgroundLoop("generation-check", generationCheck::runRound)).start();
     var scrubber = new MemberFileScrubber(member, versionFile);
     closing.add(new BackgroundLoop("scrub-files", scrubber::runRound)).start();

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
  * <p>A voter that lost its disk has forgotten its votes and acknowledged entries. Together with a
  * member that missed an entry, it could form a majority without that entry. So an empty directory
  * counts as a first start only if the leader has never known this member, or no other member has
- * ever seen a cluster and no process of a cluster calls them. An operator who knows that the disk is lost passes --rejoin: the member is
- * removed from the voters, joins as a learner, and votes again once it has caught up.
+ * ever seen a cluster and no process of a cluster calls them. An operator who knows that the disk
+ * is lost passes --rejoin: the member is removed from the voters, joins as a learner, and votes
+ * again once it has caught up.
  */
 final class MemberAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmission.class);

@@ -302,16 +302,19 @@ class MemberRecoveryTest {
   void anEmptyMemberThatAClusterCallsKeepsTheOthersFromFormingOne() throws Exception {
     var c1 = TestControlPlane.newPeer("c1");
     var members = List.of(c1, TestControlPlane.newPeer("c2"), TestControlPlane.newPeer("c3"));
-    try (var _ = ControlPlane.start(TestControlPlane.config(c1, folder, members, List.of(), false));
+    try (var _ =
+            ControlPlane.start(TestControlPlane.config(c1, folder, members, List.of(), false));
         var survivor = new GrpcChannels();
         var empty = new GrpcChannels()) {
       Await.until("an answer", () -> isGreetedAs(true, empty, c1));
 
       survivor.setClusterId(() -> "earlier");
-      Await.until("the refusal", () -> {
-        new MemberProbe(survivor::to, Await.TIMEOUT).describe(c1.serviceAddress());
-        return isGreetedAs(false, empty, c1);
-      });
+      Await.until(
+          "the refusal",
+          () -> {
+            new MemberProbe(survivor::to, Await.TIMEOUT).describe(c1.serviceAddress());
+            return isGreetedAs(false, empty, c1);
+          });
     }
   }
 

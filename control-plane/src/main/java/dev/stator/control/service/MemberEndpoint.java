@@ -33,8 +33,8 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
   /**
    * @param members all members of the control plane
    * @param clusterSeen id of the cluster that this member's folder is bound to, or empty
-   * @param knowsOfCluster whether this member waits for a restore or is called by a cluster, so that
-   *     the others must not form one
+   * @param knowsOfCluster whether this member waits for a restore or is called by a cluster, so
+   *     that the others must not form one
    * @param seesLeader tests whether this process follows a given leader of a group
    */
   public MemberEndpoint(

@@ -7,10 +7,10 @@ import static dev.stator.deploy.role.SharedSettings.SPLIT_NEW_TABLES;
 import static dev.stator.deploy.role.SharedSettings.STREAM_RETENTION;
 import static dev.stator.deploy.role.options.AddressSettings.HOST;
 
-import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.control.ControlPlane;
 import dev.stator.control.ControlPlaneConfig;
 import dev.stator.control.MemberSupervisor;
+import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ObjectStoreSettings;
 import dev.stator.deploy.role.options.StartupSettings;
@@ -180,7 +180,8 @@ final class ControlPlaneRole implements Role {
 
   /** Like {@link #prepare}, but leaves the member's failure or rejection to the caller. */
   SecuredData.Start<MemberSupervisor> prepareMember(
-      Settings settings, Duration foundingDelay, RoleProcess process, Consumer<String> warnings) throws IOException {
+      Settings settings, Duration foundingDelay, RoleProcess process, Consumer<String> warnings)
+      throws IOException {
     objectStore.check(settings, warnings);
     var config =
         new ControlPlaneConfig(
@@ -215,7 +216,8 @@ final class ControlPlaneRole implements Role {
   }
 
   private static MemberSupervisor start(
-      ControlPlaneConfig config, boolean awaitsRestore, Duration foundingDelay, RoleProcess process) throws IOException {
+      ControlPlaneConfig config, boolean awaitsRestore, Duration foundingDelay, RoleProcess process)
+      throws IOException {
     MemberSupervisor.Start member =
         () ->
             process.connect(() ->

@@ -1,8 +1,8 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.local.StartupWait;
 import dev.stator.deploy.role.check.AddressChecks;
 import dev.stator.deploy.role.check.StartException;
-import dev.stator.deploy.local.StartupWait;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;

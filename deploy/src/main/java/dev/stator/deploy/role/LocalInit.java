@@ -1,6 +1,5 @@
 package dev.stator.deploy.role;
 
-import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.init.InitApi;
 import dev.stator.deploy.init.InitPlan;
 import dev.stator.deploy.init.InitRecord;
@@ -8,6 +7,7 @@ import dev.stator.deploy.init.Initializer;
 import dev.stator.deploy.init.definition.Deployment;
 import dev.stator.deploy.init.document.InitException;
 import dev.stator.deploy.local.LocalCluster;
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;

@@ -1,11 +1,11 @@
 package dev.stator.deploy.role;
 
-import dev.stator.deploy.role.check.StartException;
-import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.client.HostPort;
 import dev.stator.deploy.local.LocalCluster;
 import dev.stator.deploy.local.LocalConfig;
 import dev.stator.deploy.local.LocalRegions;
+import dev.stator.deploy.role.check.DataDirectory;
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.role.options.ConsoleSettings;
 import dev.stator.deploy.role.options.DaxPortSettings;
 import dev.stator.deploy.role.options.RegionPortSettings;

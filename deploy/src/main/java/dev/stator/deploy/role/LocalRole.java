@@ -10,12 +10,12 @@ import static dev.stator.deploy.role.SharedSettings.STREAM_RETENTION;
 import static dev.stator.deploy.role.options.AddressSettings.HOST;
 import static dev.stator.deploy.sizing.ProcessSizing.SINGLE_NODE;
 
-import dev.stator.deploy.role.check.StartException;
-import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.client.HostPort;
 import dev.stator.deploy.local.LocalCluster;
 import dev.stator.deploy.local.LocalConfig;
 import dev.stator.deploy.local.LocalLayout;
+import dev.stator.deploy.role.check.DataDirectory;
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ComposeFlags;
 import dev.stator.deploy.role.options.ConsoleSettings;

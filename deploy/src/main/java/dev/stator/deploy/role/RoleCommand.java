@@ -1,8 +1,8 @@
 package dev.stator.deploy.role;
 
-import dev.stator.deploy.role.check.StartException;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.deploy.local.SlowStartLog;
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;

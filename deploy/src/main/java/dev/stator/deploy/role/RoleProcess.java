@@ -1,10 +1,10 @@
 package dev.stator.deploy.role;
 
-import dev.stator.deploy.role.check.KeyFileChecks;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.RouterRegistry;
 import dev.stator.client.support.discovery.RunningRouter;
 import dev.stator.deploy.local.PartsMetrics;
+import dev.stator.deploy.role.check.KeyFileChecks;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;

@@ -8,8 +8,8 @@ import static dev.stator.deploy.role.SharedSettings.PORT;
 import static dev.stator.deploy.role.SharedSettings.REGION;
 import static dev.stator.deploy.role.options.AddressSettings.HOST;
 
-import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.client.HostPort;
+import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ConsoleSettings;
 import dev.stator.deploy.role.options.DaxPortSettings;

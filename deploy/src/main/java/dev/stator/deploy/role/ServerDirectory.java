@@ -1,7 +1,7 @@
 package dev.stator.deploy.role;
 
-import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.role.check.DataDirectory;
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.runtime.file.MirroredFile;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.stator.deploy.role;
 
-import dev.stator.deploy.role.check.AddressChecks;
-import dev.stator.deploy.role.check.KeyFileChecks;
-import dev.stator.deploy.role.check.StartException;
-import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.control.MemberSupervisor;
 import dev.stator.deploy.local.StartupWait;
+import dev.stator.deploy.role.check.AddressChecks;
+import dev.stator.deploy.role.check.DataDirectory;
+import dev.stator.deploy.role.check.KeyFileChecks;
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;

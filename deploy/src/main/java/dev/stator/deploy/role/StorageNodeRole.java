@@ -8,9 +8,9 @@ import static dev.stator.deploy.role.SharedSettings.REGION;
 import static dev.stator.deploy.role.SharedSettings.SERVICE_PORT;
 import static dev.stator.deploy.role.options.AddressSettings.HOST;
 
-import dev.stator.deploy.role.check.NewNodeAddress;
-import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.deploy.local.StartupWait;
+import dev.stator.deploy.role.check.DataDirectory;
+import dev.stator.deploy.role.check.NewNodeAddress;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ObjectStoreSettings;
 import dev.stator.deploy.settings.Environment;

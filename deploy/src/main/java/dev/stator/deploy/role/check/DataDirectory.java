@@ -94,7 +94,8 @@ public final class DataDirectory {
   /**
    * Rejects a directory with unrelated files for local mode, since its name is probably mistyped.
    */
-  public static void requireLocalOrEmpty(Path directory, Consumer<String> warnings) throws IOException {
+  public static void requireLocalOrEmpty(Path directory, Consumer<String> warnings)
+      throws IOException {
     if (!Files.isDirectory(directory)) {
       return;
     }

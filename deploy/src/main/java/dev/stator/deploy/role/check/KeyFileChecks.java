@@ -30,7 +30,8 @@ public final class KeyFileChecks {
   }
 
   /** Group access is accepted, because Kubernetes uses it to share a Secret with a container. */
-  public static void warnIfWorldReadable(Path directory, Consumer<String> warnings) throws IOException {
+  public static void warnIfWorldReadable(Path directory, Consumer<String> warnings)
+      throws IOException {
     for (String name : KEY_FILES) {
       Path file = directory.resolve(name);
       if (Files.exists(file)

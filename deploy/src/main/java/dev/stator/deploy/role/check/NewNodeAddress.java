@@ -17,7 +17,8 @@ public final class NewNodeAddress {
   private NewNodeAddress() {}
 
   /** Waits for the names that the check needs. */
-  public static void check(String host, List<String> controlPlane, StartupWait wait) throws IOException {
+  public static void check(String host, List<String> controlPlane, StartupWait wait)
+      throws IOException {
     if (!Hosts.isLocalOnly(host)) {
       wait.until(() ->
           AddressChecks.resolve(host) != null
