@@ -52,6 +52,11 @@ public record DriverSettings(
         new OpenConnections());
   }
 
+  /** A DAX connection has state that only its lane knows. */
+  boolean sharesConnections() {
+    return arrivals != null && daxEndpoints.isEmpty();
+  }
+
   List<HostPort> endpoints() {
     return daxEndpoints.isEmpty() ? routers.endpoints() : daxEndpoints;
   }

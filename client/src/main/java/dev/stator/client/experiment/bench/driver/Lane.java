@@ -149,7 +149,10 @@ final class Lane {
 
   private void connect() throws IOException {
     phase = Phase.CONNECTING;
-    var opened = driver.settings.connections().take(router());
+    var opened = driver.idleConnections.take(router());
+    if (opened == null) {
+      opened = driver.settings.connections().take(router());
+    }
     if (opened != null) {
       opened.assign(driver.selector, this);
     } else {
@@ -200,6 +203,9 @@ final class Lane {
       if (phase == Phase.AWAITING_ANSWER && protocol.feed(bytes.flip())) {
         if (!protocol.keepAlive()) {
           disconnect();
+        } else if (driver.settings.sharesConnections()) {
+          driver.idleConnections.add(router(), open);
+          connection = null;
         }
         answered();
         return;

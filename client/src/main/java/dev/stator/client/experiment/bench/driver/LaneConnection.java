@@ -96,6 +96,10 @@ final class LaneConnection implements AutoCloseable {
     key = socket.register(selector, SelectionKey.OP_READ, lane);
   }
 
+  void unassign() {
+    key.attach(this);
+  }
+
   boolean isConnected() {
     return socket.isConnected();
   }

@@ -45,6 +45,8 @@ final class LoadDriver implements Runnable {
   /** Shared, so that not every lane keeps a buffer of the size of its largest response. */
   final Deque<ResponseParser> spareParsers = new ArrayDeque<>();
 
+  final IdleConnections idleConnections = new IdleConnections();
+
   private final LoadSigner daxSigner;
   private final Map<Op, RequestTemplate> templates = new EnumMap<>(Op.class);
   private final List<Lane> lanes = new ArrayList<>();
@@ -143,6 +145,7 @@ final class LoadDriver implements Runnable {
 
   private void close() {
     lanes.forEach(Lane::disconnect);
+    idleConnections.close();
     try {
       selector.close();
     } catch (IOException e) {
@@ -174,7 +177,11 @@ final class LoadDriver implements Runnable {
   }
 
   private void ready(SelectionKey key) {
-    ((Lane) key.attachment()).ready();
+    if (key.attachment() instanceof Lane lane) {
+      lane.ready();
+    } else {
+      idleConnections.discard((LaneConnection) key.attachment());
+    }
   }
 
   /** Schedules a check of the lanes at {@code nanos} or earlier. */
