@@ -47,6 +47,8 @@ def measure(testbed: Testbed, options: Options, row: str, family: str, retries: 
     arguments += f" --seconds={BEFORE_SECONDS + options.seconds + AFTER_SECONDS} --warmup={options.warmup if row == 'secure' else 2}"
     arguments += " --no-retries" if retries == "none" else ""
     arguments += " --base-load=0.8" if row == "zone" else ""
+    if row == "zone":
+        testbed.warm_every_node(family)
     testbed.await_quiet()
     lost_partition = testbed.partition_of(table_of(family)) if row == "zone" else None
     page = options.json.with_name(f"{options.json.stem}-{row}-{family}-{retries}.html")

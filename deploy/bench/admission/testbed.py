@@ -56,6 +56,7 @@ class Testbed:
         self._warmup = warmup
         self._loaded: set[str] = set()
         self._warm: set[str] = set()
+        self._warm_everywhere: set[str] = set()
 
     @contextmanager
     def start(self, arguments: str, *more: str) -> Iterator[Generator]:
@@ -94,6 +95,14 @@ class Testbed:
             self.run(f"{arguments} --conns=32 --warmup=0 --seconds={self._warmup * (1 if self._warm else 2)}")
             self._warm.add(family)
         return arguments
+
+    def warm_every_node(self, family: str) -> None:
+        """Makes each node lead some of the workload once, as it would in a cluster with many tables."""
+        if family not in self._warm_everywhere:
+            progress(f"Warming up every node with {family}")
+            shape = [each for each in FAMILIES[family].split() if not each.startswith(("--table=", "--keys=", "--partitions="))]
+            self.run(f"{family} {' '.join(shape)} --keys=24000 --partitions=3 --conns=64 --warmup=0 --seconds={3 * self._warmup}")
+            self._warm_everywhere.add(family)
 
     def await_quiet(self) -> None:
         self.processes.await_quiet(QUIET_TIMEOUT_SECONDS)
