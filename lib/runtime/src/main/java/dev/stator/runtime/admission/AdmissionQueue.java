@@ -28,6 +28,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
   /** A tenant's further retries would expire. Their clients' backoff holds them at no cost. */
   static final int LARGE_RETRIES_MAX = 512;
 
+  private static final int PROMPT_QUEUE_MAX = 4;
   private static final int REQUEST_TO_BACKGROUND_RATIO = 8;
 
   /**
@@ -91,7 +92,7 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
 
   public void add(T entry, long nowNanos) {
     expire(nowNanos);
-    if (entry.retry && !Cost.isSmall(entry.cost) && large.backlog(entry) >= LARGE_RETRIES_MAX) {
+    if (isExcessRetry(entry)) {
       onRefused.accept(entry, Refusal.QUEUE_DELAY);
       return;
     }
@@ -108,6 +109,17 @@ public final class AdmissionQueue<T extends AdmissionQueue.Entry> {
     if (entry.priority == Priority.REQUEST) {
       requestsByAge.add(entry);
     }
+  }
+
+  /**
+   * A retry that is refused at once returns sooner. That shortens the recovery from a burst, but
+   * takes CPU, so it is done only while first attempts are served promptly.
+   */
+  private boolean isExcessRetry(T entry) {
+    return entry.retry
+        && !Cost.isSmall(entry.cost)
+        && large.retries(entry.tenant) >= LARGE_RETRIES_MAX
+        && large.firstAttempts(entry.tenant) <= PROMPT_QUEUE_MAX;
   }
 
   /** Returns the entry that should run next, or null. Pass it to {@link #take} to run it. */

@@ -90,9 +90,16 @@ final class FairLane<T extends AdmissionQueue.Entry> {
     return flows.size();
   }
 
-  /** Returns the number of entries that {@code entry} would join. */
-  int backlog(T entry) {
-    var flow = flows.get(flowKey(entry));
+  int firstAttempts(Object tenant) {
+    return backlog(tenant);
+  }
+
+  int retries(Object tenant) {
+    return backlog(new Retries(tenant));
+  }
+
+  private int backlog(Object flowKey) {
+    var flow = flows.get(flowKey);
     return flow == null ? 0 : flow.entries.size();
   }
 

@@ -27,6 +27,10 @@ class AdmissionQueueTest {
       super(tenant, priority, cost);
     }
 
+    Work(String tenant, long cost, boolean retry) {
+      super(tenant, Priority.REQUEST, cost, retry);
+    }
+
     @Override
     public boolean isAbandoned(long nowNanos) {
       return abandoned;
@@ -52,6 +56,31 @@ class AdmissionQueueTest {
       polled.add(queue.poll(now));
     }
     return polled;
+  }
+
+  @Test
+  void excessRetriesAreRefusedAtOnceOnlyWhileFirstAttemptsHaveNoBacklog() {
+    var firstAttempts = requests(50, "queries", PAGE);
+    for (int i = 0; i < 2 * AdmissionQueue.LARGE_RETRIES_MAX; i++) {
+      queue.add(new Work("queries", PAGE, /* retry= */ true), now);
+    }
+    assertEquals(Map.of(), refused);
+
+    firstAttempts.forEach(queue::remove);
+    var excess = new Work("queries", PAGE, /* retry= */ true);
+    queue.add(excess, now);
+    queue.add(new Work("another table", PAGE, /* retry= */ true), now);
+    assertEquals(Map.of(excess, Refusal.QUEUE_DELAY), refused);
+  }
+
+  @Test
+  void anOldAbandonedEntryLeavesAShortQueueThatDoesNotMove() {
+    var first = requests(2, "puts", Cost.CALL).getFirst();
+    first.abandoned = true;
+    queue.expire(SECOND);
+
+    assertEquals(Map.of(first, Refusal.ABANDONED), refused);
+    assertEquals(1, queue.size());
   }
 
   @Test

@@ -75,7 +75,6 @@ class OverloadSimulationTest {
     var load = server.add(QUERY, 3 * QUERIES_PER_SECOND);
     load.attemptsMax = 10;
     server.run(3);
-    assertTrue(load.outstanding < 4 * QUERIES_PER_SECOND + AdmissionQueue.LARGE_RETRIES_MAX);
     load.perSecond = 0.8 * QUERIES_PER_SECOND;
     server.run(2);
     server.run(2);

@@ -158,6 +158,19 @@ class AdmissionTest {
   }
 
   @Test
+  void aFirstAttemptOvertakesAnSdkRetry() throws Exception {
+    var retry = send("PutItem " + PUT, "amz-sdk-request: attempt=2; max=3\r\n");
+    awaitQueued();
+    var first = send("GetItem " + GET);
+    Await.until("both wait", () -> controller.waiting() == 102);
+    others.subList(0, 6).forEach(AdmissionController.Ticket::close);
+
+    assertTrue(response(first).endsWith("{}"));
+    finishOthers();
+    assertTrue(response(retry).startsWith("HTTP/1.1 200"));
+  }
+
+  @Test
   void tableOperationsDoNotWait() throws Exception {
     assertTrue(response(send("DescribeTable {'TableName':'Music'}")).startsWith("HTTP/1.1 200"));
   }
@@ -214,12 +227,16 @@ class AdmissionTest {
   }
 
   private Socket send(String operationAndBody) throws IOException {
+    return send(operationAndBody, "");
+  }
+
+  private Socket send(String operationAndBody, String headers) throws IOException {
     var parts = operationAndBody.replace('\'', '"').split(" ", 2);
     var socket = closing.add(new Socket(InetAddress.getLoopbackAddress(), port));
     socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
     String request =
-        "POST / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Date: 20260101T000000Z\r\nX-Amz-Target: DynamoDB_20120810.%s\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(parts[0], TestRouter.AUTHORIZATION, parts[1].length(), parts[1]);
+        "POST / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Date: 20260101T000000Z\r\nX-Amz-Target: DynamoDB_20120810.%s\r\nAuthorization: %s\r\nContent-Length: %d\r\n%s\r\n%s"
+            .formatted(parts[0], TestRouter.AUTHORIZATION, parts[1].length(), headers, parts[1]);
     socket.getOutputStream().write(request.getBytes(UTF_8));
     return socket;
   }
