@@ -22,7 +22,7 @@ Json = dict[str, Any]
 
 ARN = "arn:aws:iam::000000000000:"
 READ_ONLY = "arn:aws:iam::aws:policy/AmazonDynamoDBReadOnlyAccess"
-MANUAL = Path(__file__).resolve().parents[5] / "docs/operate/security/identities.md"
+MANUAL = Path(__file__).resolve().parents[5] / "docs/reference/iam-operations.md"
 TIMEOUT_SECONDS = 100
 
 

@@ -172,7 +172,7 @@ class PropertyFamiliesTest {
 
   @Test
   void theManualListsEveryQuotaAndTheirSumIsBounded() throws IOException {
-    String manual = Files.readString(Checkout.ROOT.resolve("docs/operate/sizing.md"));
+    String manual = Files.readString(Checkout.ROOT.resolve("docs/reference/limits.md"));
     for (var family : PropertyFamily.values()) {
       String row = "| `%s` | %d |".formatted(family.id(), family.quotaBytes() >> 20);
       assertTrue(manual.contains(row), row);

@@ -33,7 +33,7 @@ record StoredFile(Path path, String kind, String unit) {
         assertTrue(
             documented.matcher(name).matches(),
             name
-                + " is a new kind of file. Give it a checksum, and add it to docs/operate/recovery/damage.md.");
+                + " is a new kind of file. Give it a checksum, and add it to docs/reference/stored-files.md.");
         String kind = name.replaceAll(UUID_PATTERN, "ID").replaceAll("\\d+", "N");
         files.add(new StoredFile(path, role + " " + kind, role + " " + unit(name, cluster)));
       }
@@ -54,7 +54,7 @@ record StoredFile(Path path, String kind, String unit) {
   private static Pattern documentedPaths() throws IOException {
     var code = Pattern.compile("`([^`]+)`");
     return Pattern.compile(
-        Files.readAllLines(Checkout.ROOT.resolve("docs/operate/recovery/damage.md")).stream()
+        Files.readAllLines(Checkout.ROOT.resolve("docs/reference/stored-files.md")).stream()
             .filter(line -> line.startsWith("| `"))
             .flatMap(line -> code.matcher(line.substring(0, line.indexOf('|', 1))).results())
             .map(path ->

@@ -1,6 +1,6 @@
 /**
  * The files of the archive: rows, changes and manifests, with their checksums and encryption.
- * docs/operate/backup/format.md specifies them. Start at {@link
+ * docs/reference/stored-files.md specifies them. Start at {@link
  * dev.stator.archive.file.RowFileWriter}.
  */
 @NullMarked

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Add a {@link PropertyPattern} below. The control plane refuses to set a key that has none.
  *       Use an existing family if both uses may exhaust each other's space, and otherwise add a
  *       family.
- *   <li>List a new family in docs/operate/sizing.md. Every process holds all properties in its
+ *   <li>List a new family in docs/reference/limits.md. Every process holds all properties in its
  *       heap, so {@code PropertyFamiliesTest} limits the sum of the quotas.
  * </ol>
  *

@@ -88,7 +88,7 @@ public final class QueryRequest {
     }
     if (operation == null) {
       throw IamError.INVALID_ACTION.because(
-          "Stator does not support the operation %.128s of API version %.32s. See docs/operate/security/identities.md."
+          "Stator does not support the operation %.128s of API version %.32s. See docs/reference/iam-operations.md."
               .formatted(form.text("Action", "(none)"), form.text("Version", "(none)")));
     }
     return operation;

@@ -123,7 +123,7 @@ class QueryProtocolTest {
 
   @Test
   void theManualListsExactlyTheSupportedOperations() throws IOException {
-    var manual = Files.readString(Checkout.ROOT.resolve("docs/operate/security/identities.md"));
+    var manual = Files.readString(Checkout.ROOT.resolve("docs/reference/iam-operations.md"));
     var section = manual.split("\n## Supported operations\n", -1)[1].split("\n#", -1)[0];
     var listed = Pattern.compile("`([A-Z]\\w+)`").matcher(section).results().map(m -> m.group(1));
     assertEquals(

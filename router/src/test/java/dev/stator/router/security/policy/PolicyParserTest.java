@@ -160,7 +160,7 @@ class PolicyParserTest {
 
   @Test
   void theManualListsEveryConditionKey() throws IOException {
-    var manual = Files.readString(Checkout.ROOT.resolve("docs/operate/security/policies.md"));
+    var manual = Files.readString(Checkout.ROOT.resolve("docs/reference/policy-language.md"));
     for (var key : ConditionKey.values()) {
       assertTrue(manual.contains("`" + key.keyName()), key.keyName());
     }

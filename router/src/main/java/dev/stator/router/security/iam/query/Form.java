@@ -77,7 +77,7 @@ public class Form {
         parameter.get().check(value);
       } else if (!isEnvelope(name) && !(value.isEmpty() && isList(general, declared))) {
         throw IamError.VALIDATION.because(
-            "Stator does not support the parameter %s of %s. See docs/operate/security/identities.md."
+            "Stator does not support the parameter %s of %s. See docs/reference/iam-operations.md."
                 .formatted(name, operation));
       }
     });

@@ -38,7 +38,7 @@ public record ConditionOperator(
       }
     }
     throw new InvalidValueException(
-        "The condition operator %s is not supported. See docs/operate/security/policies.md for the operators."
+        "The condition operator %s is not supported. See docs/reference/policy-language.md for the operators."
             .formatted(quote(name)));
   }
 

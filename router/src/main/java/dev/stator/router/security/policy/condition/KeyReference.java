@@ -13,7 +13,7 @@ record KeyReference(ConditionKey key, String tagKey) {
     var key = ConditionKey.find(name);
     if (key == null) {
       throw new InvalidValueException(
-          "The %s %s is not supported. See docs/operate/security/policies.md for the supported keys."
+          "The %s %s is not supported. See docs/reference/policy-language.md for the supported keys."
               .formatted(use, quote(name)));
     }
     if (name.contains("${")) {
