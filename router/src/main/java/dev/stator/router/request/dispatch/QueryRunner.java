@@ -106,6 +106,16 @@ public final class QueryRunner {
     if (tokens == null || auditor == null) {
       return QueryReply.error(query, IamApi.needsSecureCluster(query.action()), requestId);
     }
+    if (!request.origin().tls()) { // Unlike a signature, a token can be reused for other requests.
+      var failure =
+          new AuthenticationException(
+              AuthenticationException.Reason.TLS_REQUIRED,
+              ErrorCode.ACCESS_DENIED,
+              "A web identity token requires HTTPS. If a proxy terminates TLS, it must set"
+                  + " X-Forwarded-Proto, and its address must be in the router's --trusted-proxies.",
+              null);
+      return reject(request, query, failure);
+    }
     Principal principal;
     try {
       principal = tokens.authenticate(query.webIdentityToken(), request.origin());

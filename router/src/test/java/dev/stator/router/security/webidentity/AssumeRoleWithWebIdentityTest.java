@@ -26,6 +26,7 @@ import dev.stator.router.security.origin.OriginRules;
 import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.lifecycle.Closing;
 import io.prometheus.client.CollectorRegistry;
+import dev.stator.router.security.origin.TrustedProxies;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,7 +52,7 @@ import software.amazon.awssdk.services.sts.model.IdpCommunicationErrorException;
 import software.amazon.awssdk.services.sts.model.InvalidIdentityTokenException;
 import software.amazon.awssdk.services.sts.model.StsException;
 
-/** Calls a router's HTTP endpoint with the AWS SDK. */
+/** Calls a router's HTTP endpoint with the AWS SDK, as if through a proxy that terminates TLS. */
 class AssumeRoleWithWebIdentityTest {
   private static final String FEDERATED =
       "'Action':'sts:*','Principal':{'Federated':'" + ARN + "oidc-provider/ISSUER'}";
@@ -179,6 +180,15 @@ class AssumeRoleWithWebIdentityTest {
   }
 
   @Test
+  void refusesATokenThatWasSentWithoutTls() throws Exception {
+    var form = "Version=2011-06-15&Action=AssumeRoleWithWebIdentity&RoleSessionName=s1";
+    var response = post(form + "&RoleArn=" + ARN + "role/app&WebIdentityToken=" + token);
+    assertEquals(403, response.statusCode());
+    assertTrue(response.body().contains("requires HTTPS"), response.body());
+    assertEquals("tls_required", audit.getLast().details().get("reason"));
+  }
+
+  @Test
   void aRouterWithoutIdentitiesAsksForARetry() {
     iam.map = iam.map.withProperties(ClusterProperties.EMPTY);
     assertEquals("ServiceUnavailable", code(_ -> {}));
@@ -195,7 +205,8 @@ class AssumeRoleWithWebIdentityTest {
 
   private void serve(QueryRunner queries) throws IOException {
     var router = new TestRouter();
-    var access = new HttpAccess(OriginRules.DEFAULT, queries, null);
+    var proxies = TrustedProxies.parse(List.of("127.0.0.1"));
+    var access = new HttpAccess(new OriginRules(null, proxies), queries, null);
     var http =
         HttpEndpoint.start(
             "127.0.0.1",
@@ -215,7 +226,7 @@ class AssumeRoleWithWebIdentityTest {
                 .region(Region.US_EAST_1)
                 .credentialsProvider(
                     StaticCredentialsProvider.create(AwsBasicCredentials.create("test", "test")))
-                .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()).putHeader("X-Forwarded-Proto", "https"))
                 .build());
   }
 
