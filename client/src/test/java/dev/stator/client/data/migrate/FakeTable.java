@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BatchGetItemRequest;
@@ -55,6 +56,9 @@ final class FakeTable implements DynamoDbClient {
 
   /** The attribute "v" of each item that BatchWriteItem has put. */
   final Set<Long> writtenValues = ConcurrentHashMap.newKeySet();
+
+  /** BatchWriteItem rejects items whose attribute "v" has this value. */
+  volatile AttributeValue rejectedValue;
 
   /** Runs between the read and the response of each Scan and BatchGetItem. */
   volatile Runnable afterRead = () -> {};
@@ -166,6 +170,12 @@ final class FakeTable implements DynamoDbClient {
   public BatchWriteItemResponse batchWriteItem(BatchWriteItemRequest request) {
     beforeWrite.run();
     var writes = request.requestItems().get("table");
+    for (var write : writes) {
+      if (write.putRequest() != null && write.putRequest().item().get("v").equals(rejectedValue)) {
+        var details = AwsErrorDetails.builder().errorCode("ValidationException").build();
+        throw DynamoDbException.builder().statusCode(400).awsErrorDetails(details).build();
+      }
+    }
     int processed = Math.min(writes.size(), 10);
     for (var write : writes.subList(0, processed)) {
       if (write.putRequest() != null) {

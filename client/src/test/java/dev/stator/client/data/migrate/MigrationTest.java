@@ -9,6 +9,7 @@ import dev.stator.client.data.migrate.state.StateFile;
 import dev.stator.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.ProvisionedThroughputExceededException;
 
@@ -58,6 +60,20 @@ class MigrationTest extends FakeMigration {
         source.stream.expireIterators();
       }
     }
+    assertEquals(source.items, target.items);
+  }
+
+  @Test
+  void resumesAfterARejectedItemIsCorrectedInTheSource() throws Exception {
+    target.rejectedValue = AttributeValue.fromN("2");
+    source.stream.pageRecords = 1;
+    crashInScan();
+    clock.sleep(Duration.ofMinutes(1));
+    source.put("a", 2);
+    assertFails("The target rejected the item");
+
+    source.put("a", 3);
+    assertEquals(0, migrate().exitCode());
     assertEquals(source.items, target.items);
   }
 

@@ -23,10 +23,10 @@ import dev.stator.router.security.auth.SignatureVerifier;
 import dev.stator.router.security.iam.IamApi;
 import dev.stator.router.security.identity.IamFixture;
 import dev.stator.router.security.origin.OriginRules;
+import dev.stator.router.security.origin.TrustedProxies;
 import dev.stator.runtime.audit.AuditEvent;
 import dev.stator.runtime.lifecycle.Closing;
 import io.prometheus.client.CollectorRegistry;
-import dev.stator.router.security.origin.TrustedProxies;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -226,7 +226,9 @@ class AssumeRoleWithWebIdentityTest {
                 .region(Region.US_EAST_1)
                 .credentialsProvider(
                     StaticCredentialsProvider.create(AwsBasicCredentials.create("test", "test")))
-                .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()).putHeader("X-Forwarded-Proto", "https"))
+                .overrideConfiguration(c ->
+                    c.retryStrategy(AwsRetryStrategy.doNotRetry())
+                        .putHeader("X-Forwarded-Proto", "https"))
                 .build());
   }
 

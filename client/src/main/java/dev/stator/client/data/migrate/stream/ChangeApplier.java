@@ -40,7 +40,8 @@ public record ChangeApplier(TableReader source, TableWriter target, Instant scan
         writes.add(TableWriter.put(record.dynamodb().newImage()));
       }
     });
-    target.write(writes);
+    // A record cannot be corrected, but the item in the source can.
+    target.write(writes, (key, _) -> toRead.add(key));
     for (var keys : TableReader.batches(toRead)) {
       copy(keys);
     }

@@ -13,6 +13,11 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 public record TableWriter(RemoteTable table, ItemKeys keys) {
   private static final int BATCH_ITEMS_MAX = 25;
 
+  /** Receives the key of an item that the target rejected as invalid. */
+  public interface RejectionHandler {
+    void accept(Map<String, AttributeValue> key, DynamoDbException error);
+  }
+
   public static WriteRequest put(Map<String, AttributeValue> item) {
     return WriteRequest.builder().putRequest(put -> put.item(item)).build();
   }
@@ -23,12 +28,26 @@ public record TableWriter(RemoteTable table, ItemKeys keys) {
 
   /** Returns when all writes are acknowledged. Their keys must be distinct. */
   public void write(List<WriteRequest> writes) throws InterruptedException {
+    write(
+        writes,
+        (key, error) -> {
+          throw new CommandFailure(
+              "The target rejected the item %s: %s."
+                  .formatted(ItemKeys.text(key), error.getMessage()),
+              "Correct the item in the source, or remove the target's index that it violates, then repeat the command.");
+        });
+  }
+
+  /** Returns when each write is acknowledged, or was passed to {@code onRejected}. */
+  public void write(List<WriteRequest> writes, RejectionHandler onRejected)
+      throws InterruptedException {
     for (int from = 0; from < writes.size(); from += BATCH_ITEMS_MAX) {
-      writeBatch(writes.subList(from, Math.min(writes.size(), from + BATCH_ITEMS_MAX)));
+      writeBatch(writes.subList(from, Math.min(writes.size(), from + BATCH_ITEMS_MAX)), onRejected);
     }
   }
 
-  private void writeBatch(List<WriteRequest> batch) throws InterruptedException {
+  private void writeBatch(List<WriteRequest> batch, RejectionHandler onRejected)
+      throws InterruptedException {
     try {
       send(batch);
     } catch (DynamoDbException e) {
@@ -36,14 +55,12 @@ public record TableWriter(RemoteTable table, ItemKeys keys) {
         throw e;
       }
       if (batch.size() == 1) {
-        throw new CommandFailure(
-            "The target rejected the item %s: %s."
-                .formatted(ItemKeys.text(keyOf(batch.getFirst())), e.getMessage()),
-            "Correct the item in the source, or remove the target's index that it violates, then repeat the command.");
+        onRejected.accept(keyOf(batch.getFirst()), e);
+        return;
       }
       // The error does not name the item, so find it.
       for (var write : batch) {
-        writeBatch(List.of(write));
+        writeBatch(List.of(write), onRejected);
       }
     }
   }
