@@ -80,23 +80,33 @@ class ServerRoleTest {
   }
 
   @Test
-  void aSecureClusterFormsRepairsALostDiskAndReplacesAMember() throws Exception {
+  void aSecureClusterFormsAndRefusesAServerThatHasLostItsDisk() throws Exception {
+    keys = SecurityDirectory.create(directory.resolve("keys"));
+    String flags = "--initial-partitions 1";
+    awaitReady(List.of(server(0, flags), server(1, flags), server(2, flags)));
+    createTable();
+    write(client(0));
+    assertTrue(Files.exists(directory.resolve("0/audit/audit.log")));
+    assertMetricsAreDistinct(running.get("server0"));
+
+    loseDisks(2);
+    var refusal = assertThrows(ExecutionException.class, () -> awaitReady(List.of(server(2, ""))));
+    assertTrue(refusal.getMessage().contains("add --rejoin"), refusal.toString());
+    assertFalse(Files.exists(directory.resolve("2/storage-node")));
+    assertNothingLost(client(0));
+  }
+
+  @Test
+  @Soak
+  void aServerRejoinsAfterLosingItsDiskAndAFourthReplacesAMember() throws Exception {
     keys = SecurityDirectory.create(directory.resolve("keys"));
     awaitReady(List.of(server(0, ""), server(1, ""), server(2, ""), server(3, "")));
     createTable();
     write(client(3));
     assertFalse(Files.exists(directory.resolve("3/control-plane")));
-    assertTrue(Files.exists(directory.resolve("0/audit/audit.log")));
-    assertMetricsAreDistinct(running.get("server0"));
 
     try (var admin = admin()) {
-      stop("server2");
-      DurableFile.delete(directory.resolve("2"));
-      var refusal =
-          assertThrows(ExecutionException.class, () -> awaitReady(List.of(server(2, ""))));
-      assertTrue(refusal.getMessage().contains("add --rejoin"), refusal.toString());
-      assertFalse(Files.exists(directory.resolve("2/storage-node")));
-      stop("server2");
+      loseDisks(2);
       awaitReady(List.of(server(2, "--rejoin")));
       write(client(2));
 
@@ -118,6 +128,7 @@ class ServerRoleTest {
   @Soak
   void emptyServersFormNoClusterWhileAnotherServerSurvives() throws Exception {
     awaitReady(List.of(server(0, ""), server(1, ""), server(2, ""), server(3, "")));
+    createTable();
     loseDisks(0, 1);
     for (var start : List.of(server(0, ""), server(1, ""))) {
       var refusal = assertThrows(ExecutionException.class, () -> awaitReady(List.of(start)));
@@ -215,6 +226,7 @@ class ServerRoleTest {
   }
 
   @Test
+  @Soak
   void theOnlyMemberOfAnExistingControlPlaneRunsInAServer() throws Exception {
     String single = " --replicas 1 --initial-nodes 1 --initial-partitions 1";
     awaitReady(

@@ -6,14 +6,14 @@ import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.runtime.pki.SecurityChoice;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import dev.stator.testing.cluster.TestClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes of {@code stator server}, as {@code cluster start --servers} runs them. */
-@Slow
+@Soak
 class ServerProcessesTest {
   @Test
   void aWriteWithOneServerDownSurvivesACrashOfAll(@TempDir Path folder) {
