@@ -34,6 +34,9 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   /** A member whose leader has been silent for more contact limits may hold an old map. */
   private static final int CONTACT_LIMITS_MAX = 5;
 
+  /** A follower that hears from its leader has normally applied an entry long before this. */
+  private static final int LAG_CONTACT_LIMITS_MAX = 2;
+
   private static final GroupStatus NOT_JOINED =
       new GroupStatus("STARTING", null, false, 0, -1, -1, List.of(), Long.MAX_VALUE, true, "");
 
@@ -168,6 +171,22 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
             || (status.leader() != null
                 && status.leaderContactMillis()
                     <= CONTACT_LIMITS_MAX * joined.contactLimitMillis()));
+  }
+
+  /**
+   * Whether this member is {@link #inTouch} and applies what the leader commits. A follower with a
+   * stalled disk still receives heartbeats, but its map no longer changes.
+   */
+  public boolean hasRecentMap() {
+    var joined = log;
+    if (joined == null || !inTouch()) {
+      return false;
+    }
+    var status = joined.status();
+    var behind = status.serving() ? null : joined.timeBehind();
+    return behind == null
+        || behind.toMillis() - status.leaderContactMillis()
+            <= LAG_CONTACT_LIMITS_MAX * joined.contactLimitMillis();
   }
 
   /**

@@ -81,7 +81,7 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
       int splitNewTables) {
     var limits = new MetadataLimits(metadata);
     this.responder = new Responder(leadership, members, history);
-    this.streams = new MapStreams(history, leadership::inTouch);
+    this.streams = new MapStreams(history, leadership::hasRecentMap);
     this.nodes = new NodeHandler(leadership, members, history, reports, wakeReconcilers);
     this.tables =
         new TableHandler(leadership, history, builds, limits, new TableIdAllocator(splitNewTables));

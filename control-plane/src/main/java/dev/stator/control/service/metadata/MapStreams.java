@@ -39,16 +39,16 @@ final class MapStreams implements AutoCloseable {
   private static final int WATCHERS_MAX = 10_000;
 
   private final MapHistory history;
-  private final BooleanSupplier inTouch;
+  private final BooleanSupplier hasRecentMap;
   private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /**
-   * @param inTouch false if this member may be outdated, so that watchers should use another
+   * @param hasRecentMap false if this member may be outdated, so that watchers should use another
    */
-  MapStreams(MapHistory history, BooleanSupplier inTouch) {
+  MapStreams(MapHistory history, BooleanSupplier hasRecentMap) {
     this.history = history;
-    this.inTouch = inTouch;
+    this.hasRecentMap = hasRecentMap;
     history.listen(() -> feeds.forEach(Feed::wake));
   }
 
@@ -126,14 +126,15 @@ final class MapStreams implements AutoCloseable {
             stream.onNext(MapUpdate.getDefaultInstance());
           }
           // Checked after the first image, because a stale map is better than none.
-          if (!inTouch.getAsBoolean()) {
+          if (!hasRecentMap.getAsBoolean()) {
             break;
           }
         }
         if (!stream.isCancelled()) {
           stream.onError(
               Status.UNAVAILABLE
-                  .withDescription("this member has lost contact with its leader")
+                  .withDescription(
+                      "this member has lost contact with its leader, or lags behind it")
                   .asRuntimeException());
         }
       } catch (InterruptedException | RuntimeException e) {

@@ -112,7 +112,8 @@ public final class MapWatch implements AutoCloseable {
             ? List.of(watching)
             : List.of(
                 watching,
-                Thread.ofVirtual()
+                Thread.ofPlatform() // A stalled disk would block a carrier of virtual threads.
+                    .daemon()
                     .name("map-file")
                     .start(new EssentialTask(() -> save(file, loadedCluster, loadedVersion))));
   }
