@@ -131,6 +131,11 @@ final class Lane {
     operation.attempts++;
     operation.timedOut = false;
     failure = null;
+    connectAndSend();
+  }
+
+  /** Starts the attempt's timeout, also after a wait for the pool. */
+  void connectAndSend() {
     dueNanos = System.nanoTime() + driver.settings.attemptTimeout().toNanos();
     try {
       if (connection == null) {
@@ -143,18 +148,22 @@ final class Lane {
     }
   }
 
-  private HostPort router() {
+  HostPort router() {
     return driver.settings.endpoints().get(endpoint);
   }
 
   private void connect() throws IOException {
     phase = Phase.CONNECTING;
-    var opened = driver.idleConnections.take(router());
+    var opened = driver.pool.take(router());
     if (opened == null) {
       opened = driver.settings.connections().take(router());
     }
     if (opened != null) {
       opened.assign(driver.selector, this);
+    } else if (router().tls()
+        && driver.settings.sharesConnections()
+        && !driver.pool.tryStartHandshake(this)) {
+      return;
     } else {
       var context = router().tls() ? driver.tlsContext() : null;
       opened = new LaneConnection(router(), context, driver.selector, this);
@@ -204,7 +213,8 @@ final class Lane {
         if (!protocol.keepAlive()) {
           disconnect();
         } else if (driver.settings.sharesConnections()) {
-          driver.idleConnections.add(router(), open);
+          driver.pool.attemptEnded(this);
+          driver.pool.add(router(), open);
           connection = null;
         }
         answered();
@@ -293,6 +303,7 @@ final class Lane {
   }
 
   void disconnect() {
+    driver.pool.attemptEnded(this);
     if (connection != null) {
       connection.close();
       connection = null;

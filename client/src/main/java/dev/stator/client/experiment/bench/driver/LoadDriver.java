@@ -45,7 +45,7 @@ final class LoadDriver implements Runnable {
   /** Shared, so that not every lane keeps a buffer of the size of its largest response. */
   final Deque<ResponseParser> spareParsers = new ArrayDeque<>();
 
-  final IdleConnections idleConnections = new IdleConnections();
+  final ConnectionPool pool = new ConnectionPool();
 
   private final LoadSigner daxSigner;
   private final Map<Op, RequestTemplate> templates = new EnumMap<>(Op.class);
@@ -124,6 +124,7 @@ final class LoadDriver implements Runnable {
       long now = System.nanoTime();
       // Responses that have arrived by now are read before their timeouts are checked.
       selector.select(this::ready, 1);
+      pool.resume();
       if (now >= scanAt) {
         scan(now, now >= abandonAtNanos);
         scanAt = now + POOL_SCAN_NANOS;
@@ -145,7 +146,7 @@ final class LoadDriver implements Runnable {
 
   private void close() {
     lanes.forEach(Lane::disconnect);
-    idleConnections.close();
+    pool.close();
     try {
       selector.close();
     } catch (IOException e) {
@@ -180,7 +181,7 @@ final class LoadDriver implements Runnable {
     if (key.attachment() instanceof Lane lane) {
       lane.ready();
     } else {
-      idleConnections.discard((LaneConnection) key.attachment());
+      pool.discard((LaneConnection) key.attachment());
     }
   }
 
