@@ -1,13 +1,13 @@
 package dev.stator.client.experiment.bench.driver;
 
-import java.util.HashSet;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import dev.stator.client.HostPort;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
