@@ -1,5 +1,6 @@
 package dev.stator.client;
 
+import dev.stator.client.experiment.fault.ExpireCommand;
 import dev.stator.client.data.files.ExportCommand;
 import dev.stator.client.data.files.ImportCommand;
 import dev.stator.client.data.migrate.MigrateCommand;
@@ -52,6 +53,7 @@ public final class ClientCommands {
         new UpgradeCommand(),
         new DemoCommand(),
         new FaultCommand(),
+new ExpireCommand(),
         new BenchCommand(),
         new ExperimentCommand(),
         new LoadCommand(),

@@ -1,5 +1,6 @@
 package dev.stator.router;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.admin.AdminClient;
 import dev.stator.model.fault.LabMode;
 import dev.stator.router.RouterConfig.LocalTriggers;
@@ -355,6 +356,11 @@ public final class Router implements AutoCloseable {
   /** Whether this router's map says that the cluster was started with {@code --lab}. */
   public boolean allowsFaults() {
     return LabMode.isOn(map.image());
+  }
+
+  /** Whether this router's map says that the cluster was started with {@code --strict}. */
+  public boolean isStrict() {
+    return StrictMode.isOn(map.image());
   }
 
   /** Makes every further response close its connection, so that clients move to other routers. */

@@ -132,6 +132,11 @@ public class StatorContainer extends GenericContainer<StatorContainer> {
     return withEnv("STATOR_LAB", "true");
   }
 
+  /** Turns off the behaviour that is more lenient than DynamoDB's, and allows API faults. */
+  public StatorContainer withStrict() {
+    return withEnv("STATOR_STRICT", "true");
+  }
+
   /**
    * Sets an API fault, as in {@code setFault("throttle", "--table", "orders", "--probability",
    * "0.2")}. The container must be running, {@link #withLab with the lab}.

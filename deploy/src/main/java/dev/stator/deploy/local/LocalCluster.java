@@ -1,5 +1,6 @@
 package dev.stator.deploy.local;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.upgrade.Finalization;
 import dev.stator.control.ControlPlane;
@@ -194,12 +195,13 @@ public final class LocalCluster implements AutoCloseable {
           }
           return secure && needsUpgrade() && !ready() ? "the upgrade is not finalized yet" : null;
         });
-    // The saved map has the previous start's --lab until the control plane publishes this one's.
+    // The saved map has the previous start's flags until the control plane publishes this one's.
     boolean lab = config.control().settings().containsKey(LabMode.NAME);
+ boolean strict = config.control().settings().containsKey(StrictMode.NAME);
     await(
         data,
         () ->
-            router.allowsFaults() == lab
+            router.allowsFaults() == lab && router.isStrict() == strict
                 ? startingPart()
                 : "the control plane has not published its settings yet");
   }

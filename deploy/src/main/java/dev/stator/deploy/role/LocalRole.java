@@ -138,6 +138,7 @@ final class LocalRole implements Role {
                         StartupSettings.ENFORCE_CAPACITY,
                         StartupSettings.SET,
                         StartupSettings.LAB,
+StartupSettings.STRICT,
                         EXPIRY_INTERVAL,
                         PlantedBugs.SETTING)))),
         List.of(

@@ -83,4 +83,8 @@ public record VectorSearch(
         otherBytesMax,
         otherConsistent);
   }
+
+  public VectorSearch withTopK(int other) {
+    return new VectorSearch(tableId, indexId, ranges, vector, other, hashValue, condition, projection, omitted, itemBytesMax, consistent);
+  }
 }

@@ -1,5 +1,6 @@
 package dev.stator.storage.ttl;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
@@ -89,7 +90,8 @@ public final class TtlSweeper implements FeatureService {
         int itemsMax = pacer.nextStepItems();
         var backfill = sweep.backfillStep(itemsMax);
         boolean backfilled = backfill != null && step(replica, backfill);
-        var due = sweep.due(itemsMax);
+        // In strict mode, expired items stay until a test calls DeleteExpiredItems.
+        var due = StrictMode.isOn(node.replicas().map()) ? null : sweep.due(itemsMax);
         lags.put(replica, measured(sweep.lag()));
         boolean moreDue = due != null && step(replica, due) && !sweep.isExhausted();
         if (!backfilled && !moreDue) {

@@ -310,7 +310,7 @@ final class JsonSamples {
 
   /** The server has no lab, which the administrator is told after the permission check. */
   private void addFaults() {
-    for (String target : List.of("Stator.PutFault", "Stator.ListFaults", "Stator.ClearFaults")) {
+    for (String target : List.of("Stator.PutFault", "Stator.ListFaults", "Stator.ClearFaults", "Stator.DeleteExpiredItems")) {
       samples.add(
           new SampleRequest(
               target,

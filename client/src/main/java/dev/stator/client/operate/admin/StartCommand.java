@@ -143,6 +143,9 @@ final class StartCommand implements Callable<Integer> {
               + " Also allows API faults.")
   private boolean lab;
 
+  @Option(names = "--strict", description = "Be as strict as DynamoDB: retries apply again, reads lag and expired items stay.")
+  private boolean strict;
+
   @Spec private CommandSpec command;
   @Mixin private RegionOptions region = new RegionOptions();
 
@@ -167,6 +170,11 @@ final class StartCommand implements Callable<Integer> {
     controlPlanes = 3;
     nodes = count;
     routers = count;
+  }
+
+  private ClusterSpec withTestModes(ClusterSpec spec) {
+    var chosen = strict ? spec.withStrict() : spec;
+    return lab ? chosen.withLab() : chosen;
   }
 
   private int start() throws Exception {
@@ -196,7 +204,7 @@ final class StartCommand implements Callable<Integer> {
     try (var labServer = lab ? LabServer.bind() : null;
         var cluster =
             ThrowawayCluster.start(
-                lab ? spec.withLab() : spec,
+                withTestModes(spec),
                 nodes,
                 router -> labServer == null ? Map.of() : labServer.authorize(router).variables(),
                 Poll.NO_TIMEOUT,

@@ -1,5 +1,6 @@
 package dev.stator.client.support.cluster;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.client.support.sizing.Machine;
 import dev.stator.client.support.sizing.MemorySetting;
@@ -118,6 +119,11 @@ public record ClusterSpec(
   /** Returns this configuration with API faults allowed. */
   public ClusterSpec withLab() {
     return withSettings(Map.of(LabMode.NAME, "true"));
+  }
+
+  /** Returns this configuration in strict mode, which also allows API faults. */
+  public ClusterSpec withStrict() {
+    return withSettings(Map.of(StrictMode.NAME, "true"));
   }
 
   public ClusterSpec withSecurity(SecurityChoice choice) {

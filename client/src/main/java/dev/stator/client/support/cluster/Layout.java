@@ -1,5 +1,6 @@
 package dev.stator.client.support.cluster;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.client.support.sizing.MemorySetting;
@@ -196,6 +197,9 @@ final class Layout {
     var settings = new HashMap<>(spec.settings());
     if (settings.remove(LabMode.NAME) != null) {
       flags.add("--lab");
+    }
+    if (settings.remove(StrictMode.NAME) != null) {
+      flags.add("--strict");
     }
     if (!settings.isEmpty()) {
       flags.add("--set=" + ClusterSettings.format(settings));

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role.options;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.Values;
@@ -42,11 +43,19 @@ public final class StartupSettings {
       Setting.ofSwitch(
           LabMode.NAME, "Allow 'stator fault' to inject API faults. Only for test clusters.");
 
+  public static final Setting<Boolean> STRICT =
+      Setting.ofSwitch(StrictMode.NAME, "Be as strict as DynamoDB: retries apply again, reads lag and expired items stay. Only for tests.");
+
   private StartupSettings() {}
 
   /** Returns the values by name. A switch overrides the same setting in {@link #SET}. */
   public static Map<String, String> of(Settings settings, Map<String, String> defaults) {
     var values = new HashMap<>(defaults);
+    if (settings.find(STRICT).orElse(false)) {
+      values.put(StrictMode.NAME, "true");
+      values.put(LabMode.NAME, "true");
+      values.put(CapacitySettings.ENFORCE.name(), "true");
+    }
     settings.find(SET).ifPresent(values::putAll);
     settings
         .find(BALANCER)

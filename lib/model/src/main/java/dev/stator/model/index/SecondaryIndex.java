@@ -28,7 +28,7 @@ public final class SecondaryIndex {
   /** The names of the projected attributes, or null for all. */
   private final @Nullable Set<Bytes> held;
 
-  private SecondaryIndex(ItemOrder order) {
+  public SecondaryIndex(ItemOrder order) {
     var index = order.index();
     if (index == null) {
       throw new IllegalArgumentException("Not an index of " + order.table().name());

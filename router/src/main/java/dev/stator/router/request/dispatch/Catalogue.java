@@ -1,5 +1,6 @@
 package dev.stator.router.request.dispatch;
 
+import dev.stator.router.request.operation.strict.DeleteExpiredItems;
 import dev.stator.router.request.operation.AccessRule;
 import dev.stator.router.request.operation.AccessRule.OnPlans;
 import dev.stator.router.request.operation.AuthorizedHandler;
@@ -241,6 +242,8 @@ public final class Catalogue {
       FaultOperations.all()
           .forEach((name, handler) -> add(new Entry(name, api, stator.input(name), handler)));
     }
+    var expire = new AuthorizedHandler("stator:UseLab", AccessRule.ANY_RESOURCE, new DeleteExpiredItems());
+    add(new Entry("DeleteExpiredItems", Api.STATOR, stator.input("DeleteExpiredItems"), expire));
     var replace = authorized("ReplaceItem", OnPlans.ITEMS, new ReplaceItem());
     add(new Entry("ReplaceItem", Api.CONSOLE, stator.input("ReplaceItem"), replace));
   }

@@ -1,5 +1,6 @@
 package dev.stator.router.request.dispatch;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
@@ -322,12 +323,14 @@ public final class OperationRunner {
 
     private Call read(Catalogue.Entry entry) {
       var caller = principal != null ? principal : authenticate(entry);
+      boolean strict = mayHaveFaults && StrictMode.isOn(services.properties().image());
       var created =
           new RequestContext(
               caller,
               request.memory(),
-              () -> RequestIds.of(caller, request::header, body, body.length));
+              () -> strict ? RequestIds.ofAttempt(request::header) : RequestIds.of(caller, request::header, body, body.length));
       context = created;
+      created.setStrict(strict);
       created.setAbandonmentCheck(() -> abandoned.check(request));
       var permit = request.memory().permit();
       if (permit != null && admission().isContended()) {

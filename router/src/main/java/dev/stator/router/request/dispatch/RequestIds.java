@@ -30,6 +30,12 @@ final class RequestIds {
         : new WriteId(derived(principal, invocationId, body, length), SdkHeaders.attempt(headers));
   }
 
+  /** Returns an ID that no other attempt has, so that an SDK's retry is applied again. */
+  static WriteId ofAttempt(Function<String, @Nullable String> headers) {
+    var id = WriteId.random();
+    return SdkHeaders.invocationId(headers) == null ? id : new WriteId(id.requestId(), SdkHeaders.attempt(headers), true);
+  }
+
   /** An SDK can renew temporary credentials between two attempts, which changes the access key. */
   private static String caller(Principal principal) {
     return principal.identity() == null ? principal.accessKeyId() : principal.tokenNamespace();

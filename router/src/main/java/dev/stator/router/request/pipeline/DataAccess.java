@@ -1,5 +1,9 @@
 package dev.stator.router.request.pipeline;
 
+import dev.stator.model.error.RequestException;
+import dev.stator.router.request.lag.ItemHistory;
+import dev.stator.router.support.memory.RequestMemory;
+import java.util.ArrayList;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.router.request.cache.ReadCache;
@@ -26,12 +30,14 @@ final class DataAccess {
   private final StorageClient leaders;
   private final CapacityLimiter capacity;
   private final ReadCache cache;
+  private final ItemHistory history;
 
-  DataAccess(StorageClient storage, CapacityLimiter capacity, ReadCache cache) {
+  DataAccess(StorageClient storage, CapacityLimiter capacity, ReadCache cache, ItemHistory history) {
     this.storage = storage;
     this.leaders = storage.readingFromLeaders();
     this.capacity = capacity;
     this.cache = cache;
+    this.history = history;
   }
 
   /**
@@ -63,10 +69,18 @@ final class DataAccess {
   /**
    * Runs a write transaction, and then invalidates what it may have changed, whatever its outcome.
    */
-  <T> T transact(TransactPlan<?> plan, Supplier<T> transaction) {
+  <T> T transact(TransactPlan<?> plan, RequestContext request, Supplier<T> transaction) {
+    var earlier = new ArrayList<ItemHistory.Entry>(0);
     try {
+      for (var part : plan.parts()) {
+        var entry = plan instanceof TransactPlan.Write && part instanceof WritePlan write ? beginLag(write, request) : null;
+        if (entry != null) {
+          earlier.add(entry);
+        }
+      }
       return transaction.get();
     } finally {
+      earlier.forEach(ItemHistory.Entry::endWrite);
       for (var part : plan.parts()) {
         if (part instanceof WritePlan write
             && !(write.operation() instanceof ItemWrite.Operation.Check)) {
@@ -77,8 +91,27 @@ final class DataAccess {
     }
   }
 
+  /** In strict mode, records an item's state before a write. Other writes end the item's lag. */
+  private ItemHistory.@Nullable Entry beginLag(WritePlan plan, RequestContext request) {
+    if (!request.isStrict()) {
+      history.forget(plan.table(), plan.rowKey());
+      return null;
+    }
+    try {
+// The history has its own memory limit.
+    var current = storage.read(plan.table().schema().tableId(), plan.rowKey(), true, RequestMemory.unlimited());
+    return history.beginWrite(plan.table(), plan.rowKey(), current.item());
+    } catch (RequestException e) {
+      if (!e.code().isThrottling()) {
+        throw e;
+      }
+      return null; // Only the write itself may be throttled. It then has no lag.
+    }
+  }
+
+  /** A lagging result must not be cached, and a hit would hide the lag and the read's cost. */
   private boolean isCached(DataPlan<?> plan, RequestContext request) {
-    return cache.isEnabled(plan.table(), request.cachesEveryTable());
+    return !request.isStrict() && cache.isEnabled(plan.table(), request.cachesEveryTable());
   }
 
   /**
@@ -141,18 +174,33 @@ final class DataAccess {
   }
 
   @SuppressWarnings("unchecked") // Each case produces the result type that its plan declares.
-  private static <R extends DataResult> R call(
+  private <R extends DataResult> R call(
       StorageClient client, DataPlan<R> plan, RequestContext request, int position) {
     var memory = request.memory();
     DataResult result =
         switch (plan) {
-          case GetPlan get -> new ItemReads(client).get(get, memory);
-          case RangePlan.Query query -> new ItemReads(client).query(query, memory);
-          case RangePlan.Scan scan -> new ItemReads(client).scan(scan, memory);
+          case GetPlan get -> reads(client, get.consistent(), request).get(get, memory);
+          case RangePlan.Query query -> reads(client, query.read().consistent(), request).query(query, memory);
+          case RangePlan.Scan scan -> reads(client, scan.read().consistent(), request).scan(scan, memory);
           case WritePlan write ->
-              new ItemWrites(client).write(write, request.writeId(position), request);
+              sendWrite(client, write, request, position);
         };
     return (R) result;
+  }
+
+  private ItemReads reads(StorageClient client, boolean consistent, RequestContext request) {
+    return new ItemReads(client, request.isStrict() && !consistent ? history : null);
+  }
+
+  private WriteResult sendWrite(StorageClient client, WritePlan plan, RequestContext request, int position) {
+    var earlier = beginLag(plan, request);
+    try {
+      return new ItemWrites(client).write(plan, request.writeId(position), request);
+    } finally {
+      if (earlier != null) {
+        earlier.endWrite();
+      }
+    }
   }
 
   static boolean isConflict(DataResult result) {

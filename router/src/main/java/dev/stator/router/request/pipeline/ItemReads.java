@@ -1,7 +1,12 @@
 package dev.stator.router.request.pipeline;
 
+import dev.stator.model.Bytes;
+import dev.stator.model.item.Items;
+import dev.stator.router.request.lag.ItemHistory;
+import dev.stator.router.request.lag.LaggingRangeRead;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import dev.stator.model.capacity.CapacityUnits;
-import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.ProjectionEvaluator;
 import dev.stator.model.key.ItemCollection;
@@ -17,8 +22,17 @@ import dev.stator.router.support.memory.RequestMemory;
 /** Executes gets, queries and scans, and computes their capacity units. */
 final class ItemReads {
   private final StorageClient storage;
+  private final @Nullable ItemHistory history;
 
   ItemReads(StorageClient storage) {
+    this(storage, null);
+  }
+
+  /**
+   * @param history the earlier states that reads return, or null for the current ones
+   */
+  ItemReads(StorageClient storage, @Nullable ItemHistory history) {
+    this.history = history;
     this.storage = storage;
   }
 
@@ -26,15 +40,21 @@ final class ItemReads {
     var found =
         storage.read(plan.table().schema().tableId(), plan.rowKey(), plan.consistent(), memory);
     var item = found.item();
+    int size = found.size();
+    var earlier = history == null ? null : history.find(plan.table(), plan.rowKey());
+    if (earlier != null) {
+      item = earlier.item();
+      size = item == null ? 0 : Items.size(item);
+      memory.use(size);
+    }
     var projection = plan.projection();
     return new GetPlan.Result(
         item == null || projection == null ? item : ProjectionEvaluator.project(projection, item),
-        found.size(),
-        ConsumedUnits.of(CapacityUnits.read(found.size(), plan.consistent())));
+        size, ConsumedUnits.of(CapacityUnits.read(size, plan.consistent())));
   }
 
   RangePlan.Result query(RangePlan.Query plan, RequestMemory memory) {
-    var page = range(plan.table(), plan.read(), memory);
+    var page = range(plan, plan.read(), memory);
     return result(plan, endsRange(page, plan) ? page.last() : page);
   }
 
@@ -55,7 +75,7 @@ final class ItemReads {
     for (var range : plan.ranges()) {
       int itemsLeft = read.itemsMax() - page.scanned();
       long bytesLeft = read.bytesMax() - page.weight();
-      var next = range(plan.table(), read.with(range, itemsLeft, bytesLeft), memory);
+      var next = range(plan, read.with(range, itemsLeft, bytesLeft), memory);
       page = page.and(next);
       if (next.more()) {
         break;
@@ -64,12 +84,15 @@ final class ItemReads {
     return result(plan, page);
   }
 
-  private RangePage range(TableRecord table, RangeRead read, RequestMemory memory) {
+  private RangePage range(RangePlan plan, RangeRead read, RequestMemory memory) {
     if (MessageSizes.of(read) > MessageSizes.CALL_BYTES_MAX) {
       throw RequestException.validation(
           "The expressions must not take more than 14 MB with their names and values filled in");
     }
-    return storage.range(table.schema(), read, memory);
+    var schema = plan.table().schema();
+    Map<Bytes, ItemHistory.Entry> changed = history == null ? Map.of() : history.findAll(plan.table());
+    return changed.isEmpty() ? storage.range(schema, read, memory)
+        : new LaggingRangeRead(plan.order(), read, changed, memory).run(part -> storage.range(schema, part, memory));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.stator.router.request.pipeline;
 
+import dev.stator.router.request.lag.ItemHistory;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
@@ -55,6 +56,8 @@ public final class Pipeline {
   private final Tables tables;
   private final PlanAuthorizer authorizer;
   private final DataAccess data;
+  private final ItemHistory history;
+  private final ExpiredItems expired;
   private final InjectedFaults faults;
   private final BatchReader batchReader = new BatchReader();
   private final Transactions transactions;
@@ -83,7 +86,9 @@ public final class Pipeline {
       CollectorRegistry registry) {
     this.tables = tables;
     this.authorizer = new PlanAuthorizer(authorizer);
-    this.data = new DataAccess(storage, capacity, cache);
+    this.history = new ItemHistory(authorizer.clock());
+    this.expired = new ExpiredItems(storage, history);
+    this.data = new DataAccess(storage, capacity, cache, history);
     this.faults = new InjectedFaults(storage, capacity);
     this.traffic = traffic;
     this.admission = admission.register(registry);
@@ -128,6 +133,15 @@ public final class Pipeline {
    */
   public void admit(UnparsedRequest unparsed, RequestContext request) {
     plans.admit(unparsed, request);
+  }
+
+  /**
+   * Deletes the items that had expired at a past time, as TTL does, and returns their number. The
+   * caller must have authorized this.
+   */
+  public long deleteExpired(TableRecord table, long atMillis, RequestContext request) {
+    tables.keys().requireAccessible(table);
+    return expired.delete(table, atMillis, request.memory());
   }
 
   /** Authorizes a plan that is only described to the caller, as by PartiQL's EXPLAIN. */
@@ -183,9 +197,9 @@ public final class Pipeline {
           case TransactPlan.Get get -> transactions.read(get, request);
           case TransactPlan.Write write ->
               data.transact(
-                  write, () -> transactions.write(write, request, read -> execute(read, request)));
+                  write, request, () -> transactions.write(write, request, read -> execute(read, request)));
           case TransactPlan.Invalid<?> invalid ->
-              data.transact(invalid, () -> transactions.cancel(invalid, request));
+              data.transact(invalid, request, () -> transactions.cancel(invalid, request));
           case IndependentBatchPlan batch -> executeIndependently(batch, deniedParts, request);
           case StreamPlan.ReadRecords read -> readRecords(read, request);
           case StreamPlan.ListShards(var stream, var asPrefix) ->
@@ -257,7 +271,7 @@ public final class Pipeline {
       request.markThrottleCounted();
       throw faults.throttled(plan);
     }
-    var result = vectors.search(plan, request.memory());
+    var result = vectors.search(plan, request.isStrict() ? history.findAll(plan.table()) : Map.of(), request.memory());
     costs.observe(plan, result);
     var usage = request.usage(plan.table());
     usage.returned(result.items().size());

@@ -31,6 +31,7 @@ public final class RequestContext {
   private boolean tableLookupStarted;
   private boolean admitted;
   private boolean cachesEveryTable;
+  private boolean strict;
   private @Nullable RequestFaults faults;
   private @Nullable UnparsedRequest unparsed;
   private Runnable abandonmentCheck = () -> {};
@@ -67,6 +68,15 @@ public final class RequestContext {
 
   boolean cachesEveryTable() {
     return cachesEveryTable;
+  }
+
+  /** Subjects the request to strict mode. Only the DynamoDB API's front end calls this. */
+  public void setStrict(boolean strict) {
+    this.strict = strict;
+  }
+
+  public boolean isStrict() {
+    return strict;
   }
 
   /** Subjects the request to the lab's faults. Only the DynamoDB API's front end calls this. */
@@ -121,7 +131,7 @@ public final class RequestContext {
   }
 
   /** Records that the load history has a throttle event of this request. */
-  void markThrottleCounted() {
+  public void markThrottleCounted() {
     throttleCounted = true;
   }
 

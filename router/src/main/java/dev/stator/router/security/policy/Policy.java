@@ -63,6 +63,11 @@ public final class Policy {
     return statements.stream().flatMap(each -> each.actions().names().stream()).distinct().toList();
   }
 
+  /** Whether a statement allows an unbounded set of callers. Deny statements are not considered. */
+  public boolean grantsPublicAccess() {
+    return statements.stream().anyMatch(PolicyStatement::grantsPublicAccess);
+  }
+
   /** Returns the ARNs of the users and roles in Principal and NotPrincipal elements, sorted. */
   public Set<String> principalArns() {
     var arns = new TreeSet<String>();

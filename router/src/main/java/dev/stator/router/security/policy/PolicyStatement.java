@@ -33,6 +33,11 @@ record PolicyStatement(
         List.of());
   }
 
+  boolean grantsPublicAccess() {
+    return !denies && principals != null && principals.everyone() != principals.negated()
+        && conditions.stream().noneMatch(PolicyCondition::restrictsCallers);
+  }
+
   /** Returns NONE unless every element matches. Conditions are last, because keys can be costly. */
   Match match(AccessRequest request, Policy policy) {
     if (!relevant || !actions.matches(request.action())) {

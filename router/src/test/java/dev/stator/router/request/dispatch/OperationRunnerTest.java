@@ -33,6 +33,7 @@ class OperationRunnerTest {
                 "CompareReplicas",
                 "ListComparableTables",
                 "CreateRegionKey",
+"DeleteExpiredItems",
                 "ExportIdentities",
                 "ImportIdentities",
                 "ListRegions",

@@ -480,6 +480,7 @@ final class SampleRequests {
         "'Kind':'latency','TableName':'Orders','Operations':['Scan'],'Probability':0.5,'Seed':1,"
             + "'DelayMillis':1,'DurationMillis':1",
         "need a lab");
+    run.fails("DeleteExpiredItems", "'TableName':'Orders'", "--strict");
     run.fails("ClearFaults", "'Id':'a','Kind':'latency','TableName':'Orders'", "need a lab");
   }
 }

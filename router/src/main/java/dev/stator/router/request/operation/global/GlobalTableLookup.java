@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.global;
 
+import dev.stator.router.delivery.global.settings.SettingKeys;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -34,20 +35,30 @@ final class GlobalTableLookup {
   }
 
   static LocalReplica byGlobalTableName(Call call) {
-    return require(call, arn(call), ErrorCode.GLOBAL_TABLE_NOT_FOUND, "Global table not found: ");
+    var arn = arn(call);
+    var replica = find(call, arn);
+    if (replica == null || !isVisibleToOlderOperations(call, replica.global())) {
+      throw notFound(arn, ErrorCode.GLOBAL_TABLE_NOT_FOUND, "Global table not found: ");
+    }
+    return replica;
+  }
+
+  /** In DynamoDB and in strict mode, the operations of 2017 see only tables of that version. */
+  static boolean isVisibleToOlderOperations(Call call, GlobalTable global) {
+    return !call.context().isStrict() || SettingKeys.isLegacy(global);
   }
 
   static LocalReplica byTableName(Call call) {
-    return require(call, call.tableArn(), ErrorCode.RESOURCE_NOT_FOUND, "");
-  }
-
-  private static LocalReplica require(Call call, TableArn arn, ErrorCode code, String prefix) {
+    var arn = call.tableArn();
     var replica = find(call, arn);
     if (replica == null) {
-      throw new RequestException(
-          code, prefix + "Global table with name: '" + arn.name() + "' does not exist.");
+      throw notFound(arn, ErrorCode.RESOURCE_NOT_FOUND, "");
     }
     return replica;
+  }
+
+  private static RequestException notFound(TableArn arn, ErrorCode code, String prefix) {
+    return new RequestException(code, prefix + "Global table with name: '" + arn.name() + "' does not exist.");
   }
 
   static String globalTableArn(String account, String name) {

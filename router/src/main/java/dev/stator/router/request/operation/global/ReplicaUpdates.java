@@ -1,5 +1,10 @@
 package dev.stator.router.request.operation.global;
 
+import dev.stator.model.definition.BillingMode;
+import dev.stator.model.scaling.ScalableResource.Access;
+import dev.stator.router.delivery.global.settings.TableSettings;
+import java.util.ArrayList;
+import java.util.List;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.global.GlobalTable;
@@ -32,6 +37,9 @@ public final class ReplicaUpdates {
   public static GlobalTable apply(Call call, TableRecord table, ReplicaActions actions) {
     if (!actions.disassociates().isEmpty()) {
       return ReplicaDisassociation.start(call, table, actions.disassociates().iterator().next());
+    }
+    if (call.context().isStrict() && actions.creates().size() + actions.deletes().size() > 1) {
+      throw RequestException.validation("One request can create or delete only one replica. Send a request for each.");
     }
     var updates = new ReplicaUpdates(call, table, actions);
     updates.checkWithRegions();
@@ -101,10 +109,25 @@ public final class ReplicaUpdates {
       throw alreadyExists();
     }
     ReplicaDisassociation.requireNoneInProgress(editor.record());
+    if (call.context().isStrict()) {
+      requireWriteScaling(editor.record());
+    }
     var overrides = new TreeMap<>(editor.inheritedOverrides());
     overrides.putAll(ReplicaOverrides.of(action, editor.record()));
     editor.add(region, "");
     overrides.forEach((key, value) -> editor.override(region, key, value));
+  }
+
+  private void requireWriteScaling(GlobalTable global) {
+    if (!SettingKeys.shared(global, SettingKeys.BILLING).equals(BillingMode.PROVISIONED.name())) {
+      return;
+    }
+    var settings = global.settingsOf(table.region());
+    var keys = new ArrayList<>(List.of(SettingKeys.scaling(null, Access.WRITE)));
+    SettingKeys.indexNames(settings).forEach(index -> keys.add(SettingKeys.scaling(index, Access.WRITE)));
+    if (keys.stream().anyMatch(key -> TableSettings.target(settings, key) == null)) {
+      throw RequestException.validation("The write capacity of the table and its global indexes should either be Pay-Per-Request or AutoScaled.");
+    }
   }
 
   private void update(RecordEditor editor, String region, Members action) {

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.partiql;
 
+import dev.stator.router.request.partiql.syntax.StatementParser;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
@@ -22,7 +23,8 @@ record StatementRequest(
    * @throws RequestException if the statement is invalid for any table
    */
   static StatementRequest read(Call call, Members members) {
-    var parsed = call.services().statements().parse(members.requiredText("Statement"));
+    var text = members.requiredText("Statement");
+    var parsed = call.context().isStrict() ? StatementParser.parseStrictly(text) : call.services().statements().parse(text);
     var given = members.elements("Parameters");
     var parameters = new ArrayList<Bytes>(given.size());
     for (var parameter : given) {

@@ -22,6 +22,7 @@ public final class DeleteResourcePolicy implements OperationHandler {
     if (expected != null && (before == null || !expected.equals(before.revisionId()))) {
       return target.rejectRevision(expected);
     }
-    return target.replaceWith(null, PolicyTarget.revisionReply(before));
+    target.requireNotRecentlyChanged(call);
+return target.replaceWith(null, PolicyTarget.revisionReply(before));
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.policy;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -59,6 +60,10 @@ public final class PolicyDocuments {
       throw invalid(
           "The following action names are invalid: "
               + actions.stream().map(PolicyText::quote).collect(Collectors.joining(",")));
+    }
+    if (StrictMode.isOn(call.services().properties().image()) && policy.grantsPublicAccess()) {
+      throw RequestException.validation(
+          "Resource-based policy grants unbounded access in one or more elements. Please revise the policy to ensure least-privilege form of access");
     }
     // The canonical form can be longer, and what GetResourcePolicy returns must be accepted again.
     var canonical = CanonicalPolicy.of(document);

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.policy;
 
+import java.time.Instant;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.ResourcePolicyKeys;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 record PolicyTarget(TableRecord table, String streamLabel, @Nullable String value) {
   /** The ExpectedRevisionId that requires a resource without a policy. */
   static final String NO_POLICY = "NO_POLICY";
+
+  private static final long CHANGE_INTERVAL_MILLIS = 15_000;
 
   static PolicyTarget of(Call call, ClusterImage image, String operation) {
     var resource = ResourceArn.checked(call.members().text("ResourceArn"));
@@ -68,6 +71,22 @@ record PolicyTarget(TableRecord table, String streamLabel, @Nullable String valu
     if (streamLabel.isEmpty()
         && (status == TableRecord.Status.CREATING || status == TableRecord.Status.DELETING)) {
       throw TableInUseErrors.creatingOrDeleting(table);
+    }
+  }
+
+  /** In strict mode, refuses to change a recent policy. Its revision ID is the time of its put. */
+  void requireNotRecentlyChanged(Call call) {
+    var current = policy();
+    if (current == null || !call.context().isStrict()) {
+      return;
+    }
+    long nextMillis = Long.parseLong(current.revisionId()) + CHANGE_INTERVAL_MILLIS;
+    if (call.nowMillis() < nextMillis) {
+      var target = streamLabel.isEmpty() ? "table " + table.name() : "stream " + streamLabel;
+      call.context().markThrottleCounted(); // This is not overload.
+      throw new RequestException(ErrorCode.THROTTLING,
+          "Resource-based policy for %s modified within the previous %d milliseconds. Please try again after %s."
+              .formatted(target, CHANGE_INTERVAL_MILLIS, Instant.ofEpochMilli(nextMillis)));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.restore;
 
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.datajob.DataJob;
@@ -45,7 +46,8 @@ final class Restores {
             source,
             TableDefinitionCodec.decode(source.definition()),
             target.region());
-    var image = call.services().properties().image();
+    StrictTableRules.checkQuotas(call, target.name(), creation.definition());
+var image = call.services().properties().image();
     if (DataJobs.countActive(image, DataJob.Kind.RESTORE, target.account(), target.region())
         >= CONCURRENT_MAX) {
       throw new RequestException(

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.table;
 
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -26,7 +27,8 @@ public final class CreateTable implements OperationHandler {
     int clusterVersion = call.services().properties().image().clusterVersion();
     TagRules.checkSupported(creation.definition().tags(), clusterVersion);
     VectorIndexRules.checkSupported(creation.definition(), arn.region(), clusterVersion);
-    var table =
+    StrictTableRules.checkCreation(call, call.members(), creation.definition());
+var table =
         NewTable.of(
                 arn.account(),
                 arn.region(),

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.table;
 
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.proto.cluster.ChangedTable;
 import dev.stator.proto.cluster.TableChange;
@@ -50,7 +51,8 @@ public final class UpdateTable implements OperationHandler {
       }
       VectorIndexRules.checkSupported(
           result.last(), table.region(), call.services().properties().image().clusterVersion());
-      ReplicaRules.checkUpdate(call, table, result.last());
+      StrictTableRules.checkUpdate(call, table, result.last());
+ReplicaRules.checkUpdate(call, table, result.last());
       checkKeys(call, table, result.reported());
       var change =
           ChangedTable.of(

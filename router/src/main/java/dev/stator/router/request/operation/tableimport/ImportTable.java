@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.tableimport;
 
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -48,13 +49,13 @@ public final class ImportTable implements OperationHandler {
     var arn = tableArn(call);
     var source = source(call.members());
     BucketAccess.validate(source.bucket(), source.prefix());
-    var creation =
-        TableCreation.of(
-            parameters(call).as(call.services().model().input("CreateTable")),
+    var parameters = parameters(call).as(call.services().model().input("CreateTable"));
+var creation = TableCreation.of(parameters,
             arn.account(),
             arn.region(),
             call.nowMillis());
-    var attributes = attributes(call.members());
+    StrictTableRules.checkCreation(call, parameters, creation.definition());
+var attributes = attributes(call.members());
     var earlier = withSameToken(call, attributes);
     if (earlier != null) {
       return Imports.description(earlier);

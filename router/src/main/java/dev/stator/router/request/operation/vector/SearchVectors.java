@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation.vector;
 
+import dev.stator.router.request.compile.vector.OrderedComparisons;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.item.ItemReader;
@@ -36,6 +37,9 @@ public final class SearchVectors implements OperationHandler {
     String indexName = request.requiredText("IndexName");
     var table = call.table(request.requiredText("TableName"), ItemAction.SEARCH_VECTORS, indexName);
     var plan = SearchCompiler.compile(table, indexName, vector, topK, condition, projection);
+    if (condition != null && call.context().isStrict()) {
+      OrderedComparisons.requireNumbers(condition);
+    }
     return render(request, call.execute(plan));
   }
 

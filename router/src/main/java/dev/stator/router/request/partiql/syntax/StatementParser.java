@@ -41,18 +41,25 @@ public final class StatementParser {
     if (cached != null) {
       return cached;
     }
-    var parsed = parseUncached(text);
+    var parsed = new StatementBuilder().build(syntaxTree(text));
     if (cache.asMap().putIfAbsent(text, parsed) == null) {
       memory.charge(bytes(text));
     }
     return parsed;
   }
 
+  /** Like {@link #parse}, but uncached, and refuses what only Stator accepts. */
+  public static ParsedStatement parseStrictly(String text) {
+    var tree = syntaxTree(text);
+    SyntaxExtensions.refuse(tree);
+    return new StatementBuilder().build(tree);
+  }
+
   private static int bytes(String text) {
     return ENTRY_BYTES + BYTES_PER_CHARACTER * text.length();
   }
 
-  private static ParsedStatement parseUncached(String text) {
+  private static PartiqlParser.TextContext syntaxTree(String text) {
     // Replaces unpaired surrogates, so that different names stay different in UTF-8.
     var lexer = new PartiqlLexer(CharStreams.fromString(Bytes.utf8(text).utf8()));
     lexer.removeErrorListeners();
@@ -64,6 +71,6 @@ public final class StatementParser {
     parser.getInterpreter().setPredictionMode(PredictionMode.SLL);
     parser.removeErrorListeners();
     parser.addErrorListener(new StatementSyntaxErrors());
-    return new StatementBuilder().build(parser.text());
+    return parser.text();
   }
 }

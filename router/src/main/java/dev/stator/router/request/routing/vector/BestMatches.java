@@ -94,4 +94,8 @@ final class BestMatches implements ScatterRead.Reader {
   long examinedBytes() {
     return examinedBytes;
   }
+
+  Comparator<Match> order() {
+    return order;
+  }
 }

@@ -1,5 +1,7 @@
 package dev.stator.router.request.routing.vector;
 
+import dev.stator.router.request.lag.ItemHistory;
+import java.util.Map;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -33,6 +35,7 @@ public final class VectorSearcher {
   private static final int RESPONSE_BYTES_MAX = 16 << 20;
   private static final int METERED_BYTES_MIN = 1024;
   private static final int SEARCHES_MAX = 3;
+  private static final int LAGGING_ITEMS_MAX = 1_000;
 
   private final StorageClient storage;
   private final Tables tables;
@@ -43,21 +46,43 @@ public final class VectorSearcher {
   }
 
   /**
+   * @param changed in strict mode, the earlier states to search instead of the current ones
    * @throws RequestException if a partition does not answer, or if the items are too large or keep
    *     changing
    */
-  public SearchPlan.Result search(SearchPlan plan, RequestMemory memory) {
+  public SearchPlan.Result search(SearchPlan plan, Map<Bytes, ItemHistory.Entry> changed, RequestMemory memory) {
+    boolean lags = !changed.isEmpty() && changed.size() <= LAGGING_ITEMS_MAX;
+    var sent = lags ? withMoreMatches(plan, changed.size()) : plan;
     for (int searches = 0; searches < SEARCHES_MAX; searches++) {
       var best =
-          new BestMatches(plan, storage.readsFromLeaders(), () -> requireIndex(plan), memory);
+          new BestMatches(sent, storage.readsFromLeaders(), () -> requireIndex(plan), memory);
       storage.scatter(plan.search().ranges(), memory, best);
-      var result = result(plan, best, memory);
-      if (result.items().size() == best.matches().size()) {
+      var matches = lags ? earlierMatches(plan, best, changed) : best.matches();
+      var result = result(plan, matches, best.examinedBytes(), memory);
+      if (result.items().size() == matches.size()) {
         return result;
       }
     }
     throw new RequestException(
         ErrorCode.SERVICE_UNAVAILABLE, "The nearest items changed during the search. Try again.");
+  }
+
+  private static SearchPlan withMoreMatches(SearchPlan plan, int more) {
+    var search = plan.search().withTopK(plan.search().topK() + more);
+    return new SearchPlan(plan.table(), plan.index(), search, plan.scope());
+  }
+
+  private static List<Match> earlierMatches(SearchPlan plan, BestMatches best, Map<Bytes, ItemHistory.Entry> changed) {
+    var matches = new ArrayList<>(best.matches());
+    matches.removeIf(match -> changed.containsKey(match.rowKey()));
+    changed.forEach((rowKey, entry) -> {
+      var item = entry.item();
+      var scored = item == null ? null : score(plan, item);
+      if (scored != null) {
+        matches.add(new Match(rowKey, scored.score(), scored.item()));
+      }
+    });
+    return matches.stream().sorted(best.order()).limit(plan.search().topK()).toList();
   }
 
   /** Partitions forget a deleted index, so a search would retry until its deadline. */
@@ -69,10 +94,10 @@ public final class VectorSearcher {
     }
   }
 
-  private SearchPlan.Result result(SearchPlan plan, BestMatches best, RequestMemory memory) {
-    List<ScoredItem> items = new ArrayList<>(best.matches().size());
+  private SearchPlan.Result result(SearchPlan plan, List<Match> matches, long examinedBytes, RequestMemory memory) {
+    List<ScoredItem> items = new ArrayList<>(matches.size());
     long bytes = 0;
-    for (var match : best.matches()) {
+    for (var match : matches) {
       var found =
           match.item() == null
               ? read(plan, match, memory)
@@ -88,7 +113,7 @@ public final class VectorSearcher {
       items.add(new ScoredItem(roundVector(found.item(), plan, memory), found.score()));
     }
     items.sort((left, right) -> plan.index().distance().compare(left.score(), right.score()));
-    return new SearchPlan.Result(items, Math.max(METERED_BYTES_MIN, best.examinedBytes() + bytes));
+    return new SearchPlan.Result(items, Math.max(METERED_BYTES_MIN, examinedBytes + bytes));
   }
 
   /** Returns null if the item no longer matches. */
@@ -99,17 +124,22 @@ public final class VectorSearcher {
       return null;
     }
     try {
-      float[] vector = new VectorEntries(plan.table().schema(), plan.index()).vector(item);
-      if (vector == null
-          || (search.condition() != null && !ConditionEvaluator.holds(search.condition(), item))) {
-        return null;
-      }
-      var projected = search.project(item);
-      memory.charge(projected.length());
-      return new ScoredItem(projected, plan.index().distance().score(search.floats(), vector));
+      var scored = score(plan, item);
+      memory.charge(scored == null ? 0 : scored.item().length());
+      return scored;
     } finally {
       memory.release(item.length());
     }
+  }
+
+  /** Returns null if the item is not in the index, or fails the condition. */
+  private static @Nullable ScoredItem score(SearchPlan plan, Bytes item) {
+    var search = plan.search();
+    float[] vector = new VectorEntries(plan.table().schema(), plan.index()).vector(item);
+    if (vector == null || (search.condition() != null && !ConditionEvaluator.holds(search.condition(), item))) {
+      return null;
+    }
+    return new ScoredItem(search.project(item), plan.index().distance().score(search.floats(), vector));
   }
 
   /** As in DynamoDB, a returned vector has the index's 32-bit values, not the table's numbers. */

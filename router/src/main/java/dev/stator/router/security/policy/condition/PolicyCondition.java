@@ -61,6 +61,19 @@ public final class PolicyCondition {
     return key.key();
   }
 
+  /** Whether only specific callers can meet the condition, by AWS's rules for public access. */
+  public boolean restrictsCallers() {
+    if (operator.negated() || operator.holdsWithoutKey() || operator.comparison() == Comparison.NULL) {
+      return false;
+    }
+    return switch (key()) {
+      case PRINCIPAL_ACCOUNT, PRINCIPAL_ARN, USER_ID ->
+          values.stream().noneMatch(value -> value.contains("*") || value.contains("?") || value.contains("${"));
+      case PRINCIPAL_IS_AWS_SERVICE -> values.stream().allMatch("true"::equalsIgnoreCase);
+      default -> false;
+    };
+  }
+
   /** Returns the keys that the result depends on, including variables. */
   public Set<ConditionKey> keys() {
     return keys;

@@ -1,0 +1,185 @@
+package dev.stator.deploy.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.stator.client.experiment.fault.ExpireCommand;
+import dev.stator.model.fault.StrictMode;
+import dev.stator.model.settings.BalancerSettings;
+import dev.stator.runtime.observe.Health;
+import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
+import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+
+/** Strict mode on a single node, with real storage. */
+@Slow
+class StrictModeTest {
+  private static final String KEY = "'Key':{'p':{'S':'a'},'s':{'N':'1'}}";
+
+  private static LocalCluster cluster;
+  private static HttpClient http;
+
+  private final String table = "t" + UUID.randomUUID();
+
+  static LocalConfig config() {
+    var base = LocalConfig.onFreePort(1, /* durable= */ false);
+    return new LocalConfig(0, base.region(), base.api(),
+        new LocalConfig.Control(1, base.control().streamRetention(), Map.of(StrictMode.NAME, "true", BalancerSettings.ENABLED.name(), "false")),
+        new LocalConfig.Nodes(LocalLayout.SINGLE_NODE, base.nodes().limits(), Duration.ofMillis(20), Set.of()),
+        /* durable= */ false, base.audit(), base.objectStore(), /* securityDirectory= */ null);
+    }
+
+@BeforeAll
+static void start(@TempDir Path directory) throws IOException {
+http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    cluster = new LocalCluster(directory, config(), new CollectorRegistry(), new Health());
+    cluster.awaitReady(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    http.close();
+    cluster.close();
+  }
+
+  @BeforeEach
+  void createTable() throws Exception {
+    call("CreateTable",
+        """
+        'BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'},
+        {'AttributeName':'s','AttributeType':'N'},{'AttributeName':'n','AttributeType':'N'}],
+        'KeySchema':[{'AttributeName':'p','KeyType':'HASH'},{'AttributeName':'s','KeyType':'RANGE'}],
+        'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'KEYS_ONLY'},
+        'LocalSecondaryIndexes':[{'IndexName':'local','Projection':{'ProjectionType':'KEYS_ONLY'},
+        'KeySchema':[{'AttributeName':'p','KeyType':'HASH'},{'AttributeName':'n','KeyType':'RANGE'}]}]
+        """);
+    awaitActive();
+  }
+
+  private void awaitActive() {
+    Await.until("the table is active", () -> call("DescribeTable", "").at("/Table/TableStatus").asText().equals("ACTIVE"));
+  }
+
+  private JsonNode call(String operation, String members) throws Exception {
+    return send("DynamoDB_20120810." + operation, members, 1);
+  }
+
+  /** All requests of a test have the same invocation ID. */
+  private JsonNode send(String target, String members, int attempt) throws Exception {
+    String body = "{'TableName':'" + table + "'" + (members.isEmpty() ? "" : ",") + members + "}";
+    var request = HttpRequest.newBuilder(URI.create("http://" + cluster.address()))
+        .header("Authorization", "AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=abc")
+        .header("X-Amz-Date", "20260101T000000Z")
+        .header("Content-Type", "application/x-amz-json-1.0")
+        .header("X-Amz-Target", target)
+        .header("amz-sdk-invocation-id", table.substring(1))
+        .header("amz-sdk-request", "attempt=" + attempt + "; max=3")
+        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+    var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    assertEquals(200, response.statusCode(), response.body());
+    return new ObjectMapper().readTree(response.body());
+  }
+
+  private static String item(int sortKey, long number) {
+    return "'Item':{'p':{'S':'a'},'s':{'N':'%d'},'n':{'N':'%d'},'t':{'S':'text'}}".formatted(sortKey, number);
+  }
+
+  private String transaction(String action, String members) {
+    return "'TransactItems':[{'%s':{'TableName':'%s',%s}}]".formatted(action, table, members);
+  }
+
+  private int count(boolean consistent) throws Exception {
+    return call("Scan", "'Select':'COUNT','ConsistentRead':" + consistent).path("Count").asInt();
+  }
+
+  @Test
+  void aRetryIsAppliedAgainUnlessItHasAToken() throws Exception {
+    String add = KEY + ",'UpdateExpression':'ADD n :n','ExpressionAttributeValues':{':n':{'N':'%d'}}";
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      send("DynamoDB_20120810.UpdateItem", add.formatted(1), attempt);
+      send("DynamoDB_20120810.TransactWriteItems", transaction("Update", add.formatted(10)), attempt);
+      send("DynamoDB_20120810.TransactWriteItems", transaction("Update", add.formatted(100)) + ",'ClientRequestToken':'once'", attempt);
+    }
+    assertEquals("122", call("GetItem", KEY + ",'ConsistentRead':true").at("/Item/n/N").asText());
+  }
+
+  @Test
+  void readsLagBehindATransaction() {
+    var written = new AtomicInteger();
+    Await.until("a read is stale", () -> {
+      call("TransactWriteItems", transaction("Put", item(written.incrementAndGet(), 0)));
+      return count(false) < written.get();
+    });
+    Await.until("reads are current", () -> count(false) == written.get());
+  }
+
+  /** After a write that changes nothing, the router evaluates the same rows as the node did. */
+  @Test
+  void aLaggingPageOfALocalIndexEqualsTheNodesPage() throws Exception {
+    for (int i = 0; i < 5; i++) {
+      call("PutItem", item(i, -i));
+    }
+    Await.until("reads are current", () -> count(false) == 5);
+    var expected = new HashMap<String, JsonNode>();
+    for (String more : List.of("'Limit':5", "'Select':'ALL_ATTRIBUTES','Limit':3", "'ProjectionExpression':'t'")) {
+      String scan = "'IndexName':'local','ReturnConsumedCapacity':'INDEXES'," + more;
+      expected.put(scan, call("Scan", scan));
+    }
+    for (var each : expected.entrySet()) {
+      call("PutItem", item(3, -3));
+      assertEquals(each.getValue(), call("Scan", each.getKey()));
+    }
+  }
+
+  @Test
+  void expiredItemsStayUntilATestDeletesThem() throws Exception {
+    call("UpdateTimeToLive", "'TimeToLiveSpecification':{'Enabled':true,'AttributeName':'n'}");
+    awaitActive();
+    long now = Instant.now().getEpochSecond();
+    call("PutItem", item(1, now - 60));
+    call("PutItem", item(2, now + 86_400));
+    call("PutItem", item(3, 1)); // More than five years ago.
+    Await.throughout("the items stay", Duration.ofMillis(500), () -> count(true) == 3);
+    call("PutItem", item(4, Instant.now().getEpochSecond()));
+
+    assertEquals(2, send("Stator.DeleteExpiredItems", "", 1).path("DeletedCount").asInt());
+    assertEquals(List.of("2", "3"), call("Scan", "'ConsistentRead':true,'ProjectionExpression':'s'").findValuesAsText("N"));
+    assertEquals(List.of("dynamodb.amazonaws.com", "dynamodb.amazonaws.com"), streamRecords().findValuesAsText("PrincipalId"));
+
+    call("PutItem", item(1, now - 60));
+    var output = new StringWriter();
+    var command = new CommandLine(new ExpireCommand()).setOut(new PrintWriter(output));
+    assertEquals(0, command.execute("--endpoint", "http://" + cluster.address()));
+    assertEquals("Deleted 1 expired item.", output.toString().strip());
+  }
+
+  private JsonNode streamRecords() throws Exception {
+    String api = "DynamoDBStreams_20120810.";
+    String stream = "'StreamArn':" + call("DescribeTable", "").findValue("LatestStreamArn");
+    var shard = send(api + "DescribeStream", stream, 1).findValue("ShardId");
+    var start = send(api + "GetShardIterator", stream + ",'ShardIteratorType':'TRIM_HORIZON','ShardId':" + shard, 1);
+    return send(api + "GetRecords", "'ShardIterator':" + start.path("ShardIterator"), 1);
+  }
+}
