@@ -29,6 +29,8 @@ export function ApiFaultsCard(): JSX.Element {
       numeric: true,
       cell: (fault) => (fault.DelayMillis > 0 ? formatMillis(fault.DelayMillis) : ''),
     },
+    { id: 'caller', header: 'Access key', cell: (fault) => fault.AccessKeyId ?? 'All' },
+    { id: 'remaining', header: 'Requests left', numeric: true, cell: (fault) => fault.Remaining ?? '' },
     { id: 'expires', header: 'Expires', cell: (fault) => formatDateTime(fault.ExpiresAtMillis) },
     {
       id: 'clear',

@@ -9,6 +9,7 @@ import { ApiFaultsCard } from './ApiFaultsCard';
 import { EXPERIMENTS } from './experiments';
 import { ExperimentsCard } from './ExperimentsCard';
 import { HeatCard } from './HeatCard';
+import { IoFaultsCard } from './IoFaultsCard';
 import './lab.css';
 import { LoadCard } from './LoadCard';
 import { ProcessesCard } from './ProcessesCard';
@@ -75,6 +76,7 @@ function Lab({ status, reload }: { status: LabStatus; reload: () => void }): JSX
         <ProcessesCard status={status} reload={reload} />
         <TimelineCard events={status.events} />
       </div>
+      <IoFaultsCard status={status} reload={reload} />
       {status.load?.table && status.topology.loadPartitions > 0 && (
         <HeatCard table={status.load.table} active={active} />
       )}

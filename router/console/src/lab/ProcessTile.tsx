@@ -3,6 +3,7 @@ import { Badge, Button, type Tone } from '../ui';
 import { plural } from '../ui/format';
 import { ACTION_LABELS, ROLE_LABELS } from './confirmFault';
 import { affectedProcesses } from './impact';
+import { IO_FAULTS } from './ioFaults';
 import type { LabProcess, LabStatus, ProcessAction, ProcessState, Target } from './types';
 
 const STATES: Record<ProcessState, { label: string; tone: Tone }> = {
@@ -66,7 +67,8 @@ export function ProcessTile({ process, ...controls }: Controls & { process: LabP
         )}
         {process.loadLeaders > 0 && <Badge tone="info">Load leader</Badge>}
         {process.role === 'control-plane' && process.leaders > 0 && <Badge>Leader</Badge>}
-        {servesConsole && <span class="muted">Serves this console</span>}
+        {controls.status.ioFaults.filter(({ targets }) => targets.includes(process.id)).map(({ id, kind }) => <Badge key={id} tone="warning">{IO_FAULTS[kind].label}</Badge>)}
+{servesConsole && <span class="muted">Serves this console</span>}
         {!servesConsole && process.url && process.state === 'running' && (
           <a href={`${process.url}#/lab`}>Open the console on {process.name}</a>
         )}

@@ -13,6 +13,9 @@ export interface ApiFault {
 export interface ActiveFault extends ApiFault {
   Id: string;
   ExpiresAtMillis: number;
+  AccessKeyId?: string;
+  /** The requests that a fault with a count will still affect. */
+  Remaining?: number;
 }
 
 const WRITES = ['PutItem', 'UpdateItem', 'DeleteItem'];

@@ -72,12 +72,24 @@ export interface LabEvent {
   text: string;
 }
 
+/** The faults of disks and links. */
+export type IoFaultKind = 'slow-disk' | 'stall-disk' | 'slow-link' | 'cut-link';
+
+/** An active fault of disks or links. `targets` are process IDs. */
+export interface IoFault {
+  id: number;
+  kind: IoFaultKind;
+  targets: string[];
+  text: string;
+}
+
 /** The response of `lab/status`. */
 export interface LabStatus {
   /** The ID of the router that serves this console. */
   router: string;
   zones: string[];
   topology: Topology;
+  ioFaults: IoFault[];
   addableNodes: number;
   balancer: boolean;
   load: Load | null;

@@ -42,7 +42,7 @@ public final class ExperimentInit implements InitReader {
     // The experiment adds the replicas in a second region itself.
     var deployment =
         new Deployment(
-            RouterConfig.DEFAULT_ACCOUNT, List.of(cluster.regions().getFirst()), Map.of());
+            RouterConfig.DEFAULT_ACCOUNT, List.of(cluster.regions().getFirst()), cluster.initParameters());
     boolean enforcesCapacity =
         Boolean.parseBoolean(cluster.settings().get(CapacitySettings.ENFORCE.name()));
     try {

@@ -1,5 +1,7 @@
 package dev.stator.deploy.role;
 
+import dev.stator.runtime.lab.FaultFile;
+import dev.stator.runtime.lab.FaultFileWatcher;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.RouterRegistry;
 import dev.stator.client.support.discovery.RunningRouter;
@@ -241,7 +243,15 @@ final class RoleProcess implements AutoCloseable {
         Source.ofText(() -> String.join("\n", settings.describeShareable()) + "\n"));
   }
 
-  /** Makes dead and deadlocked threads fail the liveness check, and reports defects. */
+  /** Simulates disk and link faults if a lab or an experiment has started this process. */
+void watchLabFaults() {
+String path = System.getenv(FaultFile.VARIABLE);
+if (path != null && !path.isBlank()) {
+closing.add(FaultFileWatcher.start(new FaultFile(Path.of(path))));
+}
+}
+
+/** Makes dead and deadlocked threads fail the liveness check, and reports defects. */
   void startWatchdog() {
     exceptions.install();
     var watchdog = closing.add(new Watchdog());

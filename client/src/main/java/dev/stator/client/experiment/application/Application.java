@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.application;
 
+import dev.stator.client.experiment.traffic.TrafficLog;
+import java.util.Set;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.Ticker;
@@ -46,12 +48,10 @@ public record Application(
    *
    * @param onExit is called as soon as the command has ended, on any thread
    */
-  public Outcome measure(String script, TimelineRecorder recorder, Runnable onExit)
+  public Outcome measure(String script, TrafficLog traffic, TimelineRecorder recorder, Runnable onExit)
       throws IOException, InterruptedException {
     return run(
-        script,
-        counters ->
-            new Ticker(counters, recorder, progress)
+        script, traffic, counters -> new Ticker(counters, recorder, progress)
                 .until(System.nanoTime() + timeout.toNanos(), ""),
         onExit);
   }
@@ -59,8 +59,7 @@ public record Application(
   /** Runs a command without samples. */
   public Outcome run(String script) throws IOException, InterruptedException {
     return run(
-        script,
-        counters -> Poll.of(timeout, POLL_INTERVAL).until(() -> !counters.isRunning()),
+        script, new TrafficLog(Set.of()), counters -> Poll.of(timeout, POLL_INTERVAL).until(() -> !counters.isRunning()),
         () -> {});
   }
 
@@ -68,9 +67,9 @@ public record Application(
     void untilEnd(LoadCounters counters) throws InterruptedException;
   }
 
-  private Outcome run(String script, Wait wait, Runnable onExit)
+  private Outcome run(String script, TrafficLog traffic, Wait wait, Runnable onExit)
       throws IOException, InterruptedException {
-    var meter = new RequestMeter();
+    var meter = new RequestMeter(traffic);
     long startNanos = System.nanoTime();
     ShellCommand command;
     Integer exitCode;

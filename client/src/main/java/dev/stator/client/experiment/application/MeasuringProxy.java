@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.application;
 
+import org.jspecify.annotations.Nullable;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import dev.stator.runtime.net.Acceptor;
@@ -29,8 +30,7 @@ final class MeasuringProxy implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 4_096;
   private static final int BUFFER_BYTES = 16 << 10;
   private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
-  private static final Pattern INVOCATION_ID =
-      Pattern.compile("(?i)\r\namz-sdk-invocation-id: *([^\r]{1,100})\r\n");
+  
 
   private final ServerSocket listener =
       new ServerSocket(0, CONNECTIONS_MAX, InetAddress.ofLiteral(HOST));
@@ -104,10 +104,12 @@ final class MeasuringProxy implements AutoCloseable {
   private final class Connection {
     private final Socket client;
 
-    /** The start of the request in flight, or empty between requests. */
-    private final StringBuilder head = new StringBuilder();
+    /** The request in flight until it is classified. */
+private @Nullable RequestCapture capture;
 
-    private long startNanos;
+/** The request in flight after that. */
+private RequestMeter.@Nullable Attempt attempt;
+
     private boolean closed;
 
     Connection(Socket client) {
@@ -120,7 +122,7 @@ final class MeasuringProxy implements AutoCloseable {
         client.setTcpNoDelay(true);
         int length = receive(buffer);
         if (length > 0) {
-          try (var router = connect()) {
+          try (var router = connectOrDrain(buffer)) {
             Thread.startVirtualThread(() -> forwardResponses(router));
             for (; length > 0; length = receive(buffer)) {
               router.getOutputStream().write(buffer, 0, length);
@@ -134,18 +136,36 @@ final class MeasuringProxy implements AutoCloseable {
       }
     }
 
-    private int receive(byte[] buffer) throws IOException {
+    /** Without a router, still reads the request, so that its failure is counted for its table. */
+private Socket connectOrDrain(byte[] buffer) throws IOException {
+  try {
+    return connect();
+  } catch (IOException e) {
+    client.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
+    boolean open = true;
+    while (open && isCapturing()) {
+      open = receive(buffer) > 0;
+    }
+    throw e;
+  }
+}
+
+private synchronized boolean isCapturing() {
+  return capture != null;
+}
+
+private int receive(byte[] buffer) throws IOException {
       int length = client.getInputStream().read(buffer);
       synchronized (this) {
         if (length <= 0 || closed) {
           return -1;
         }
-        if (head.isEmpty()) {
-          startNanos = System.nanoTime();
-          meter.began(startNanos);
-        }
-        int kept = Math.min(length, BUFFER_BYTES - head.length());
-        head.append(new String(buffer, 0, kept, StandardCharsets.ISO_8859_1));
+        if (attempt == null) {
+  capture = capture == null ? new RequestCapture() : capture;
+  if (capture.feed(buffer, length)) {
+    classify();
+  }
+}
         return length;
       }
     }
@@ -169,24 +189,28 @@ final class MeasuringProxy implements AutoCloseable {
     }
 
     private synchronized void answered(ResponseParser response) {
-      if (!head.isEmpty()) {
-        String error = response.status() >= 400 ? response.bodyText() : "";
-        meter.answered(invocationId(), startNanos, System.nanoTime(), response.status(), error);
-        head.setLength(0);
-      }
-    }
+      classify();
+if (attempt != null) {
+  meter.answered(attempt, System.nanoTime(), response.status(), () -> HttpBodies.text(response.body()));
+  attempt = null;
+}
+}
 
-    private String invocationId() {
-      var header = INVOCATION_ID.matcher(head);
-      return header.find() ? header.group(1) : "";
-    }
+private void classify() {
+  if (capture != null) {
+    attempt = capture.attempt();
+    capture = null;
+    meter.began(attempt);
+  }
+}
 
     /** Ends {@link #forwardRequests}, which closes the connection to the router. */
     synchronized void close(String reason) {
       closed = true;
-      if (!head.isEmpty()) {
-        meter.dropped(invocationId(), startNanos, System.nanoTime(), reason);
-        head.setLength(0);
+      classify();
+if (attempt != null) {
+meter.dropped(attempt, System.nanoTime(), reason);
+attempt = null;
       }
       closeQuietly(client);
       connections.remove(this);

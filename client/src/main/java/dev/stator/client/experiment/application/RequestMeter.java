@@ -1,5 +1,13 @@
 package dev.stator.client.experiment.application;
 
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.CallResult;
+import dev.stator.client.experiment.traffic.ResultCount;
+import dev.stator.client.experiment.traffic.TrafficLog;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.driver.LoadCounters;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
@@ -15,117 +23,153 @@ import org.HdrHistogram.Histogram;
  * Measures the requests that pass a proxy. Times are {@link System#nanoTime}. Thread-safe.
  *
  * <p>Attempts with the same invocation ID are one operation, so its latency includes the SDK's
- * retries. A gap lasts from a request, or from a success while other requests wait, until the next
- * success. An application that sends nothing therefore causes no gap.
+ * retries. Writes, reads and other requests each have their own gaps.
  */
 final class RequestMeter {
   private static final int RETRIED_OPERATIONS_MAX = 100_000;
   private static final int ERRORS_KEPT = 3;
   private static final int ERROR_LENGTH_MAX = 300;
 
-  private record FailedOperation(long startNanos, String error) {}
+  /**
+ * One request.
+ *
+ * @param invocationId empty if the client sends none
+ */
+record Attempt(ApiCall call, String invocationId, long startNanos) {
+/** Other requests, such as health checks, are not measured. */
+boolean namesOperation() {
+return !call.operation().equals(ApiCall.UNKNOWN);
+}
+}
+
+private record FailedOperation(ApiCall call, CallResult result, long startNanos, String error) {}
 
   /** Operations whose last attempt failed, by invocation ID. */
   private final SequencedMap<String, FailedOperation> retried = new LinkedHashMap<>();
 
-  private final List<String> firstErrors = new ArrayList<>();
+  private final TrafficLog traffic;
+private final Map<ApiCall.Access, RequestGaps> gaps = new EnumMap<>(ApiCall.Access.class);
+private final List<String> firstErrors = new ArrayList<>();
   private final Histogram total = LoadDriverPool.newHistogram();
   private Histogram interval = LoadDriverPool.newHistogram();
-  private long failedOperations;
   private long failedAttempts;
   private long throttledAttempts;
   private long retries;
-  private int inFlight;
-  private boolean inGap;
-  private long gapStartNanos;
-  private long longestGapNanos;
+  
+RequestMeter(TrafficLog traffic) {
+  this.traffic = traffic;
+}
 
-  synchronized void began(long nanos) {
-    inFlight++;
-    if (!inGap) {
-      inGap = true;
-      gapStartNanos = nanos;
-    }
+synchronized void began(Attempt attempt) {
+  if (attempt.namesOperation()) {
+gapsOf(attempt).began(attempt.startNanos());
+}
+}
+
+private RequestGaps gapsOf(Attempt attempt) {
+  return gaps.computeIfAbsent(attempt.call().access(), _ -> new RequestGaps());
+}
+
+/** Records a response. Its body is decoded only if it can contain an error. */
+void answered(Attempt attempt, long nanos, int status, Supplier<String> body) {
+  if (!attempt.namesOperation()) {
+return;
+}
+if (status >= 400) {
+    String text = body.get();
+    answered(attempt, nanos, CallResult.ofError(text, "Http" + status), status, text);
+    return;
   }
+  var result = switch (attempt.call().operation()) {
+    case "BatchExecuteStatement" -> CallResult.ofStatements(body.get());
+    case "BatchWriteItem", "BatchGetItem" -> Result.isPartial(body.get()) ? CallResult.PARTIAL : CallResult.OK;
+    default -> CallResult.OK;
+  };
+  answered(attempt, nanos, result, status, result.text());
+}
 
-  /**
-   * Records a response. An error that SDKs do not retry, such as a failed condition, is an answer
-   * to the application and counts as a success.
-   *
-   * @param invocationId empty if the client sends none
-   */
-  synchronized void answered(
-      String invocationId, long startNanos, long nanos, int status, String errorBody) {
-    if (status >= 400 && ErrorKind.of(status, errorBody) == ErrorKind.RETRYABLE) {
-      if (ErrorKind.isThrottling(errorBody)) {
-        throttledAttempts++;
-      } else {
-        failedAttempts++;
-      }
-      awaitRetry(invocationId, startNanos, nanos, "HTTP " + status + " " + errorBody);
-      return;
-    }
-    long micros = (nanos - endAttempt(invocationId, startNanos, nanos)) / 1_000;
+private synchronized void answered(Attempt attempt, long nanos, CallResult result, int status, String error) {
+  if (result.succeeded()) {
+    long micros = (nanos - endAttempt(attempt, nanos)) / 1_000;
     long bounded = Math.clamp(micros, 0, total.getHighestTrackableValue());
     total.recordValue(bounded);
     interval.recordValue(bounded);
-    inGap = inFlight > 0;
-    gapStartNanos = nanos;
+    gapsOf(attempt).succeeded(nanos);
+    traffic.count(attempt.call(), result);
+    return;
   }
-
-  /** Records a request that got no response. */
-  synchronized void dropped(String invocationId, long startNanos, long nanos, String reason) {
+  boolean failed = traffic.statusOf(result) == ResultCount.Status.FAILED;
+  boolean throttled = ErrorKind.isThrottling(error) || result.hasThrottledPart();
+  boolean unavailable = throttled || result.isConflict() || ErrorKind.of(status, error) == ErrorKind.RETRYABLE;
+  if (throttled) {
+    throttledAttempts++;
+  } else if (failed || unavailable) {
     failedAttempts++;
-    awaitRetry(invocationId, startNanos, nanos, reason);
   }
-
-  /** Returns the start of the operation's first attempt. */
-  private long endAttempt(String invocationId, long startNanos, long nanos) {
-    inFlight--;
-    longestGapNanos = Math.max(longestGapNanos, nanos - gapStartNanos);
-    var earlier = retried.remove(invocationId);
-    if (earlier == null) {
-      return startNanos;
-    }
-    retries++;
-    return earlier.startNanos();
+  // An allowed error cannot hide an outage, and a waiter that finds no table has not seen one.
+  if (unavailable || (failed && attempt.call().access() != ApiCall.Access.OTHER)) {
+    gapsOf(attempt).failed(nanos);
+  } else {
+    gapsOf(attempt).ended(nanos);
   }
+  awaitRetry(attempt, nanos, result, "HTTP " + status + " " + error);
+}
 
-  private void awaitRetry(String invocationId, long startNanos, long nanos, String error) {
-    var operation =
-        new FailedOperation(
-            endAttempt(invocationId, startNanos, nanos),
-            error.substring(0, Math.min(error.length(), ERROR_LENGTH_MAX)));
-    if (invocationId.isEmpty()) {
-      giveUp(operation);
-      return;
-    }
-    retried.put(invocationId, operation);
-    if (retried.size() > RETRIED_OPERATIONS_MAX) {
-      giveUp(retried.pollFirstEntry().getValue());
-    }
+/** Records a request that got no response. */
+synchronized void dropped(Attempt attempt, long nanos, String reason) {
+if (!attempt.namesOperation()) {
+return;
+}
+  failedAttempts++;
+  gapsOf(attempt).failed(nanos);
+  awaitRetry(attempt, nanos, CallResult.NO_RESPONSE, reason);
+}
+
+/** Returns the start of the operation's first attempt. */
+private long endAttempt(Attempt attempt, long nanos) {
+  traffic.requestEnded(attempt.call(), attempt.startNanos(), nanos);
+  var earlier = retried.remove(attempt.invocationId());
+  if (earlier == null) {
+    return attempt.startNanos();
   }
+  retries++;
+  return earlier.startNanos();
+}
 
-  private void giveUp(FailedOperation operation) {
-    failedOperations++;
-    if (firstErrors.size() < ERRORS_KEPT) {
-      firstErrors.add(operation.error());
-    }
+/** SDKs differ in which errors they retry, so no error is final before the load ends. */
+private void awaitRetry(Attempt attempt, long nanos, CallResult result, String error) {
+  var operation = new FailedOperation(attempt.call(), result, endAttempt(attempt, nanos), error.substring(0, Math.min(error.length(), ERROR_LENGTH_MAX)));
+  if (attempt.invocationId().isEmpty()) {
+    giveUp(operation);
+    return;
   }
+  retried.put(attempt.invocationId(), operation);
+  if (retried.size() > RETRIED_OPERATIONS_MAX) {
+    giveUp(retried.pollFirstEntry().getValue());
+  }
+}
 
-  /** Ends the measurement. Call it when no request is in flight. */
+private void giveUp(FailedOperation operation) {
+  traffic.count(operation.call(), operation.result());
+  if (firstErrors.size() < ERRORS_KEPT && traffic.statusOf(operation.result()) == ResultCount.Status.FAILED) {
+    firstErrors.add(operation.call().operation() + ": " + operation.error());
+  }
+}
+
+/** Ends the measurement. Call it when no request is in flight. */
   synchronized LoadMeasurement finish(double seconds) {
     retried.values().forEach(this::giveUp);
     retried.clear();
-    boolean sawRequests = total.getTotalCount() + failedOperations > 0;
+    var gapMillis = new EnumMap<ApiCall.Access, Long>(ApiCall.Access.class);
+gaps.forEach((access, gap) -> gapMillis.put(access, gap.longestMillis()));
     return new LoadMeasurement(
         seconds,
         total.copy(),
-        failedOperations,
+        traffic.results(),
         List.copyOf(firstErrors),
         retries,
         throttledAttempts,
-        sawRequests ? Math.round(longestGapNanos / 1e6) : null);
+        gapMillis);
   }
 
   /** Returns the counts for the charts. Their errors are attempts, because a retry may follow. */

@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.check.AckViolations;
 import dev.stator.client.experiment.bench.check.Ledger;
@@ -159,9 +161,9 @@ public final class BenchWorkload {
 
   /** Loads the initial items into the existing table, and measures the workload. */
   public Run run(
-      Routers routers, FaultSchedule faults, TimelineRecorder recorder, Consumer<String> progress)
+      Routers routers, FaultSchedule faults, TrafficLog traffic, TimelineRecorder recorder, Consumer<String> progress)
       throws InterruptedException {
-    var run = new BenchRun(plan, progress, work -> work, recorder);
+    var run = new BenchRun(plan, progress, work -> new LoggedWork(work, table(), traffic), recorder);
     var workload = run.prepare(routers, table());
     var measured = run.measure(routers, table(), workload, faults);
     var crew = measured.crew();
@@ -171,11 +173,11 @@ public final class BenchWorkload {
         new LoadMeasurement(
             measured.seconds(),
             measured.latencies(),
-            crew.errors() + (plan.expectsThrottling() ? crew.throttledOperations() : 0),
+            traffic.results(),
             crew.firstErrors(),
             crew.retries(),
             crew.throttledRequests(),
-            writes() ? run.longestGapMillis() : null);
+            writes() ? Map.of(ApiCall.Access.WRITE, run.longestGapMillis()) : Map.of());
     var ledger = workload.ledger();
     return new Run(measurement, ledger == null ? null : writeCheck(run, ledger));
   }

@@ -1,5 +1,12 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.ResultCount;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import dev.stator.client.TerminalText;
 import dev.stator.runtime.text.Figures;
 import java.util.List;
@@ -10,24 +17,43 @@ import org.jspecify.annotations.Nullable;
  * What the clients of a load experienced.
  *
  * @param latencies of the successful operations including their retries, in microseconds
- * @param failed operations of which no attempt succeeded
+ * @param results of the operations after all retries, including those of a warm-up
  * @param firstErrors the messages of a few failures
- * @param longestGapMillis null if the load has no operation whose gaps are measured
+ * @param gapMillis the longest gap of each kind of request that was sent and measured
  */
 public record LoadMeasurement(
     double seconds,
     Histogram latencies,
-    long failed,
+    List<ResultCount> results,
     List<String> firstErrors,
     long retries,
     long throttledRequests,
-    @Nullable Long longestGapMillis) {
+    Map<ApiCall.Access, Long> gapMillis) {
 
   public long operations() {
     return latencies.getTotalCount();
   }
 
-  public String text() {
+  public long failed() {
+  return results.stream().filter(row -> row.status() == ResultCount.Status.FAILED).mapToLong(ResultCount::count).sum();
+}
+
+/** Returns the statuses that operations of one kind had. */
+public Set<ResultCount.Status> statuses(ApiCall.Access access) {
+  return results.stream().filter(row -> row.call().access() == access).map(ResultCount::status).collect(Collectors.toSet());
+}
+
+/** Returns the longest gap of any kind, or null if none was measured. */
+public @Nullable Long longestGapMillis() {
+  return gapMillis.isEmpty() ? null : Collections.max(gapMillis.values());
+}
+
+/** Returns a summary such as "9,400 ms for writes, 12 ms for reads". */
+public String gapText() {
+  return new TreeMap<>(gapMillis).entrySet().stream().map(gap -> Figures.count(gap.getValue()) + " ms for " + gap.getKey().plural()).collect(Collectors.joining(", "));
+}
+
+public String text() {
     var text =
         new StringBuilder(
             Figures.format(
@@ -39,11 +65,11 @@ public record LoadMeasurement(
     text.append(
         Figures.format(
             "retries        %,d   throttled %,d   failed %,d%n",
-            retries, throttledRequests, failed));
+            retries, throttledRequests, failed()));
     firstErrors.forEach(
         error -> text.append("  error: ").append(TerminalText.escape(error)).append('\n'));
-    if (longestGapMillis != null) {
-      text.append(Figures.format("longest gap    %,d ms%n", longestGapMillis));
+    if (!gapMillis.isEmpty()) {
+      text.append(Figures.format("longest gap    %s%n", gapText()));
     }
     return text.toString();
   }

@@ -30,7 +30,7 @@ public final class Lab {
   record Status(
       String router,
       List<String> zones,
-      Topology topology,
+      Topology topology, List<IoFaults.Active> ioFaults,
       int addableNodes,
       boolean balancer,
       LoadRun.@Nullable Status load,
@@ -39,7 +39,8 @@ public final class Lab {
   private final ThrowawayCluster cluster;
   private final EventLog events = new EventLog();
   private final LabProcesses processes;
-  private final ClusterWatcher watcher;
+  private final IoFaults ioFaults;
+private final ClusterWatcher watcher;
   private final ClusterLoadTarget target;
   private volatile @Nullable LoadRun load;
   private volatile long activeUntilNanos = System.nanoTime();
@@ -47,7 +48,8 @@ public final class Lab {
   private Lab(ThrowawayCluster cluster, PartitionLimitOverride limits) {
     this.cluster = cluster;
     this.processes = new LabProcesses(cluster::processes, events);
-    this.watcher = new ClusterWatcher(cluster.admin(), processes::mayServe, events);
+    this.ioFaults = new IoFaults(cluster::processes);
+this.watcher = new ClusterWatcher(cluster.admin(), processes::mayServe, events);
     this.target = new ClusterLoadTarget(cluster, processes, limits);
   }
 
@@ -75,7 +77,9 @@ public final class Lab {
       case "start-load" -> startLoad(LoadSpec.read(request));
       case "stop-load" -> stopLoad(request);
       case "control" -> processes.apply(request);
-      case "add-node" -> addNode(request);
+      case "start-io-fault" -> new IoFaultRequests(ioFaults, processes, events).start(request);
+case "end-io-fault" -> new IoFaultRequests(ioFaults, processes, events).end(request);
+case "add-node" -> addNode(request);
       default ->
           throw new LabException(
               404, "UnknownOperationException", "The lab has no such operation.");
@@ -89,7 +93,7 @@ public final class Lab {
     return new Status(
         routerId,
         ThrowawayCluster.ZONES,
-        Topology.of(cluster, processes, watcher, run == null ? null : run.table()),
+        Topology.of(cluster, processes, watcher, run == null ? null : run.table()), ioFaults.active(),
         Math.max(0, ADDED_NODES_MAX - cluster.addedNodeCount()),
         BalancerSettings.ENABLED.get(image) && !BalancerSettings.PAUSED.get(image),
         run == null ? null : run.status(),
@@ -138,7 +142,8 @@ public final class Lab {
     }
     try {
       var node = cluster.defineStorageNode(zone);
-      processes.start(node);
+      ioFaults.publish();
+processes.start(node);
       events.add(
           EventLog.Kind.RECOVERY,
           "add " + node.id(),

@@ -140,7 +140,8 @@ final class LabProcesses {
     targets.forEach(process -> apply(action, process));
   }
 
-  private List<ServerProcess> targets(LabRequest request) {
+  /** Returns the process or the zone that a request names. */
+List<ServerProcess> targets(LabRequest request) {
     if (request.has("process") == request.has("zone")) {
       throw LabException.invalid("Name either a process or a zone.");
     }
@@ -149,11 +150,17 @@ final class LabProcesses {
       String zone = request.oneOf("zone", ThrowawayCluster.ZONES);
       return all.stream().filter(process -> zone.equals(process.zone())).toList();
     }
-    String id = request.oneOf("process", all.stream().map(ServerProcess::id).toList());
+    return named(request, "process");
+}
+
+/** Returns the one process whose ID is in a field. */
+List<ServerProcess> named(LabRequest request, String field) {
+var all = processes.get();
+String id = request.oneOf(field, all.stream().map(ServerProcess::id).toList());
     return all.stream().filter(process -> process.id().equals(id)).toList();
   }
 
-  private List<ServerProcess> withoutCaller(LabRequest request, List<ServerProcess> targets) {
+  synchronized List<ServerProcess> withoutCaller(LabRequest request, List<ServerProcess> targets) {
     String caller = request.routerId();
     if (!states.getOrDefault(caller, State.EXITED).responds()) {
       throw LabException.conflict(caller + " is stopping. Open the console on another router.");

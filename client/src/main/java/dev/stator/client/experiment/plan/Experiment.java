@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.plan;
 
+import java.util.Set;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,8 @@ public record Experiment(
    *
    * @param regions one, or two that are paired
    * @param init the directory or file with the initial tables and items
+   * @param initParameters as for {@code --init-parameters}
+   * @param strict whether the servers run with {@code --strict}
    */
   public record Cluster(
       boolean singleNode,
@@ -34,7 +37,11 @@ public record Experiment(
       int routers,
       List<String> regions,
       Map<String, String> settings,
-      @Nullable Path init) {}
+      @Nullable Path init, Map<String, String> initParameters, boolean strict) {
+private Cluster withStrict() {
+  return new Cluster(singleNode, controlPlanes, nodes, routers, regions, settings, init, initParameters, /* strict= */ true);
+}
+}
 
   /** The source of the requests. */
   public sealed interface Load {
@@ -49,6 +56,7 @@ public record Experiment(
   /**
    * The expectations. Counts and durations are upper limits, and null means none.
    *
+   * @param allowedErrors the error codes that do not count as failures
    * @param items the exact number of items at the end, by table
    * @param check a command that must exit with 0 at the end
    * @param commandTimeout for the load's command, and for {@code check}
@@ -57,11 +65,15 @@ public record Experiment(
       long lost,
       long stale,
       long duplicated,
-      @Nullable Long failed,
+      @Nullable Long failed, Set<String> allowedErrors,
       @Nullable Duration longestGap,
       @Nullable Duration p99,
       int exitCode,
       Map<String, Long> items,
       @Nullable String check,
       Duration commandTimeout) {}
+
+public Experiment withStrict() {
+return new Experiment(name, directory, cluster.withStrict(), load, timeline, expected);
+}
 }

@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.plan;
 
+import java.util.TreeSet;
 import dev.stator.client.PathArgument;
 import dev.stator.client.experiment.application.ShellCommand;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -33,7 +34,7 @@ public final class ExperimentFile {
   private static final List<String> LAYOUT_KEYS =
       List.of("nodes", "routers", "control-planes", "regions");
   private static final List<String> CLUSTER_KEYS =
-      List.of("nodes", "routers", "control-planes", "regions", "single-node", "init", "settings");
+      List.of("nodes", "routers", "control-planes", "regions", "single-node", "init", "init-parameters", "strict", "settings");
   private static final List<String> LOAD_KEYS = List.of("bench", "command", "timeout");
   private static final List<String> WRITE_CHECKS = List.of("lost", "stale", "duplicated");
   private static final List<String> EXPECT_KEYS =
@@ -41,7 +42,7 @@ public final class ExperimentFile {
           "lost",
           "stale",
           "duplicated",
-          "failed",
+          "failed", "allowed-errors",
           "longest-gap",
           "p99",
           "exit-code",
@@ -122,7 +123,10 @@ public final class ExperimentFile {
           List.of("routers"),
           "cannot be used with two regions, which have one router each.");
     }
-    return new Cluster(
+    if (!members.containsKey("init")) {
+forbid(members, List.of("init-parameters"), "needs 'init'.");
+}
+return new Cluster(
         singleNode,
         value(members, "control-planes", ExperimentFile::controlPlanes, 1),
         value(members, "nodes", nodes -> (int) nodes.number(3, NODES_MAX), 3),
@@ -133,7 +137,7 @@ public final class ExperimentFile {
             regions.size() > 1 ? 1 : 2),
         regions,
         value(members, "settings", ExperimentFile::settings, Map.of()),
-        optional(members, "init", init -> initPath(init, directory)));
+        optional(members, "init", init -> initPath(init, directory)), value(members, "init-parameters", ExperimentFile::initParameters, Map.of()), value(members, "strict", YamlValue::flag, false));
   }
 
   private static int controlPlanes(YamlValue value) {
@@ -172,7 +176,13 @@ public final class ExperimentFile {
     return settings;
   }
 
-  private static Path initPath(YamlValue value, Path directory) {
+  private static Map<String, String> initParameters(YamlValue value) {
+var parameters = new TreeMap<String, String>();
+value.members(_ -> {}).forEach((name, parameter) -> parameters.put(name, parameter.text()));
+return parameters;
+}
+
+private static Path initPath(YamlValue value, Path directory) {
     String text = value.text();
     Path init = value.locate(() -> directory.resolve(PathArgument.parse(text)).normalize());
     if (!Files.exists(init)) {
@@ -239,7 +249,7 @@ public final class ExperimentFile {
         value(members, "lost", YamlValue::count, 0L),
         value(members, "stale", YamlValue::count, 0L),
         value(members, "duplicated", YamlValue::count, 0L),
-        optional(members, "failed", YamlValue::count),
+        optional(members, "failed", YamlValue::count), value(members, "allowed-errors", ExperimentFile::errorCodes, Set.of()),
         optional(members, "longest-gap", YamlValue::positiveDuration),
         optional(members, "p99", YamlValue::positiveDuration),
         value(members, "exit-code", code -> (int) code.number(0, 255), 0),
@@ -258,4 +268,15 @@ public final class ExperimentFile {
     }
     return counts;
   }
+
+private static Set<String> errorCodes(YamlValue value) {
+var codes = new TreeSet<String>();
+for (var code : value.oneOrMore()) {
+  if (!code.text().matches("[A-Z][A-Za-z0-9]+")) {
+    throw code.error("'%s' is not an error code. Write a list such as [ResourceNotFoundException, TransactionConflict].".formatted(code.text()));
+  }
+  codes.add(code.text());
+}
+return codes;
+}
 }

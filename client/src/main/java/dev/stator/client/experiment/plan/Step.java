@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.plan;
 
+import dev.stator.client.experiment.fault.IoFaultKind;
 import dev.stator.model.fault.ApiFault;
 import java.time.Duration;
 import java.util.Locale;
@@ -39,7 +40,19 @@ public record Step(
     }
   }
 
-  /** Splits the partition with the table's lowest keys. */
+  /**
+ * A fault of disks or links.
+ *
+ * @param peer the other end of a link; null for all other servers, and for a disk
+ */
+public record IoFault(IoFaultKind kind, Target target, @Nullable Target peer, Duration delay) implements Action {
+  @Override
+  public String text() {
+    return kind.describe(target.text(), peer == null ? null : peer.text(), delay);
+  }
+}
+
+/** Splits the partition with the table's lowest keys. */
   public record Split(String table) implements Action {
     @Override
     public String text() {

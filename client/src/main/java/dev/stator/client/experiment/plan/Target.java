@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.plan;
 
 /**
- * The processes that a step stops.
+ * The processes that a step affects.
  *
  * @param name of the table, process, zone or region; empty for the other kinds
  */

@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.runtime.text.Figures;
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.client.Columns;
 import dev.stator.client.TerminalText;
@@ -45,12 +48,24 @@ public record ExperimentReport(
             List.of(check.status().label(), check.name(), check.expected(), check.measured())));
     return "%s%n%s%n%n%s%n"
         .formatted(
-            load.text(), String.join("\n", Columns.table("", rows)), TerminalText.escape(title()));
+            loadText(), String.join("\n", Columns.table("", rows)), TerminalText.escape(title()));
   }
 
-  String html() {
+  private String loadText() {
+if (load.results().isEmpty()) {
+  return load.text();
+}
+var rows = new ArrayList<List<String>>();
+rows.add(List.of("COUNT", "OPERATION", "TABLE", "STATUS", "RESPONSE"));
+for (var row : load.results()) {
+  rows.add(List.of(Figures.count(row.count()), row.call().operation(), String.join(", ", row.call().tables()), row.status().id(), row.result().text()));
+}
+return load.text() + "\n" + String.join("\n", Columns.table("r", rows)) + "\n";
+}
+
+String html() {
     return HtmlReport.render(
-        title(), checks, load.text() + "\n" + String.join("\n", details), timeline);
+        title(), checks, loadText() + "\n" + String.join("\n", details), timeline);
   }
 
   String json() {
@@ -60,6 +75,7 @@ public record ExperimentReport(
       json.writeBooleanField("passed", passed());
       writeChecks(json);
       writeLoad(json);
+writeResults(json);
       BenchJson.texts(json, "details", details);
       BenchJson.events(json, timeline);
       writeFaults(json);
@@ -91,12 +107,32 @@ public record ExperimentReport(
     if (load.operations() > 0) {
       BenchJson.latencies(json, load.latencies());
     }
-    var gap = load.longestGapMillis();
-    if (gap != null) {
-      json.writeNumberField("longestGapMillis", gap);
-    }
-    json.writeEndObject();
-  }
+    writeIfMeasured(json, "longestGapMillis", load.longestGapMillis());
+writeIfMeasured(json, "longestWriteGapMillis", load.gapMillis().get(ApiCall.Access.WRITE));
+writeIfMeasured(json, "longestReadGapMillis", load.gapMillis().get(ApiCall.Access.READ));
+json.writeEndObject();
+}
+
+private static void writeIfMeasured(JsonGenerator json, String name, @Nullable Long value) throws IOException {
+if (value != null) {
+  json.writeNumberField(name, value);
+}
+}
+
+private void writeResults(JsonGenerator json) throws IOException {
+json.writeArrayFieldStart("results");
+for (var row : load.results()) {
+  json.writeStartObject();
+  json.writeStringField("operation", row.call().operation());
+  BenchJson.texts(json, "tables", row.call().tables());
+  json.writeStringField("status", row.status().id());
+  json.writeStringField("code", row.result().code());
+  BenchJson.texts(json, "reasons", row.result().reasons());
+  json.writeNumberField("count", row.count());
+  json.writeEndObject();
+}
+json.writeEndArray();
+}
 
   private void writeFaults(JsonGenerator json) throws IOException {
     json.writeArrayFieldStart("faults");

@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.traffic.TrafficLog;
+import org.jspecify.annotations.Nullable;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -28,6 +30,7 @@ public final class ExperimentRun implements AutoCloseable {
   private final TimelineRecorder recorder = new TimelineRecorder();
   private final TemporaryDeployment deployment;
   private final TimelineRunner timeline;
+private final TrafficLog traffic;
   private final List<Check> checks = new ArrayList<>();
   private final List<String> details = new ArrayList<>();
 
@@ -35,13 +38,21 @@ public final class ExperimentRun implements AutoCloseable {
    * @param progress receives lines from several threads
    */
   public ExperimentRun(Experiment experiment, Consumer<String> progress) {
-    this.experiment = experiment;
+    this(experiment, null, progress);
+}
+
+/**
+ * @param logs receives the servers' logs, also if they do not start; null for no copies
+ */
+ExperimentRun(Experiment experiment, @Nullable Path logs, Consumer<String> progress) {
+this.experiment = experiment;
+this.traffic = new TrafficLog(experiment.expected().allowedErrors());
     this.progress = progress;
-    this.deployment = new TemporaryDeployment(experiment.cluster(), recorder, progress);
+    this.deployment = new TemporaryDeployment(experiment.cluster(), logs, recorder, progress);
     this.timeline =
         new TimelineRunner(
             experiment.timeline(),
-            new StepActions(deployment, progress)::perform,
+            new StepActions(deployment, progress)::perform, traffic,
             recorder,
             progress);
   }
@@ -88,7 +99,7 @@ public final class ExperimentRun implements AutoCloseable {
 
   private LoadMeasurement runWorkload(BenchWorkload workload, FinalChecks last)
       throws InterruptedException {
-    var run = workload.run(deployment.routers(), timeline, recorder, progress);
+    var run = workload.run(deployment.routers(), timeline, traffic, recorder, progress);
     recover(last);
     var writes = run.readBack();
     if (writes != null) {
@@ -104,7 +115,7 @@ public final class ExperimentRun implements AutoCloseable {
     timeline.runInitialSteps();
     timeline.start(originNanos);
     progress.accept("running the command");
-    var outcome = application().measure(script, recorder, timeline::loadEnded);
+    var outcome = application().measure(script, traffic, recorder, timeline::loadEnded);
     timeline.finish();
     var expected = experiment.expected();
     checks.add(
@@ -117,7 +128,9 @@ public final class ExperimentRun implements AutoCloseable {
 
   private void recover(FinalChecks last) throws InterruptedException {
     timeline.endFaults();
-    if (last.awaitRecovery()) {
+    boolean recovered = last.awaitRecovery();
+timeline.endRecoveries();
+if (recovered) {
       timeline.confirm();
     }
   }
@@ -129,8 +142,8 @@ public final class ExperimentRun implements AutoCloseable {
         routers, experiment.directory(), experiment.expected().commandTimeout(), progress);
   }
 
-  void copyLogs(Path directory) throws IOException {
-    deployment.copyLogs(directory);
+  void copyLogs() {
+deployment.copyLogs();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.client.support.region.RegionClient;
@@ -39,13 +40,17 @@ public final class PairedRegions implements AutoCloseable {
 
   /** Starts a cluster that has one router. */
   public ThrowawayCluster start(String region, ClusterSpec layout) throws IOException {
-    // A fixed port lets the link reach the router again after its restart.
+    return start(region, layout, _ -> {});
+}
+
+ThrowawayCluster start(String region, ClusterSpec layout, Consumer<ServerProcess> onFailure) throws IOException {
+// A fixed port lets the link reach the router again after its restart.
     int regionPort = ListenPorts.choose(InetAddress.ofLiteral("127.0.0.1"));
     var spec =
         layout
             .withRouterFlags(List.of("--region=" + region, "--region-port=" + regionPort))
             .withMemory(memoryPerRegion(layout));
-    var cluster = parts.add(ThrowawayCluster.start(spec));
+    var cluster = parts.add(ThrowawayCluster.start(spec, _ -> {}, onFailure));
     progress.accept(region + " is ready; data and logs in " + cluster.folder());
     return cluster;
   }

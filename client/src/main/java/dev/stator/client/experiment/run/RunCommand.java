@@ -59,6 +59,9 @@ final class RunCommand implements Callable<Integer> {
       description = "Print the report as JSON; progress goes to standard error.")
   private boolean json;
 
+@Option(names = "--strict", description = "Run the servers with --strict, like 'strict: true' under 'cluster'.")
+private boolean strict;
+
   /**
    * After Ctrl-C, the servers stop while this thread still runs. What it then sees is no result.
    */
@@ -71,7 +74,7 @@ final class RunCommand implements Callable<Integer> {
       Path directory = prepareOutput();
       Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted = true));
       try {
-        return run(experiment, directory);
+        return run(strict ? experiment.withStrict() : experiment, directory);
       } catch (IOException | RuntimeException e) {
         failIfInterrupted();
         throw e;
@@ -98,13 +101,13 @@ final class RunCommand implements Callable<Integer> {
 
   private int run(Experiment experiment, Path directory) throws IOException, InterruptedException {
     ExperimentReport report;
-    try (var run = new ExperimentRun(experiment, this::progress)) {
+    try (var run = new ExperimentRun(experiment, directory.resolve("logs"), this::progress)) {
       try {
         run.prepare();
         report = run.execute();
       } finally {
         failIfInterrupted();
-        run.copyLogs(directory.resolve("logs"));
+        run.copyLogs();
       }
     }
     failIfInterrupted();

@@ -31,13 +31,15 @@ final class TemporaryDeployment implements AutoCloseable {
   private final List<JobWatcher> jobWatchers = new ArrayList<>();
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final Experiment.Cluster layout;
-  private final TimelineRecorder recorder;
+  private final @Nullable Path logs;
+private final TimelineRecorder recorder;
   private final Consumer<String> progress;
   private final PairedRegions pairing;
 
   TemporaryDeployment(
-      Experiment.Cluster layout, TimelineRecorder recorder, Consumer<String> progress) {
+      Experiment.Cluster layout, @Nullable Path logs, TimelineRecorder recorder, Consumer<String> progress) {
     this.layout = layout;
+this.logs = logs;
     this.recorder = recorder;
     this.progress = progress;
     this.pairing = parts.add(new PairedRegions(progress));
@@ -52,7 +54,10 @@ final class TemporaryDeployment implements AutoCloseable {
       if (!settings.isEmpty()) {
         flags.add("--set=" + ClusterSettings.format(settings));
       }
-      var server = parts.add(SingleNodeServer.start(flags));
+      if (layout.strict()) {
+flags.add("--strict");
+}
+var server = parts.add(SingleNodeServer.start(flags, process -> copyLog(first, process)));
       add(first, null, () -> List.of(server.process()));
       return;
     }
@@ -60,16 +65,19 @@ final class TemporaryDeployment implements AutoCloseable {
         ClusterSpec.standard(layout.controlPlanes(), layout.nodes(), layout.routers(), null)
             .withSettings(settings)
             .withLab();
+if (layout.strict()) {
+spec = spec.withStrict();
+}
     if (layout.regions().size() == 1) {
       var cluster =
           parts.add(
-              ThrowawayCluster.start(spec.withRouterFlags(List.of("--region=" + first)), progress));
+              ThrowawayCluster.start(spec.withRouterFlags(List.of("--region=" + first)), progress, process -> copyLog(first, process)));
       add(first, cluster, cluster::processes);
       return;
     }
     for (String name : layout.regions()) {
       progress.accept("starting " + name);
-      var cluster = pairing.start(name, spec);
+      var cluster = pairing.start(name, spec, process -> copyLog(name, process));
       add(name, cluster, cluster::processes);
     }
     pairing.pair(regions.getFirst().requireCluster(), regions.getLast().requireCluster());
@@ -97,7 +105,7 @@ final class TemporaryDeployment implements AutoCloseable {
 
       @Override
       public void becameReady(String text) {
-        progress.accept(qualify(region, text));
+        event(region, EventKind.READY, text);
       }
 
       @Override
@@ -149,21 +157,25 @@ final class TemporaryDeployment implements AutoCloseable {
   }
 
   /** Copies the servers' logs to a subdirectory for each region. */
-  void copyLogs(Path directory) throws IOException {
-    for (var region : regions) {
-      Path copies = Files.createDirectories(directory.resolve(region.name()));
-      for (var process : region.processes().get()) {
-        if (Files.exists(process.logFile())) {
-          Files.copy(
-              process.logFile(),
-              copies.resolve(process.id() + ".log"),
-              StandardCopyOption.REPLACE_EXISTING);
-        }
-      }
-    }
-  }
+  void copyLogs() {
+for (var region : regions) {
+  region.processes().get().forEach(process -> copyLog(region.name(), process));
+}
+}
 
-  @Override
+private void copyLog(String region, ServerProcess process) {
+if (logs == null || !Files.exists(process.logFile())) {
+  return;
+}
+try {
+  Path copy = Files.createDirectories(logs.resolve(region)).resolve(process.id() + ".log");
+  Files.copy(process.logFile(), copy, StandardCopyOption.REPLACE_EXISTING);
+} catch (IOException e) {
+  progress.accept("warning: cannot copy the log of " + process.name() + ": " + e);
+}
+}
+
+@Override
   public void close() {
     parts.close();
   }

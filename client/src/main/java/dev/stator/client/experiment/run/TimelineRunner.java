@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.traffic.TrafficLog;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.timeline.Check;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
@@ -26,17 +28,19 @@ import java.util.function.Consumer;
  */
 final class TimelineRunner implements FaultSchedule, AutoCloseable {
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
+private static final Duration RECOVERY_POLL_INTERVAL = Duration.ofMillis(50);
 
   /** Performs one step. */
   interface Performer {
     StepActions.Effect perform(Step step) throws IOException, InterruptedException;
   }
 
-  private record Lasting(Step step, long sinceNanos, String label, Runnable undo) {}
+  private record Lasting(Step step, long sinceNanos, StepActions.Effect effect, TrafficLog.Period period) {}
 
   private final List<Step> steps;
   private final Performer performer;
-  private final TimelineRecorder recorder;
+  private final TrafficLog traffic;
+private final TimelineRecorder recorder;
   private final Consumer<String> progress;
   private final ScheduledExecutorService starts = newScheduler();
   private final ScheduledExecutorService ends = newScheduler();
@@ -44,12 +48,19 @@ final class TimelineRunner implements FaultSchedule, AutoCloseable {
   private final Map<Step, StepActions.Effect> performed = new ConcurrentHashMap<>();
   private final Map<Step, String> problems = new ConcurrentHashMap<>();
   private final List<Lasting> lasting = new CopyOnWriteArrayList<>();
-  private volatile boolean loadEnded;
+  private final Map<Step, TrafficLog.Period> periods = new ConcurrentHashMap<>();
+
+/** Faults that have ended, but whose processes are not ready yet. */
+private final List<Lasting> recovering = new CopyOnWriteArrayList<>();
+
+private final BackgroundLoop recoveries = BackgroundLoop.virtual("timeline-recoveries", this::pollRecoveries);
+private volatile boolean loadEnded;
 
   TimelineRunner(
-      List<Step> steps, Performer performer, TimelineRecorder recorder, Consumer<String> progress) {
+      List<Step> steps, Performer performer, TrafficLog traffic, TimelineRecorder recorder, Consumer<String> progress) {
     this.steps = steps;
     this.performer = performer;
+this.traffic = traffic;
     this.recorder = recorder;
     this.progress = progress;
   }
@@ -68,6 +79,7 @@ final class TimelineRunner implements FaultSchedule, AutoCloseable {
 
   @Override
   public void start(long originNanos) {
+recoveries.start();
     steps.stream()
         .map(Step::at)
         .distinct()
@@ -95,15 +107,22 @@ final class TimelineRunner implements FaultSchedule, AutoCloseable {
         end(fault);
       }
     }
-    var effect = performer.perform(step);
+    var filter = RequiredTraffic.of(step.action()).filter();
+if (step.action() instanceof Step.Inject) {
+  // It affects requests before the last router has confirmed it.
+  periods.put(step, traffic.watch(System.nanoTime(), filter));
+}
+var effect = performer.perform(step);
     long now = System.nanoTime();
+var period = periods.computeIfAbsent(step, _ -> traffic.watch(now, filter));
     performed.put(step, effect);
     if (loadEnded) {
       fail(step, "It took effect only after the load had ended.");
     }
-    var undo = effect.undo();
-    if (undo != null) {
-      var fault = new Lasting(step, now, effect.label(), undo);
+    var fault = new Lasting(step, now, effect, period);
+if (hasSignal(step, Step.Signal.RESTART)) {
+  recovering.add(fault);
+} else if (effect.undo() != null) {
       lasting.add(fault);
       var duration = step.duration();
       if (duration != null) {
@@ -114,10 +133,31 @@ final class TimelineRunner implements FaultSchedule, AutoCloseable {
 
   private synchronized void end(Lasting fault) {
     if (lasting.remove(fault)) {
-      recorder.fault(fault.sinceNanos(), System.nanoTime(), fault.label());
-      attempt(fault.step(), fault.undo()::run);
-    }
-  }
+      if (!hasSignal(fault.step(), Step.Signal.KILL)) {
+  fault.period().end(System.nanoTime()); // Only a killed process stays unavailable.
+}
+attempt(fault.step(), Objects.requireNonNull(fault.effect().undo())::run);
+recovering.add(fault);
+pollRecoveries();
+}
+}
+
+private static boolean hasSignal(Step step, Step.Signal signal) {
+return step.action() instanceof Step.Stop stop && stop.signal() == signal;
+}
+
+private Duration pollRecoveries() {
+recovering.stream().filter(fault -> fault.effect().recovered().getAsBoolean()).forEach(this::recordSpan);
+return RECOVERY_POLL_INTERVAL;
+}
+
+private synchronized void recordSpan(Lasting fault) {
+if (recovering.remove(fault)) {
+  long now = System.nanoTime();
+  fault.period().end(now);
+  recorder.fault(fault.sinceNanos(), now, fault.effect().label());
+}
+}
 
   private interface Task {
     void run() throws IOException, InterruptedException;
@@ -164,7 +204,12 @@ final class TimelineRunner implements FaultSchedule, AutoCloseable {
     lasting.forEach(this::end);
   }
 
-  /** Waits for the steps that continue in the background. The cluster must have recovered. */
+  /** Records the remaining faults, even if their processes never became ready. */
+synchronized void endRecoveries() {
+recovering.forEach(this::recordSpan);
+}
+
+/** Waits for the steps that continue in the background. The cluster must have recovered. */
   void confirm() {
     for (var step : steps) {
       var effect = performed.get(step);
@@ -175,18 +220,20 @@ final class TimelineRunner implements FaultSchedule, AutoCloseable {
   }
 
   /**
-   * Returns whether every step ran during the load. Otherwise the other checks prove too little.
+   * Returns whether every step ran while the load sent requests. Otherwise the other checks prove too little.
    */
   Check check() {
     var missed = new ArrayList<String>();
     for (var step : steps) {
       if (problems.containsKey(step) || !performed.containsKey(step)) {
         missed.add(describe(step, problems.getOrDefault(step, "The load ended before it.")));
-      }
+      } else if (!Objects.requireNonNull(periods.get(step)).hadRequest()) {
+missed.add(describe(step, RequiredTraffic.of(step.action()).problem()));
+}
     }
     return Check.of(
         "timeline",
-        "every step runs",
+        "every step runs under load",
         missed.isEmpty() ? Figures.count(steps.size(), "step") + " ran" : String.join(" ", missed),
         missed.isEmpty());
   }
@@ -194,7 +241,8 @@ final class TimelineRunner implements FaultSchedule, AutoCloseable {
   @Override
   public void close() {
     loadEnded();
-    starts.shutdownNow();
+    recoveries.close();
+starts.shutdownNow();
     ends.shutdownNow();
   }
 }

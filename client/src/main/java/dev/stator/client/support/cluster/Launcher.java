@@ -1,5 +1,6 @@
 package dev.stator.client.support.cluster;
 
+import dev.stator.runtime.lab.FaultFile;
 import dev.stator.client.CommandFailure;
 import dev.stator.runtime.net.LabAccess;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ final class Launcher {
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("STATOR_NO_BUILD", "1");
     environment.remove(LabAccess.VARIABLE);
+environment.remove(FaultFile.VARIABLE);
   }
 
   private static @Nullable Path fromProperty() {

@@ -1,5 +1,6 @@
 package dev.stator.client.support.cluster;
 
+import java.util.function.Consumer;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.client.support.sizing.ClusterMemory;
@@ -48,18 +49,22 @@ public final class SingleNodeServer implements AutoCloseable {
    * Starts the server and waits until it is ready.
    *
    * @param flags further flags of {@code stator local}
+   * @param onFailure gets a process that did not become ready, before its log is deleted
    */
-  public static SingleNodeServer start(List<String> flags)
+  public static SingleNodeServer start(List<String> flags, Consumer<ServerProcess> onFailure)
       throws IOException, InterruptedException {
     var server = new SingleNodeServer(flags);
     Runtime.getRuntime().addShutdownHook(server.closeAtExit);
     try {
-      server.process.start();
+      server.process.enableFaultFile();
+server.process.start();
       server.awaitReady();
       return server;
     } catch (RuntimeException | InterruptedException e) {
-      server.close();
-      throw e;
+      try (server) {
+onFailure.accept(server.process);
+}
+throw e;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.client.support.cluster;
 
+import dev.stator.model.fault.LabMode;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.upgrade.Finalization;
@@ -49,7 +50,8 @@ public final class ThrowawayCluster implements AutoCloseable {
   private final List<ServerProcess> processes;
   private final AdminClient admin;
   private final Thread closeAtExit = new Thread(this::close, "cluster-close");
-  private boolean keepFolder;
+  private final boolean lab;
+private boolean keepFolder;
   private boolean closed;
 
   private ThrowawayCluster(
@@ -59,6 +61,7 @@ public final class ThrowawayCluster implements AutoCloseable {
       ClusterFolder folder,
       Path launcher) {
     this.folder = folder;
+this.lab = spec.settings().containsKey(LabMode.NAME);
     this.keepFolder = spec.folder() != null;
     try {
       this.layout = new Layout(spec, initialNodes, memory, folder, launcher, guard);
@@ -85,7 +88,12 @@ public final class ThrowawayCluster implements AutoCloseable {
     return start(spec, spec.storageNodes(), progress);
   }
 
-  /** The same with only the first storage nodes. {@link #addStorageNode} starts the others. */
+  /** The same, but passes each process to {@code onFailure} if the cluster does not start. */
+public static ThrowawayCluster start(ClusterSpec spec, Consumer<String> progress, Consumer<ServerProcess> onFailure) {
+  return start(spec, spec.storageNodes(), _ -> Map.of(), START_TIMEOUT, progress, onFailure);
+}
+
+/** The same with only the first storage nodes. {@link #addStorageNode} starts the others. */
   public static ThrowawayCluster start(
       ClusterSpec spec, int initialNodes, Consumer<String> progress) {
     return start(spec, initialNodes, _ -> Map.of(), START_TIMEOUT, progress);
@@ -102,14 +110,21 @@ public final class ThrowawayCluster implements AutoCloseable {
       Function<String, Map<String, String>> routerVariables,
       Duration timeout,
       Consumer<String> progress) {
-    var memory = spec.divideMemory();
+    return start(spec, initialNodes, routerVariables, timeout, progress, _ -> {});
+}
+
+private static ThrowawayCluster start(ClusterSpec spec, int initialNodes, Function<String, Map<String, String>> routerVariables, Duration timeout, Consumer<String> progress, Consumer<ServerProcess> onFailure) {
+var memory = spec.divideMemory();
     var cluster =
         new ThrowawayCluster(
             spec, initialNodes, memory, ClusterFolder.prepare(spec), Launcher.find());
     Runtime.getRuntime().addShutdownHook(cluster.closeAtExit);
     spec.security().keepValid(cluster.securityDirectory(), cluster.renewals);
     try {
-      for (var router : cluster.processes(ServerRole.ROUTER)) {
+      if (cluster.lab) {
+cluster.processes.forEach(ServerProcess::enableFaultFile);
+}
+for (var router : cluster.processes(ServerRole.ROUTER)) {
         router.setVariables(routerVariables.apply(router.id()));
       }
       cluster.startProcesses(
@@ -134,6 +149,7 @@ public final class ThrowawayCluster implements AutoCloseable {
     } catch (RuntimeException e) {
       cluster.keepFolder = true;
       cluster.close();
+cluster.processes.forEach(onFailure);
       throw e;
     }
   }
@@ -170,6 +186,9 @@ public final class ThrowawayCluster implements AutoCloseable {
    */
   public ServerProcess defineStorageNode(String zone) throws IOException {
     var node = layout.addStorageNode(zone);
+if (lab) {
+node.enableFaultFile();
+}
     processes.add(processes.size() - processes(ServerRole.ROUTER).size(), node);
     return node;
   }

@@ -32,6 +32,7 @@ public final class ResponseParser {
   private boolean chunked;
   private boolean keepAlive = true;
   private int status;
+private boolean request;
 
   /** The response is not valid HTTP. */
   public static final class MalformedResponseException extends RuntimeException {
@@ -42,7 +43,14 @@ public final class ResponseParser {
     }
   }
 
-  /** Prepares for the next response. */
+  /** Returns a parser for a request, which differs only in its first line and has no status. */
+public static ResponseParser forRequest() {
+  var parser = new ResponseParser();
+  parser.request = true;
+  return parser;
+}
+
+/** Prepares for the next response. */
   public void reset() {
     state = State.STATUS_LINE;
     lineLength = 0;
@@ -124,6 +132,10 @@ public final class ResponseParser {
   }
 
   private void statusLine() {
+if (request) {
+state = State.HEADERS;
+return;
+}
     if (lineLength < 12 || line[0] != 'H' || line[4] != '/' || line[8] != ' ') {
       throw new MalformedResponseException("not an HTTP status line: " + text());
     }

@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.application;
 
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.TrafficLog;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
@@ -31,11 +34,11 @@ class MeasuringProxyTest {
           }
         });
     server.start();
-    var meter = new RequestMeter();
+    var meter = new RequestMeter(new TrafficLog(Set.of()));
     var routers = List.of(new HostPort("127.0.0.1", server.getAddress().getPort()));
     try (var proxy = new MeasuringProxy(() -> routers, meter)) {
       var client = new DynamoClient(List.of(proxy.address()), Await.TIMEOUT, Await.TIMEOUT);
-      String large = "x".repeat(100_000);
+      String large = "{\"Item\":\"" + "x".repeat(100_000) + "\",\"TableName\":\"Orders\"}";
 
       assertEquals(large, client.call("PutItem", large).body());
       assertEquals("{}", client.call("GetItem", "{}").body());
@@ -45,5 +48,6 @@ class MeasuringProxyTest {
 
     var load = meter.finish(1);
     assertEquals(List.of(2L, 2L, 0L), List.of(load.operations(), load.retries(), load.failed()));
+assertEquals(new ApiCall("PutItem", List.of("Orders"), ApiCall.Access.WRITE), load.results().getLast().call());
   }
 }

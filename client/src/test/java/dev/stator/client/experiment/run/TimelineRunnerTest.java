@@ -1,5 +1,12 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.TrafficLog;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -15,11 +22,13 @@ import org.junit.jupiter.api.Test;
 class TimelineRunnerTest {
   private final List<String> log = new CopyOnWriteArrayList<>();
   private final TimelineRecorder recorder = new TimelineRecorder();
+private final TrafficLog traffic = new TrafficLog(Set.of());
+private volatile boolean ready = true;
 
   private TimelineRunner runner(String steps) {
     var timeline =
         ExperimentFile.parse("x", "load: {command: app}\ntimeline:\n" + steps).timeline();
-    return new TimelineRunner(timeline, this::perform, recorder, _ -> {});
+    return new TimelineRunner(timeline, this::perform, traffic, recorder, _ -> {});
   }
 
   /** Fails for r1. For n3 it waits until n1 has recovered, as a lookup of a leader can. */
@@ -32,16 +41,20 @@ class TimelineRunnerTest {
       Await.until("n1 recovers", () -> log.contains("undo kill n1"));
     }
     log.add(text);
-    return new StepActions.Effect(text, () -> log.add("undo " + text), () -> {});
+    return new StepActions.Effect(text, () -> log.add("undo " + text), () -> ready, () -> {});
   }
 
   @Test
   void aWaitingStepDoesNotDelayTheEndOfAFault() throws InterruptedException {
-    try (var runner = runner("- {at: 0s, kill: n1, for: 20ms}\n- {at: 1ms, kill: n3}")) {
+    long startNanos = System.nanoTime();
+try (var runner = runner("- {at: 0s, kill: n1, for: 20ms}\n- {at: 1ms, kill: n3}")) {
       runner.runInitialSteps();
       assertEquals("kill n1", log.getFirst());
       runner.start(System.nanoTime());
-      Await.until("the second step", () -> runner.check().met());
+      Await.until("the second step", () -> {
+request("GetItem", ApiCall.Access.READ, startNanos);
+return runner.check().met();
+});
       runner.finish();
       runner.endFaults();
 
@@ -55,7 +68,8 @@ class TimelineRunnerTest {
     try (var runner = runner("- {at: 0s, kill: r1}\n- {at: 0s, kill: n1}\n- {at: 9m, kill: n2}")) {
       runner.runInitialSteps();
       runner.start(System.nanoTime());
-      runner.finish();
+      request("GetItem", ApiCall.Access.READ, System.nanoTime());
+runner.finish();
 
       assertFalse(runner.check().met());
       assertEquals(
@@ -64,4 +78,46 @@ class TimelineRunnerTest {
       assertEquals(List.of("kill n1"), log);
     }
   }
+
+private void request(String operation, ApiCall.Access access, long startNanos) {
+traffic.requestEnded(new ApiCall(operation, List.of("Orders"), access), startNanos, System.nanoTime());
+}
+
+@Test
+void aFaultThatEndsBeforeTheFirstRequestIsMissed() {
+try (var runner = runner("- {at: 0s, pause: n1}")) {
+runner.runInitialSteps();
+runner.endFaults();
+request("PutItem", ApiCall.Access.WRITE, System.nanoTime() + 1);
+assertEquals("line 3, pause n1: The load sent no request during it. Change 'at' or 'for'.", runner.check().measured());
+}
+}
+
+@ParameterizedTest
+@CsvSource(delimiter = '|', value = {"stall-disk: n1 | true", "fault: throttle, operations: PutItem | true", "fault: throttle, table: Typo | false", "fault: index-delay, delay: 1s, table: Orders | true", "fault: index-delay, delay: 1s, table: Typo | false"})
+void aFaultNeedsARequestThatItCanAffect(String action, boolean affectsWrite) {
+try (var runner = runner("- {at: 0s, " + action + "}")) {
+runner.runInitialSteps();
+request("GetItem", ApiCall.Access.READ, System.nanoTime());
+assertFalse(runner.check().met());
+request("PutItem", ApiCall.Access.WRITE, System.nanoTime());
+assertEquals(affectsWrite, runner.check().met());
+}
+}
+
+@ParameterizedTest
+@ValueSource(strings = {"kill", "restart"})
+void aFaultLastsUntilItsProcessIsReady(String action) {
+ready = false;
+try (var runner = runner("- {at: 0s, " + action + ": n1}")) {
+runner.runInitialSteps();
+runner.start(System.nanoTime());
+runner.endFaults();
+request("PutItem", ApiCall.Access.WRITE, System.nanoTime());
+assertTrue(runner.check().met());
+assertEquals(List.of(), recorder.timeline().faults());
+ready = true;
+Await.until("the fault is recorded", () -> recorder.timeline().faults().size() == 1);
+}
+}
 }

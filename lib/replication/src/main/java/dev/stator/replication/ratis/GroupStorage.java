@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.runtime.file.SimulatedDisk;
 import dev.stator.replication.ratis.disk.FsyncMark;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.LogRepair;
@@ -111,6 +112,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
   /** Called on the log's thread before it fsyncs. Prevents that unless the log is durable. */
   void beforeFsync() throws IOException {
     log.timer().fsyncStarted();
+SimulatedDisk.PROCESS.beforeFsync();
     if (!state.fsync()) {
       FlushBridge.writeWithoutFsync(log.division().getRaftLog());
     }

@@ -1,5 +1,6 @@
 package dev.stator.replication.transport;
 
+import dev.stator.runtime.net.SimulatedNetwork;
 import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
@@ -212,7 +213,7 @@ public final class PeerClient implements AutoCloseable {
     String address = call.address;
     connecting.add(call);
     try {
-      socket.connect(resolver.resolve(address), CONNECT_MILLIS_MAX);
+      SimulatedNetwork.PROCESS.connect(socket, resolver.resolve(address), CONNECT_MILLIS_MAX);
       return Connection.client(socket, security);
     } catch (IOException | RuntimeException failed) {
       socket.close();

@@ -1,5 +1,6 @@
 package dev.stator.rpc.latency;
 
+import dev.stator.runtime.file.SimulatedDisk;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,7 +81,8 @@ final class FileProbe implements BackgroundLoop.Task {
         open = open == null ? open() : open;
         file = open;
         open.write(block.clear(), 0);
-        open.force(false);
+        SimulatedDisk.PROCESS.beforeFsync();
+open.force(false);
         writes.stop();
       }
       reads.start();

@@ -1,5 +1,6 @@
 package dev.stator.rpc.relay;
 
+import dev.stator.runtime.net.SimulatedNetwork;
 import com.google.protobuf.ByteString;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.wire.PingMessage;
@@ -127,7 +128,7 @@ public final class RelayEndpoint implements BindableService {
       }
       try {
         socket.setTcpNoDelay(true);
-        socket.connect(HostResolver.SYSTEM.resolve(target), (int) CONNECT_TIMEOUT.toMillis());
+        SimulatedNetwork.PROCESS.connect(socket, HostResolver.SYSTEM.resolve(target), (int) CONNECT_TIMEOUT.toMillis());
       } catch (IOException e) {
         return Status.UNAVAILABLE.withDescription(e.getMessage());
       }

@@ -118,7 +118,8 @@ public final class DurableFile {
   /** Fsyncs the file at {@code path} through its open channel. */
   public static void fsync(FileChannel channel, Path path) throws IOException {
     if (!TemporaryDirectory.contains(path)) {
-      channel.force(true);
+      SimulatedDisk.PROCESS.beforeFsync();
+channel.force(true);
     }
   }
 

@@ -42,7 +42,7 @@ public final class GrpcChannels implements AutoCloseable {
 
   private final Map<Key, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Set<ManagedChannel> tunnels = ConcurrentHashMap.newKeySet();
-  private final Map<NioSocketChannel, String> addressBySocket = new ConcurrentHashMap<>();
+  private final Map<PeerSocket, String> addressBySocket = new ConcurrentHashMap<>();
   private final EventLoopGroup events =
       new NioEventLoopGroup(eventLoops(), new DefaultThreadFactory("grpc-client", true));
 
@@ -159,10 +159,8 @@ public final class GrpcChannels implements AutoCloseable {
   /** Closes the sockets to {@code address}, so that their calls fail. The channels reconnect. */
   public void disconnect(String address) {
     addressBySocket.forEach((socket, target) -> {
-      // Closing the socket itself would let gRPC wait for its streams.
-      var first = socket.pipeline().firstContext();
-      if (target.equals(address) && first != null && socket.isRegistered()) {
-        first.close();
+      if (target.equals(address)) {
+socket.abort();
       }
     });
   }
@@ -213,8 +211,8 @@ public final class GrpcChannels implements AutoCloseable {
     return builder.build();
   }
 
-  private NioSocketChannel newSocket(String address, StaleConnections stale) {
-    var socket = guarded(new NioSocketChannel());
+  private PeerSocket newSocket(String address, StaleConnections stale) {
+    var socket = guarded(new PeerSocket());
     socket.pipeline().addFirst(stale.newHandler());
     addressBySocket.put(socket, address);
     return socket;

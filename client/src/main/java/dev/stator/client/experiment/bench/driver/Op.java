@@ -39,7 +39,7 @@ public enum Op {
   }
 
   /** Returns the name of the DynamoDB operation. */
-  String operation() {
+  public String operation() {
     return operation;
   }
 

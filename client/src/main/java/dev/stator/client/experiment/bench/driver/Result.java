@@ -24,7 +24,7 @@ public enum Result {
       Pattern.compile("\"Unprocessed(Items|Keys)\"\\s*:\\s*\\{\\s*\"");
 
   /** Returns whether the response to a batch lists unprocessed items or keys. */
-  static boolean isPartial(String body) {
+  public static boolean isPartial(String body) {
     int at = body.lastIndexOf("\"Unprocessed");
     return at >= 0 && UNPROCESSED.matcher(body).region(at, body.length()).lookingAt();
   }

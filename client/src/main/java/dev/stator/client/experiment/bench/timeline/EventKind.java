@@ -10,7 +10,8 @@ public enum EventKind {
   TRANSFER("L", "leader transfer"),
   FAULT("F", "fault"),
   RECOVERY("U", "end of a fault"),
-  ELECTION("E", "new leader"),
+  READY("Y", "process ready"),
+ELECTION("E", "new leader"),
   NEW_NODE("N", "new node"),
   HOT_SPOT("H", "hot spot move");
 

@@ -42,7 +42,7 @@ public final class HtmlReport {
       .first { color: #0969da; }
       .second, .hot-spot { color: #bc4c00; }
       .third, .fault, .missed, .not-measured { color: #cf222e; }
-      .split, .recovery, .met { color: #1a7f37; }
+      .split, .recovery, .ready, .met { color: #1a7f37; }
       .merge { color: #8250df; }
       .move, .new-node { color: #0e7490; }
       .transfer, .election { color: #656d76; }
@@ -51,7 +51,7 @@ public final class HtmlReport {
         .first { color: #58a6ff; }
         .second, .hot-spot { color: #f0a045; }
         .third, .fault, .missed, .not-measured { color: #ff7b72; }
-        .split, .recovery, .met { color: #56d364; }
+        .split, .recovery, .ready, .met { color: #56d364; }
         .merge { color: #d2a8ff; }
         .move, .new-node { color: #39c5cf; }
         .transfer, .election { color: #9198a1; }
@@ -121,7 +121,7 @@ public final class HtmlReport {
   private static void legend(Timeline timeline, Markup out) {
     out.add("<p>Each point covers one second. Any warm-up is shaded grey.");
     if (!timeline.faults().isEmpty()) {
-      out.add("Faults are shaded red.");
+      out.add("Faults are shaded red until their processes are ready again.");
     }
     for (var kind : EventKind.values()) {
       if (timeline.count(kind) > 0) {
