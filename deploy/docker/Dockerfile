@@ -22,6 +22,10 @@ LABEL org.opencontainers.image.title="Stator" \
       org.opencontainers.image.revision="${SOURCE_COMMIT}"
 
 USER 0
+# Health checks in Compose files and CI services usually call curl. Another base can bring its own.
+RUN if ! command -v curl && command -v apt-get; then \
+      apt-get update -q && apt-get install -y -q --no-install-recommends curl && rm -rf /var/lib/apt/lists/*; \
+    fi
 # A new named volume takes the owner of its mount point. Compose files for DynamoDB Local use /home/dynamodblocal.
 RUN echo 'stator:x:10001:10001:Stator:/tmp:/usr/sbin/nologin' >>/etc/passwd \
  && echo 'stator:x:10001:' >>/etc/group \

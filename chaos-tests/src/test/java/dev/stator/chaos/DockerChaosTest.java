@@ -25,7 +25,7 @@ class DockerChaosTest {
   @BeforeAll
   static void startEngine() throws IOException {
     engine = DockerEngine.start();
-    engine.importDebian("local/stator-base", "iptables", "iproute2", "libfaketime");
+    engine.importDebian("local/stator-base", "iptables", "iproute2", "libfaketime", "curl");
   }
 
   @Test

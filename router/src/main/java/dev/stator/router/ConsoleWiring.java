@@ -27,21 +27,25 @@ final class ConsoleWiring {
           new ConsoleSessions(identities, config.security().masterKey(), operations.clock());
       secure = new ConsoleAccess.Secure(sessions, secureHttp.auditor());
     }
-    var access =
+    var authenticator = frontEnd.operations().authenticator();
+var access =
         new ConsoleAccess(
             config.account(),
             config.region(),
-            new AllowedHosts(() -> hostNames(config)),
+            new AllowedHosts(() -> hostNames(config, authenticator.namespaces() != null)),
             operations.authorizer(),
-            secure);
+            secure, authenticator::namespaces);
     var api = ConsoleApi.of(access, frontEnd.operations(), frontEnd.access().queries(), services);
     return new FrontEnd(frontEnd.operations(), frontEnd.access().withConsole(api));
   }
 
   /** Returns the configured names, and those that the router advertises or has certificates for. */
-  private static List<String> hostNames(RouterConfig config) {
+  private static List<String> hostNames(RouterConfig config, boolean hasNamespaces) {
     var names = new ArrayList<>(config.console().hosts());
-    names.add(config.host());
+    if (hasNamespaces) {
+names.add("*" + ConsoleAccess.NAMESPACE_DOMAIN);
+}
+names.add(config.host());
     names.add(config.bind());
     names.add(AllowedHosts.withoutPort(config.advertisedEndpoint()));
     if (config.security().enabled()) {

@@ -1,5 +1,10 @@
 package dev.stator.router;
 
+import dev.stator.router.security.auth.Namespace;
+import dev.stator.router.security.auth.Namespaces;
+import dev.stator.router.security.auth.SignatureV4;
+import dev.stator.model.cluster.ClusterImage;
+import java.util.function.Function;
 import dev.stator.model.settings.CapacitySettings;
 import dev.stator.router.request.dispatch.Api;
 import dev.stator.router.request.dispatch.InProcessRequest;
@@ -27,10 +32,44 @@ public final class InProcessApi {
       OperationRunner operations,
       ControlPlaneClient controlPlane,
       MapWatch map) {
-    this.caller = new Principal(config.account(), "stator", config.region(), config.region());
+    this(new Principal(config.account(), "stator", config.region(), config.region()), operations, controlPlane, map);
+  }
+
+  private InProcessApi(Principal caller, OperationRunner operations, ControlPlaneClient controlPlane, MapWatch map) {
+    this.caller = caller;
     this.operations = operations;
     this.controlPlane = controlPlane;
     this.map = map;
+  }
+
+  /**
+   * Gives each access key its own namespace. The router must be open, and block clients.
+   *
+   * @param contentsOf is given the API of a new namespace
+   */
+  public void enableNamespaces(Function<InProcessApi, Namespace.Contents> contentsOf) {
+    if (!(operations.authenticator() instanceof SignatureV4 open)) {
+      throw new IllegalStateException("A secure router has no namespaces");
+    }
+    open.use(new Namespaces(account(), account -> contentsOf.apply(inAccount(account))));
+  }
+
+  private InProcessApi inAccount(String account) {
+    var other = new Principal(account, caller.accessKeyId(), caller.region(), caller.region());
+    return new InProcessApi(other, operations, controlPlane, map);
+  }
+
+  public String account() {
+    return caller.account();
+  }
+
+  public String region() {
+    return caller.region();
+  }
+
+  /** Returns the router's cluster map. */
+  public ClusterImage image() {
+    return map.image();
   }
 
   /** Runs one operation, without retries. */

@@ -126,101 +126,22 @@ public final class Initializer {
     status.accept(step);
     var spec = table.spec();
     var calls = new TableCalls(api, spec.name());
-    boolean liftsLimits = !table.items().isEmpty() && mayBeThrottled(spec);
-    var request = spec.request().deepCopy();
-    if (liftsLimits) {
-      request
-          .putArray("Tags")
-          .addObject()
-          .put("Key", TableLimits.ENFORCE_TAG)
-          .put("Value", "false");
-    }
-    if (!create(spec, request, calls)) {
+    var loader = new TableLoader(api, table);
+if (!loader.create()) {
       LOG.info(LEFT_UNCHANGED, spec.name());
       record.set(region, List.of(spec.name()), null);
       return;
     }
     var description = calls.awaitActive();
-    String arn = description.path("TableArn").asText();
     if (!table.items().isEmpty()) {
       record.startLoading(region, spec.name(), description.path("TableId").asText());
     }
-    long count = load(table, calls, step);
-    if (liftsLimits) {
-      restoreTags(spec, arn, calls);
-    }
-    enableTimeToLive(spec, calls);
-    calls.awaitActive();
+    long count = loader.fill(description, rows -> status.accept(step + ", " + rows));
     record.set(
         region,
         List.of(spec.name()),
         spec.replicaRegions().isEmpty() ? State.DONE : State.REPLICATING);
     LOG.info("Created the table {} with {}", spec.name(), Figures.count(count, "row"));
-  }
-
-  /** Returns false if another table has taken the name. A retried request may find its own. */
-  private static boolean create(TableSpec spec, ObjectNode request, TableCalls calls)
-      throws InterruptedException {
-    try {
-      if (calls.require("CreateTable", request, "ResourceInUseException").ok()) {
-        return true;
-      }
-      calls.await("visible", TableCalls.TIMEOUT, found -> !found.isMissingNode());
-      return calls.isUnused();
-    } catch (InitException e) {
-      throw spec.place().error(e.text());
-    }
-  }
-
-  private boolean mayBeThrottled(TableSpec spec) {
-    return api.enforcesCapacity()
-        || spec.request().path("Tags").findValuesAsText("Key").contains(TableLimits.ENFORCE_TAG);
-  }
-
-  private long load(InitPlan.Table table, TableCalls calls, String step)
-      throws InterruptedException {
-    var problems = new Problems();
-    long[] count = {0};
-    for (var files : table.items()) {
-      var progress =
-          new ItemProgress(
-              "Loading " + files.path(),
-              problems,
-              _ -> {},
-              rows -> status.accept(step + ", " + rows));
-      problems.collect(
-          files.path(),
-          () ->
-              count[0] +=
-                  files.write(
-                      table.spec().schema(), body -> calls.send("BatchWriteItem", body), progress));
-      problems.throwIfAny();
-    }
-    return count[0];
-  }
-
-  private static void restoreTags(TableSpec spec, String arn, TableCalls calls)
-      throws InterruptedException {
-    ObjectNode resource = spec.request().objectNode().put("ResourceArn", arn);
-    var removal = resource.deepCopy();
-    removal.putArray("TagKeys").add(TableLimits.ENFORCE_TAG);
-    calls.require("UntagResource", removal);
-    if (spec.request().has("Tags")) {
-      calls.awaitActive();
-      calls.require("TagResource", resource.set("Tags", spec.request().get("Tags")));
-    }
-  }
-
-  private static void enableTimeToLive(TableSpec spec, TableCalls calls)
-      throws InterruptedException {
-    if (spec.timeToLiveAttribute() != null) {
-      var request = calls.request();
-      request
-          .putObject("TimeToLiveSpecification")
-          .put("Enabled", true)
-          .put("AttributeName", spec.timeToLiveAttribute());
-      calls.require("UpdateTimeToLive", request);
-    }
   }
 
   /** The regions copy the items themselves, so this can be repeated after a crash. */

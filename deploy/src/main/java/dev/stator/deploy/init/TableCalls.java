@@ -105,7 +105,7 @@ final class TableCalls {
         throw new InitException("The table %s is not %s: %s".formatted(table, state, fault));
       }
       if (poll.isReportDue(REPORT_INTERVAL)) {
-        LOG.warn("Waiting to start: the table {} is not {} yet", table, state);
+        LOG.warn("Waiting for the table {}, which is not {} yet", table, state);
       }
     } while (poll.pause());
     throw new InitException(

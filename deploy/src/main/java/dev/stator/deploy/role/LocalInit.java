@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.init.NamespaceTables;
 import dev.stator.deploy.init.InitApi;
 import dev.stator.deploy.init.InitPlan;
 import dev.stator.deploy.init.InitRecord;
@@ -35,6 +36,9 @@ final class LocalInit {
           LocalInit::assignments,
           "With --init, values for the parameters of templates.");
 
+  static final Setting<Boolean> NAMESPACES =
+      Setting.ofSwitch("namespaces", "Give each access key its own tables, which a test can reset to those of --init. Needs --in-memory.");
+
   private static final long CLOSE_TIMEOUT_SECONDS = 20;
   private static final String INITIALIZING = "initializing tables";
   private static final String NOTHING_CREATED =
@@ -42,6 +46,7 @@ final class LocalInit {
 
   private final Deployment deployment;
   private final RoleProcess process;
+private final boolean namespaces;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final Map<String, Path> directories = new HashMap<>();
   private InitPlan plan = InitPlan.EMPTY;
@@ -68,6 +73,7 @@ final class LocalInit {
             regions,
             settings.find(PARAMETERS).orElse(Map.of()));
     this.process = process;
+this.namespaces = settings.get(NAMESPACES);
     process.closing.add(() -> closed.complete(null));
     var path = settings.find(setting);
     if (path.isEmpty() && settings.isSet(PARAMETERS)) {
@@ -117,6 +123,22 @@ final class LocalInit {
     }
   }
 
+  /** Any caller can reset a namespace, so they exist only where the data is disposable. */
+  static void checkNamespaces(Settings settings, boolean durable, boolean hasRegions) {
+    if (!settings.get(NAMESPACES)) {
+      return;
+    }
+    if (settings.get(LocalSecurity.SECURE) || settings.isSet(SharedSettings.SECURITY_DIR)) {
+      throw new SettingsException("--namespaces lets any access key create and delete tables, so a secure server cannot have it. Remove one of the two settings.");
+    }
+    if (durable) {
+      throw new SettingsException("--namespaces is for test data, which a reset deletes. Add --in-memory, without --data.");
+    }
+    if (hasRegions) {
+      throw new SettingsException("--namespaces works in one region. Remove it or --regions.");
+    }
+  }
+
   private InitRecord readRecord() throws IOException {
     try {
       return InitRecord.read(directories, deployment.account());
@@ -126,7 +148,7 @@ final class LocalInit {
   }
 
   private boolean hasWork(InitRecord record) {
-    return !plan.tables().isEmpty()
+    return namespaces || !plan.tables().isEmpty()
         || deployment.regions().stream().anyMatch(name -> !record.unfinished(name).isEmpty());
   }
 
@@ -142,7 +164,10 @@ final class LocalInit {
           "Correct the cause and start again. The unfinished tables are then created again.",
           () -> new Initializer(regions, record, process.health::blockClients).run(plan));
     }
-    process.health.blockClients(null);
+    if (namespaces) {
+NamespaceTables.enable(clusters.firstEntry().getValue().router().api(), plan);
+}
+process.health.blockClients(null);
   }
 
   void run(LocalCluster cluster) throws IOException {

@@ -111,6 +111,9 @@ class SettingsTest extends RoleFixture {
           local --single-node --lag real       | 2 | Remove --lag or --single-node
           control-plane --in-memory            | 2 | Unknown setting --in-memory
           storage-node --az A --control-plane 1 --in-memory | 2 | Unknown setting --in-memory
+          local --namespaces                   | 2 | Add --in-memory
+          local --namespaces --in-memory --secure | 2 | a secure server cannot
+          local --namespaces --in-memory --regions us-east-1,eu-west-1 | 2 | works in one region
           local --config absent                | 2 | absent does not exist
           local --config .                     | 2 | is a directory
           local --host localhost:8000          | 2 | without a scheme or port

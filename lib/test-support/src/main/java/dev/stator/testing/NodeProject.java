@@ -30,7 +30,7 @@ public final class NodeProject {
   }
 
   /** Installs the packages of the lock file, unless an earlier run installed the same ones. */
-  private static void install(Path home) throws IOException {
+  public static void install(Path home) throws IOException {
     var wanted = home.resolve("package-lock.json");
     var installed = home.resolve("node_modules/.installed-lock.json");
     if (Files.exists(installed) && Files.mismatch(wanted, installed) < 0) {

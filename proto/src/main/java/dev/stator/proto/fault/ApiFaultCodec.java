@@ -33,6 +33,12 @@ public final class ApiFaultCodec {
       out.writeStringField("Id", active.fault().id());
       write(out, active.fault());
       out.writeNumberField("ExpiresAtMillis", active.expiresAtMillis());
+      if (!active.account().isEmpty()) {
+        out.writeStringField("Account", active.account());
+      }
+      if (active.fault().count() > 0) {
+        out.writeNumberField("Remaining", active.remaining());
+      }
       out.writeEndObject();
     }
     out.writeEndArray();
@@ -44,7 +50,7 @@ public final class ApiFaultCodec {
     var faults = new ArrayList<ActiveFault>();
     for (var tree : JsonTree.read(json).objects("Faults")) {
       try {
-        faults.add(new ActiveFault(read(tree), tree.number("ExpiresAtMillis")));
+        faults.add(new ActiveFault(read(tree), tree.number("ExpiresAtMillis"), tree.text("Account", ""), tree.number("Remaining")));
       } catch (IllegalArgumentException _) {
         // An unknown kind or operation, or a value beyond this release's limits.
       }
@@ -64,6 +70,12 @@ public final class ApiFaultCodec {
     out.writeNumberField("Seed", fault.seed());
     out.writeNumberField("DelayMillis", fault.delay().toMillis());
     out.writeNumberField("DurationMillis", fault.duration().toMillis());
+    if (!fault.accessKeyId().isEmpty()) {
+      out.writeStringField("AccessKeyId", fault.accessKeyId());
+    }
+    if (fault.count() > 0) {
+      out.writeNumberField("Count", fault.count());
+    }
   }
 
   private static ApiFault read(JsonTree tree) {
@@ -74,6 +86,6 @@ public final class ApiFaultCodec {
         tree.decimal("Probability"),
         tree.number("Seed"),
         Duration.ofMillis(tree.number("DelayMillis")),
-        Duration.ofMillis(tree.number("DurationMillis")));
+        Duration.ofMillis(tree.number("DurationMillis")), tree.text("AccessKeyId", ""), tree.number("Count"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.proto.fault;
 
+import dev.stator.model.table.TableSchema;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.fault.ActiveFault;
@@ -17,6 +18,9 @@ public final class StoredFaults {
 
   /** The first cluster version that has the property. */
   public static final int SINCE_VERSION = 3;
+
+  /** Earlier releases would ignore a fault's caller and count, and affect every request. */
+  public static final int SCOPES_SINCE_VERSION = 4;
 
   private StoredFaults() {}
 
@@ -55,13 +59,21 @@ public final class StoredFaults {
   }
 
   /** Returns how long changes wait before they reach a table's global indexes, or 0. */
-  public static long indexDelayMillis(List<ActiveFault> faults, String table) {
+  public static long indexDelayMillis(List<ActiveFault> faults, ClusterImage image, TableSchema table) {
     return faults.stream()
+        .filter(active -> active.fault().kind() == FaultKind.INDEX_DELAY)
+.filter(active -> active.account().isEmpty() || owns(active.account(), table, image))
         .map(ActiveFault::fault)
-        .filter(fault -> fault.kind() == FaultKind.INDEX_DELAY && fault.appliesToTable(table))
+        .filter(fault -> fault.appliesToTable(table.name()))
         .mapToLong(fault -> fault.delay().toMillis())
         .max()
         .orElse(0);
+  }
+
+  /** A schema names no account, so the table is found by its ID. */
+  private static boolean owns(String account, TableSchema table, ClusterImage image) {
+    return image.tables().values().stream()
+        .anyMatch(each -> each.schema().tableId() == table.tableId() && each.account().equals(account));
   }
 
   /** Replaces all faults, provided that they are still as in {@code basis}. */

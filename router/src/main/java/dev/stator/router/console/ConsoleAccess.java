@@ -1,5 +1,9 @@
 package dev.stator.router.console;
 
+import java.util.Objects;
+import java.util.function.Supplier;
+import dev.stator.router.security.auth.Namespaces;
+import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.router.console.endpoint.ConsoleException;
 import dev.stator.router.console.session.ConsoleSessions;
@@ -17,14 +21,23 @@ import org.jspecify.annotations.Nullable;
  * Decides who calls the console, and audits the calls.
  *
  * @param secure null on an open cluster, where nobody signs in and nothing is audited
+ * @param namespaces supplies null unless the server has namespaces
  */
 public record ConsoleAccess(
     String account,
     String region,
     AllowedHosts hosts,
     Authorizer authorizer,
-    @Nullable Secure secure) {
+    @Nullable Secure secure, Supplier<@Nullable Namespaces> namespaces) {
   private static final String OPEN_ACCESS_KEY_ID = "console";
+
+  /** The console at {@code KEY.localhost} shows the namespace of that access key. */
+  public static final String NAMESPACE_DOMAIN = ".localhost";
+
+  /** Creates the access of a server without namespaces. */
+  public ConsoleAccess(String account, String region, AllowedHosts hosts, Authorizer authorizer, @Nullable Secure secure) {
+    this(account, region, hosts, authorizer, secure, () -> null);
+  }
 
   /** The parts that only a secure router has. */
   public record Secure(ConsoleSessions sessions, RequestAuditor auditor) {}
@@ -63,9 +76,20 @@ public record ConsoleAccess(
    * @throws AuthenticationException if the caller is not signed in
    */
   Principal caller(ApiRequest request) {
+    var separate = namespaces.get();
+    if (separate != null) {
+      return separate.caller(namespaceKey(request), region, requestedRegion(request));
+    }
     return secure == null
         ? new Principal(account, OPEN_ACCESS_KEY_ID, region, requestedRegion(request))
         : principal(secure.sessions().authenticate(request), request);
+  }
+
+  private static String namespaceKey(ApiRequest request) {
+    String host = AllowedHosts.withoutPort(Objects.requireNonNullElse(request.header("host"), ""));
+    return host.endsWith(NAMESPACE_DOMAIN)
+        ? host.substring(0, host.length() - NAMESPACE_DOMAIN.length())
+        : NamespaceAccounts.DEFAULT_KEY;
   }
 
   Principal principal(ConsoleSessions.User user, ApiRequest request) {

@@ -48,7 +48,7 @@ final class Image {
   /** The same with a given distribution. */
   static void provideBasesWith(DockerEngine engine, Path tree) throws IOException {
     var base = argument("BASE_IMAGE");
-    engine.importDebian("minimal");
+    engine.importDebian("minimal", "curl");
     // The servers run too briefly to gain from the optimizing compiler.
     var options = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
     derive(

@@ -1,5 +1,6 @@
 package dev.stator.api.container;
 
+import dev.stator.testing.Checkout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -115,6 +116,7 @@ class ImageTest {
                 image: stator
                 command: -jar DynamoDBLocal.jar -sharedDb -inMemory -port 9000
                 working_dir: /home/dynamodblocal
+                healthcheck: {test: "curl -f http://localhost:9000/shell/", interval: 1s, retries: 300}
               application:
                 image: stator
                 command: [sql, --endpoint, "http://dynamodb:9000", -e, "SELECT * FROM absent"]
@@ -147,6 +149,17 @@ class ImageTest {
     compose.run("up --wait --force-recreate");
     writes.assertNoneLost();
     compose.run("exec -T stator stator cluster status");
+  }
+
+  @Test
+  void theComposeFileOfTheTestingGuideBecomesHealthyAndResetsANamespace() {
+    var file = Checkout.ROOT.resolve("deploy/examples/testing/compose.yaml");
+    var compose = new ComposeProject(engine, file, Map.of());
+    compose.run("up --wait");
+    String curl = "exec -T dynamodb curl -fsS --aws-sigv4 aws:amz:us-east-1:dynamodb -u 111122223333:test -d {} "
+        + "-H Content-Type:application/x-amz-json-1.0 " + ENDPOINT + " -H X-Amz-Target:";
+    assertTrue(compose.run(curl + "Stator.ResetNamespace").contains("111122223333"));
+    assertTrue(compose.run(curl + "DynamoDB_20120810.ListTables").contains("Orders"));
   }
 
   private static String docker(String arguments) {

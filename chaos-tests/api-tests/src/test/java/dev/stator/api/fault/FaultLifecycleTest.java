@@ -1,5 +1,6 @@
 package dev.stator.api.fault;
 
+import dev.stator.client.CommandFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -53,6 +54,9 @@ class FaultLifecycleTest {
       var faults = new ApiFaultClient(routers.getFirst());
       client.call("CreateTable", CREATE_TABLE);
       client.awaitActive("orders");
+      var counted = ApiFault.parse(Map.of("kind", "throttle", "count", "1"));
+      var refusal = assertThrows(CommandFailure.class, () -> faults.set(counted));
+      assertTrue(String.valueOf(refusal.getMessage()).contains("On a secure cluster"));
       faults.set(ApiFault.parse(Map.of("kind", "index-delay", "delay", "1m")));
       client.command(0, "cluster", "status");
 

@@ -28,9 +28,14 @@ public final class ApiFaultClient {
     this.client = routers.client(ATTEMPT_TIMEOUT, TIMEOUT);
   }
 
-  /** Sets a fault. It replaces a fault with the same kind, table and operations. */
+  /** Sets a fault. It replaces a fault with the same {@link ApiFault#id}. */
   public ActiveFault set(ApiFault fault) {
-    return call("PutFault", ApiFaultCodec.encode(fault)).getFirst();
+    var active = call("PutFault", ApiFaultCodec.encode(fault)).getFirst();
+    if (fault.isScoped() && !active.fault().isScoped()) {
+      clear(active.fault()); // An earlier release has set it for every request.
+      throw new CommandFailure("This server cannot limit a fault to an access key or a count.", "Upgrade it.");
+    }
+    return active;
   }
 
   /** Returns the faults that have not expired. */
@@ -45,6 +50,11 @@ public final class ApiFaultClient {
 
   /** Clears the faults of a kind and a table, and returns them. Null matches every fault. */
   public List<ActiveFault> clear(@Nullable FaultKind kind, @Nullable String table) {
+    return clear(kind, table, null);
+  }
+
+  /** Like the method above, but only for the faults of an access key, unless that is null. */
+  public List<ActiveFault> clear(@Nullable FaultKind kind, @Nullable String table, @Nullable String accessKeyId) {
     return call(
         "ClearFaults",
         JsonText.object(out -> {
@@ -54,6 +64,9 @@ public final class ApiFaultClient {
           if (table != null) {
             out.writeStringField("TableName", table);
           }
+if (accessKeyId != null) {
+out.writeStringField("AccessKeyId", accessKeyId);
+}
         }));
   }
 

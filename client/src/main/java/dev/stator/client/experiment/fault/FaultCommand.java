@@ -69,7 +69,7 @@ public final class FaultCommand implements Runnable {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Sets a fault. It replaces one with the same kind, table and operations.",
+      description = "Sets a fault. It replaces one with the same kind, table, operations and key.",
       footer = {
         "",
         "Kinds:",
@@ -87,7 +87,8 @@ public final class FaultCommand implements Runnable {
         "",
         "Examples:",
         "  stator fault set throttle --table orders --probability 0.2",
-        "  stator fault set latency --operations Query,Scan --delay 300ms",
+        "  stator fault set error-after --access-key worker1 --count 1",
+"  stator fault set latency --operations Query,Scan --delay 300ms",
         "  stator fault set index-delay --delay 2s --duration 10m"
       })
   static final class SetFault extends Subcommand {
@@ -127,6 +128,12 @@ public final class FaultCommand implements Runnable {
         description = "Time until the fault expires, up to 24h (default: 5m).")
     private @Nullable String duration;
 
+    @Option(names = "--access-key", paramLabel = "ID", description = "Affect only the caller with this access key (default: all callers).")
+    private @Nullable String accessKey;
+
+    @Option(names = "--count", paramLabel = "N", description = "End the fault after it has affected N requests (default: no limit).")
+    private @Nullable String count;
+
     @Override
     public Integer call() {
       return Guarded.run(this::set);
@@ -140,10 +147,12 @@ public final class FaultCommand implements Runnable {
       putIfGiven(given, "seed", seed);
       putIfGiven(given, "delay", delay);
       putIfGiven(given, "duration", duration);
+putIfGiven(given, "access-key", accessKey);
+putIfGiven(given, "count", count);
       var fault = parsed(() -> ApiFault.parse(given));
       var active = client().set(fault);
       return print(
-          List.of(active), "Set %s. It expires at %s.%n".formatted(fault.describe(), end(active)));
+          List.of(active), "Set %s. It expires at %s.%n".formatted(active.fault().describe(), end(active)));
     }
   }
 
@@ -163,7 +172,8 @@ public final class FaultCommand implements Runnable {
       var rows = new ArrayList<>(List.of(List.of("EXPIRES", "SEED", "FAULT")));
       for (var active : faults) {
         var fault = active.fault();
-        rows.add(List.of(end(active), String.valueOf(fault.seed()), fault.describe()));
+        String left = fault.count() == 0 ? "" : ", " + active.remaining() + " left";
+rows.add(List.of(end(active), String.valueOf(fault.seed()), fault.describe() + left));
       }
       return print(faults, faults.isEmpty() ? "No fault is active.\n" : Columns.align(rows));
     }
@@ -172,7 +182,7 @@ public final class FaultCommand implements Runnable {
   @Command(
       name = "clear",
       mixinStandardHelpOptions = true,
-      description = "Clears all faults, or those of a kind or a table.",
+      description = "Clears all faults, or those of a kind, a table or a caller.",
       footer = {
         "",
         "Examples:",
@@ -189,6 +199,9 @@ public final class FaultCommand implements Runnable {
         description = "Only faults that were set for this table.")
     private @Nullable String table;
 
+    @Option(names = "--access-key", paramLabel = "ID", description = "Only faults that were set for this access key.")
+    private @Nullable String accessKey;
+
     @Override
     public Integer call() {
       return Guarded.run(this::clear);
@@ -196,7 +209,7 @@ public final class FaultCommand implements Runnable {
 
     private int clear() {
       var only = kind == null ? null : parsed(() -> FaultKind.of(Objects.requireNonNull(kind)));
-      var cleared = client().clear(only, table);
+      var cleared = client().clear(only, table, accessKey);
       var text = new StringBuilder(cleared.isEmpty() ? "No active fault matches.\n" : "");
       cleared.forEach(each -> text.append("Cleared " + each.fault().describe() + ".\n"));
       return print(cleared, text.toString());

@@ -1,5 +1,7 @@
 package dev.stator.client.support.http;
 
+import dev.stator.model.fault.NamespaceAccounts;
+import java.util.regex.Pattern;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.PathArgument;
@@ -32,7 +34,8 @@ import software.amazon.awssdk.utils.Lazy;
  * for an open cluster needs no AWS configuration. Thread-safe.
  */
 public final class ClientSecurity {
-  private static final String REMEDY =
+  private static final Pattern NAMESPACE = Pattern.compile("[\\w.-]{1,128}");
+private static final String REMEDY =
       "Set AWS_PROFILE or AWS_ACCESS_KEY_ID, or give --security-dir with the output of 'stator init'.";
 
   private final @Nullable Path directory;
@@ -129,7 +132,19 @@ public final class ClientSecurity {
   public AwsCredentialsProvider providerFor(HostPort endpoint) {
     return signs(endpoint)
         ? this::credentials
-        : StaticCredentialsProvider.create(AwsBasicCredentials.create("stator", "stator"));
+        : StaticCredentialsProvider.create(AwsBasicCredentials.create(openAccessKey(), "stator"));
+  }
+
+  /** Returns the access key for open routers. With {@code --namespaces}, it selects the tables. */
+  public static String openAccessKey() {
+    String key = System.getenv("STATOR_NAMESPACE");
+    if (key == null || key.isEmpty()) {
+      return NamespaceAccounts.DEFAULT_KEY;
+    }
+    if (!NAMESPACE.matcher(key).matches()) {
+      throw CommandFailure.usage("STATOR_NAMESPACE is not an access key.", "Use up to 128 letters, digits, underscores, dots and hyphens, or the namespace's account.");
+    }
+    return key;
   }
 
   /** Resolves the credentials, or throws a {@link CommandFailure}. */

@@ -1,5 +1,6 @@
 package dev.stator.model.fault;
 
+import java.util.ArrayList;
 import dev.stator.model.settings.Quantity;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
  * @param seed decides which requests are affected
  * @param delay zero unless the kind {@link FaultKind#hasDelay has one}
  * @param duration the time after which the fault expires
+ * @param accessKeyId the only caller that is affected, or empty for all callers
+ * @param count the number of affected requests after which the fault ends, or 0 for no limit
  */
 public record ApiFault(
     FaultKind kind,
@@ -26,16 +29,17 @@ public record ApiFault(
     double probability,
     long seed,
     Duration delay,
-    Duration duration) {
+    Duration duration, String accessKeyId, long count) {
   public static final Duration DELAY_MAX = Duration.ofMinutes(1);
   public static final Duration DURATION_DEFAULT = Duration.ofMinutes(5);
   public static final Duration DURATION_MAX = Duration.ofHours(24);
 
   /** The names that {@link #parse} accepts. */
   public static final List<String> FIELDS =
-      List.of("kind", "table", "operations", "probability", "seed", "delay", "duration");
+      List.of("kind", "table", "operations", "probability", "seed", "delay", "duration", "access-key", "count");
 
   private static final Pattern TABLE_NAME = Pattern.compile("[a-zA-Z0-9_.-]{3,255}");
+  private static final Pattern ACCESS_KEY = Pattern.compile("[!-~&&[^/]]{0,128}");
 
   public ApiFault {
     operations = operations.stream().distinct().sorted().toList();
@@ -56,6 +60,14 @@ public record ApiFault(
         kind.hasDelay() ? isWithin(delay, DELAY_MAX) : delay.isZero(),
         kind.id() + (kind.hasDelay() ? " needs a delay from 1ms to 1m." : " takes no delay."));
     require(isWithin(duration, DURATION_MAX), "The duration must be from 1ms to 24h.");
+    require(ACCESS_KEY.matcher(accessKeyId).matches(), "An access key has up to 128 ASCII characters, without spaces or slashes.");
+    require(count >= 0, "The count must not be negative.");
+    require(kind != FaultKind.INDEX_DELAY || count == 0, "index-delay affects every write, so it takes no count.");
+  }
+
+  /** Creates a fault for all callers and any number of requests. */
+  public ApiFault(FaultKind kind, String table, List<String> operations, double probability, long seed, Duration delay, Duration duration) {
+    this(kind, table, operations, probability, seed, delay, duration, "", 0);
   }
 
   /**
@@ -69,7 +81,8 @@ public record ApiFault(
           "A fault has no field '%s'. Its fields are %s."
               .formatted(name, String.join(", ", FIELDS)));
     }
-    String operations = fields.getOrDefault("operations", "");
+    require(!"".equals(fields.get("access-key")), "The access key must not be empty.");
+String operations = fields.getOrDefault("operations", "");
     return new ApiFault(
         FaultKind.of(fields.getOrDefault("kind", "")),
         fields.getOrDefault("table", ""),
@@ -79,12 +92,17 @@ public record ApiFault(
         parseProbability(fields.getOrDefault("probability", "1")),
         parseSeed(fields.getOrDefault("seed", "0")),
         parseTime(fields, "delay", Duration.ZERO),
-        parseTime(fields, "duration", DURATION_DEFAULT));
+        parseTime(fields, "duration", DURATION_DEFAULT), fields.getOrDefault("access-key", ""), fields.containsKey("count") ? parseCount(fields.get("count")) : 0);
   }
 
-  /** Identifies the kind, table and operations. A fault replaces another with the same ID. */
+  /** Identifies the kind, table, operations and caller. A fault replaces another with the same ID. */
   public String id() {
-    return kind.id() + ":" + table + ":" + String.join(",", operations);
+    return kind.id() + ":" + table + ":" + String.join(",", operations) + (accessKeyId.isEmpty() ? "" : ":" + accessKeyId);
+  }
+
+  /** Whether it is limited to a caller or to a number of requests. */
+  public boolean isScoped() {
+    return !accessKeyId.isEmpty() || count > 0;
   }
 
   public boolean appliesToTable(String name) {
@@ -97,13 +115,16 @@ public record ApiFault(
 
   /** Returns a summary such as "latency of 200ms on table orders (GetItem, probability 0.5)". */
   public String describe() {
-    var details =
-        Stream.concat(
-                operations.stream(),
-                probability == 1
-                    ? Stream.empty()
-                    : Stream.of("probability " + BigDecimal.valueOf(probability).toPlainString()))
-            .toList();
+    var details = new ArrayList<>(operations);
+    if (probability != 1) {
+      details.add("probability " + BigDecimal.valueOf(probability).toPlainString());
+    }
+    if (!accessKeyId.isEmpty()) {
+      details.add("access key " + accessKeyId);
+    }
+    if (count > 0) {
+      details.add(count == 1 ? "1 request" : count + " requests");
+    }
     return kind.id()
         + (delay.isZero() ? "" : " of " + Quantity.formatMillis(delay.toMillis()))
         + (table.isEmpty() ? " on all tables" : " on table " + table)
@@ -117,6 +138,11 @@ public record ApiFault(
       throw new IllegalArgumentException(
           "The probability must be a number such as 0.25, not '" + text + "'.", e);
     }
+  }
+
+  private static long parseCount(String text) {
+    require(text.strip().matches("0*[1-9][0-9]{0,17}"), "The count must be a whole number above 0, not '" + text + "'.");
+    return Long.parseLong(text.strip());
   }
 
   private static long parseSeed(String text) {

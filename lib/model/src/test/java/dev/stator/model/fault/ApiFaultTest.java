@@ -52,6 +52,8 @@ class ApiFaultTest {
           kind=throttle duration=25h | from 1ms to 24h
           kind=throttle operations=CreateTable | does not apply to 'CreateTable'
           kind=unprocessed operations=PutItem | It applies to BatchGetItem, BatchWriteItem.
+          kind=throttle count=0 | above 0
+          kind=throttle access-key=a/b | An access key has
           kind=latency | needs a delay
           kind=latency delay=2m | needs a delay
           kind=index-delay delay=1s probability=0.5 | affects every write

@@ -66,7 +66,7 @@ public final class AdvisorEndpoints {
   private JsonOutput build(ConsoleCall call) {
     var name = call.body().optionalText("table");
     var measurements =
-        new MeasurementReader(services.admin()).read(name == null ? null : table(name));
+        new MeasurementReader(services.admin()).read(name == null ? null : table(call, name));
     CostEstimate cost = null;
     String priceError = null;
     try {
@@ -83,8 +83,8 @@ public final class AdvisorEndpoints {
     return ConsoleJson.of(new Response(ConsoleJson.raw(report), priceError));
   }
 
-  private TableRecord table(String name) {
-    var table = services.image().table(services.account(), services.region(), name);
+  private TableRecord table(ConsoleCall call, String name) {
+    var table = services.image().table(call.principal().account(), services.region(), name);
     if (table == null) {
       throw ConsoleException.notFound("There is no table " + name + ". Choose another table.");
     }

@@ -74,7 +74,7 @@ final class ClusterActions {
     var body = call.body();
     long partitionId = body.number("partition");
     String text = body.optionalText("at");
-    Bytes at = text == null ? null : SplitKey.parse(text, this::table);
+    Bytes at = text == null ? null : SplitKey.parse(text, name -> table(call, name));
     if (at != null && at.length() > Keyspace.FIXED_PREFIX) {
       requireKeyAccess(call, at);
     }
@@ -128,8 +128,8 @@ final class ClusterActions {
     }
   }
 
-  private TableRecord table(String name) {
-    var table = services.image().table(services.account(), services.region(), name);
+  private TableRecord table(ConsoleCall call, String name) {
+    var table = services.image().table(call.principal().account(), services.region(), name);
     if (table == null) {
       throw ConsoleException.invalid(
           "Table " + name + " does not exist. Check the name, or use a row key in hex.");

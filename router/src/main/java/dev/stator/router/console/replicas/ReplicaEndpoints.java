@@ -37,12 +37,12 @@ public final class ReplicaEndpoints {
     var endpoints = new ReplicaEndpoints(services);
     return List.of(
         ConsoleEndpoint.read(
-            "replicas/list", call -> ConsoleJson.of(endpoints.list(call.body().text("table")))));
+            "replicas/list", call -> ConsoleJson.of(endpoints.list(call.principal().account(), call.body().text("table")))));
   }
 
-  private ReplicaList list(String name) {
+  private ReplicaList list(String account, String name) {
     var image = services.image();
-    var table = image.table(services.account(), services.region(), name);
+    var table = image.table(account, services.region(), name);
     if (table == null) {
       throw ConsoleException.notFound("Table " + name + " does not exist.");
     }

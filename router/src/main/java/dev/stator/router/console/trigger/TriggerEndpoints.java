@@ -45,7 +45,7 @@ public final class TriggerEndpoints {
   private JsonOutput list(ConsoleCall call) {
     boolean manages = call.allows(ConsoleAction.MANAGE_TRIGGERS);
     var views =
-        triggersOf(call.body().text("table")).stream()
+        triggersOf(call, call.body().text("table")).stream()
             .map(shown -> TriggerView.of(shown, manages))
             .toList();
     return ConsoleJson.of(Map.of("triggers", views));
@@ -57,9 +57,9 @@ public final class TriggerEndpoints {
     var request = NewTrigger.read(call.body());
     call.audit("destination", TriggerView.origin(request.target()));
     var image = services.image();
-    var table = image.table(services.account(), services.region(), name);
+    var table = image.table(call.principal().account(), services.region(), name);
     var stream = table == null ? null : table.schema().stream();
-    var arn = new TableArn(services.account(), services.region(), name);
+    var arn = new TableArn(call.principal().account(), services.region(), name);
     requireStreamAccess(call, arn, stream == null ? "*" : stream.label());
     if (stream == null) {
       throw ConsoleException.refused(
@@ -95,7 +95,7 @@ public final class TriggerEndpoints {
           long id = call.body().number("trigger");
           call.audit("table", table);
           call.audit("trigger", "t" + id); // also recorded if the outcome is unknown
-          if (triggersOf(table).stream().noneMatch(shown -> shown.trigger().triggerId() == id)) {
+          if (triggersOf(call, table).stream().noneMatch(shown -> shown.trigger().triggerId() == id)) {
             throw ConsoleException.notFound("Table " + table + " has no trigger t" + id + ".");
           }
           return reply(call, change.apply(client(), id));
@@ -107,8 +107,8 @@ public final class TriggerEndpoints {
     return ConsoleJson.of(Map.of("name", trigger.name()));
   }
 
-  private List<ShownTrigger> triggersOf(String table) {
-    String key = ClusterImage.tableKey(services.account(), services.region(), table);
+  private List<ShownTrigger> triggersOf(ConsoleCall call, String table) {
+    String key = ClusterImage.tableKey(call.principal().account(), services.region(), table);
     return client().list().stream()
         .filter(shown -> shown.trigger().spec().tableKey().equals(key))
         .toList();

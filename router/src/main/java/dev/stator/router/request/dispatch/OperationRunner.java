@@ -75,7 +75,7 @@ public final class OperationRunner {
     this.authenticator = authenticator;
     this.auditor = auditor;
     this.catalogue = new Catalogue(services.model());
-    this.faults = new FaultInjector(services.clock(), registry);
+    this.faults = new FaultInjector(services.properties(), services.clock(), registry);
     this.reporter = new RequestReporter(registry);
     for (var entry : catalogue.entriesWithConsole()) {
       var service = entry.api().signingName();
@@ -255,9 +255,10 @@ public final class OperationRunner {
           principal = authenticate(entry);
         }
         body = request.body();
+        // Read before the caller is identified, because namespaces start while clients are blocked.
+        var blocked = blockedBecause.get();
         var parsed = read(entry);
         call = parsed;
-        var blocked = blockedBecause.get();
         if (blocked != null && !(request instanceof InProcessRequest)) {
           throw new RequestException(
               ErrorCode.SERVICE_UNAVAILABLE, "The server is not ready: " + blocked + ".");
@@ -269,7 +270,7 @@ public final class OperationRunner {
             parsed.principal()::acceptsArnIn,
             MemberText::json);
         if (mayHaveFaults) {
-          parsed.context().injectFaults(faults.select(entry.name()));
+          parsed.context().injectFaults(faults.select(entry.name(), parsed.principal()));
         }
         if (!entry.isData()) {
           abandoned.check(request);

@@ -1,5 +1,7 @@
 package dev.stator.router.request.fault;
 
+import dev.stator.router.support.property.PropertyStore;
+import dev.stator.router.security.auth.Principal;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.fault.ActiveFault;
 import dev.stator.proto.fault.StoredFaults;
@@ -16,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 public final class FaultInjector {
   private final InstantSource clock;
   private final Counter injected;
+private final FaultCounts counts;
 
   /** Null if there are none. */
   private volatile @Nullable List<SeededFault> faults;
 
-  public FaultInjector(InstantSource clock, CollectorRegistry registry) {
+  public FaultInjector(PropertyStore properties, InstantSource clock, CollectorRegistry registry) {
     this.clock = clock;
+this.counts = new FaultCounts(properties, clock);
     this.injected =
         Counter.build("stator_router_injected_faults", "API faults that the lab has injected")
             .labelNames("kind")
@@ -30,7 +34,7 @@ public final class FaultInjector {
 
   /** Takes the faults of a new map. An unchanged fault continues its random sequence. */
   public synchronized void update(ClusterImage image) {
-    replace(StoredFaults.active(image, clock.millis()));
+    replace(StoredFaults.active(image, clock.millis()).stream().map(ActiveFault::asSet).toList());
   }
 
   private synchronized void replace(List<ActiveFault> active) {
@@ -41,7 +45,7 @@ public final class FaultInjector {
     var existing = find(active);
     return existing != null
         ? existing
-        : new SeededFault(active, injected.labels(active.fault().kind().id()));
+        : new SeededFault(active, counts, injected.labels(active.fault().kind().id()));
   }
 
   private @Nullable SeededFault find(ActiveFault active) {
@@ -54,7 +58,7 @@ public final class FaultInjector {
   }
 
   /** Returns the faults that can affect one request of the DynamoDB API, or null if none can. */
-  public @Nullable RequestFaults select(String operation) {
+  public @Nullable RequestFaults select(String operation, Principal caller) {
     var current = faults;
     if (current == null) {
       return null;
@@ -64,7 +68,7 @@ public final class FaultInjector {
       removeExpired(nowMillis);
     }
     var selected =
-        current().stream().filter(each -> each.fault().appliesToOperation(operation)).toList();
+        current().stream().filter(each -> each.fault().appliesToOperation(operation)).filter(each -> each.active().appliesToCaller(caller.account(), caller.accessKeyId())).toList();
     return selected.isEmpty() ? null : new RequestFaults(selected, this::isActive);
   }
 

@@ -89,11 +89,10 @@ public final class RequestFaults {
     hits.stream()
         .filter(hit -> hit.kind() == FaultKind.LATENCY)
         .map(Hit::source)
-        .max(Comparator.comparing(source -> source.fault().delay()))
-        .ifPresent(this::delay);
+        .sorted(Comparator.comparing(source -> source.fault().delay().negated()))
+.filter(SeededFault::tryInject).findFirst().ifPresent(this::delay);
     for (var hit : hits) {
-      if (hit.kind() == FaultKind.ERROR_BEFORE || hit.kind() == FaultKind.DROP_BEFORE) {
-        hit.source.countInjection();
+      if ((hit.kind() == FaultKind.ERROR_BEFORE || hit.kind() == FaultKind.DROP_BEFORE) && hit.source.tryInject()) {
         dropsConnection = hit.kind() == FaultKind.DROP_BEFORE;
         throw new RequestException(ErrorCode.INTERNAL_SERVER_ERROR, INTERNAL_ERROR);
       }
@@ -158,23 +157,20 @@ public final class RequestFaults {
   }
 
   private void apply(Hit hit, int partCount) {
-    boolean applied =
-        switch (hit.kind()) {
-          case ERROR_AFTER, DROP_AFTER -> {
-            replacesResponse = true;
-            dropsConnection |= hit.kind() == FaultKind.DROP_AFTER;
-            yield true;
-          }
-          case THROTTLE, UNPROCESSED, SHORT_PAGE, EMPTY_PAGE, CONFLICT -> assign(hit, partCount);
-          case LATENCY, ERROR_BEFORE, DROP_BEFORE, INDEX_DELAY -> false;
-        };
-    if (applied) {
-      hit.source.countInjection();
+    switch (hit.kind()) {
+      case ERROR_AFTER, DROP_AFTER -> {
+        if (hit.source.tryInject()) {
+          replacesResponse = true;
+          dropsConnection |= hit.kind() == FaultKind.DROP_AFTER;
+        }
+      }
+      case THROTTLE, UNPROCESSED, SHORT_PAGE, EMPTY_PAGE, CONFLICT -> assign(hit, partCount);
+      case LATENCY, ERROR_BEFORE, DROP_BEFORE, INDEX_DELAY -> {}
     }
   }
 
   /** A part keeps its first fault. Only throttling can leave a whole batch unprocessed. */
-  private boolean assign(Hit hit, int partCount) {
+  private void assign(Hit hit, int partCount) {
     var parts = new ArrayList<>(hit.parts);
     parts.removeIf(byPart::containsKey);
     if (hit.kind() == FaultKind.UNPROCESSED
@@ -182,13 +178,13 @@ public final class RequestFaults {
         && byPart.size() + parts.size() == partCount) {
       parts.remove((int) (hit.random * parts.size()));
     }
-    parts.forEach(part -> byPart.put(part, new PartFault(hit.kind(), hit.random)));
-    return !parts.isEmpty();
+    if (!parts.isEmpty() && hit.source.tryInject()) {
+      parts.forEach(part -> byPart.put(part, new PartFault(hit.kind(), hit.random)));
+    }
   }
 
-  /** The wait ends early if the fault is cleared or expires. */
+  /** The wait ends early if the fault is cleared or expires. A fault with a count always waits in full, because it is removed when its last request starts. */
   private void delay(SeededFault source) {
-    source.countInjection();
     var delay = source.fault().delay();
     long endNanos = System.nanoTime() + delay.toNanos();
     var poll =
@@ -196,7 +192,7 @@ public final class RequestFaults {
             delay,
             _ -> Duration.ofNanos(Math.clamp(endNanos - System.nanoTime(), 1, CLEAR_CHECK_NANOS)));
     try {
-      poll.until(() -> !isActive.test(source.active()));
+      poll.until(() -> source.fault().count() == 0 && !isActive.test(source.active()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RequestException(ErrorCode.SERVICE_UNAVAILABLE, "The router is shutting down.");

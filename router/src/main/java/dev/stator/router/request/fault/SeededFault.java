@@ -13,11 +13,13 @@ import java.util.random.RandomGenerator;
  */
 final class SeededFault {
   private final ActiveFault active;
+private final FaultCounts counts;
   private final Counter.Child injected;
   private final AtomicLong nextSeed;
 
-  SeededFault(ActiveFault active, Counter.Child injected) {
+  SeededFault(ActiveFault active, FaultCounts counts, Counter.Child injected) {
     this.active = active;
+this.counts = counts;
     this.injected = injected;
     // With the ID, two faults that have the same seed affect different requests.
     long seed = active.fault().seed() ^ ((long) active.fault().id().hashCode() << Integer.SIZE);
@@ -37,7 +39,12 @@ final class SeededFault {
     return new SplittableRandom(nextSeed.getAndIncrement());
   }
 
-  void countInjection() {
+  /** Counts a request that is about to be affected. Returns false if the count is used up. */
+  boolean tryInject() {
+    if (fault().count() > 0 && !counts.take(active)) {
+      return false;
+    }
     injected.inc();
+    return true;
   }
 }

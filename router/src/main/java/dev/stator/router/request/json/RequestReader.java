@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a request's body into the members of its shape, in one pass; unknown members are skipped.
+ * Reads a request's body into the members of its shape, in one pass; unknown members are skipped, unless the shape refuses them.
  */
 public final class RequestReader {
 
@@ -93,6 +93,9 @@ public final class RequestReader {
     while ((name = parser.nextFieldName()) != null) {
       var token = parser.nextToken();
       var member = shape.member(name);
+if (member == null && !shape.ignores(name)) {
+throw unknownMember(name, shape);
+}
       if (member == null || token == JsonToken.VALUE_NULL) {
         parser.skipChildren();
       } else if (members.get(member) != null) {
@@ -102,6 +105,12 @@ public final class RequestReader {
       }
     }
     return members;
+  }
+
+  private static RequestException unknownMember(String name, Shape.Structure shape) {
+    var known = shape.members().stream().map(Shape.Member::name).toList();
+    return RequestException.validation(
+        "Unknown member '%.100s'. This operation takes %s.".formatted(name, known.isEmpty() ? "no members" : String.join(", ", known)));
   }
 
   private Object value(JsonParser parser, Shape shape, boolean element) throws IOException {

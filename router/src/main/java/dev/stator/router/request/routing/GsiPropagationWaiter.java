@@ -29,14 +29,14 @@ final class GsiPropagationWaiter {
   private final StorageClient client;
   private final PendingGsiWrites writes;
   private final int tableId;
-  private final String tableName;
+  private final TableSchema table;
   private final long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
 
   GsiPropagationWaiter(StorageClient client, PendingGsiWrites writes, TableSchema table) {
     this.client = client;
     this.writes = writes;
     this.tableId = table.tableId();
-    this.tableName = table.name();
+    this.table = table;
   }
 
   void await() {
@@ -54,7 +54,7 @@ final class GsiPropagationWaiter {
   /** The lab delays an index so that reads see stale results. */
   private boolean isDelayedByFault() {
     var faults = writes.faults.active(client.map.get(), System.currentTimeMillis());
-    return StoredFaults.indexDelayMillis(faults, tableName) > 0;
+    return StoredFaults.indexDelayMillis(faults, client.map.get(), table) > 0;
   }
 
   private void awaitAll(List<Latest> pending) {

@@ -62,9 +62,20 @@ public sealed interface Shape {
     private final String name;
     private List<Member> members = List.of();
     private final Map<String, Member> byName = new HashMap<>();
+private @Nullable List<String> ignored;
 
     Structure(String name) {
       this.name = name;
+    }
+
+    /** Makes every unknown member an error, except these. */
+    void ignoreOnly(List<String> names) {
+      ignored = names;
+    }
+
+    /** Whether an unknown member is skipped, as it always is in AWS's APIs. */
+    public boolean ignores(String unknownMember) {
+      return ignored == null || ignored.contains(unknownMember);
     }
 
     void members(List<Member> members) {

@@ -1,5 +1,7 @@
 package dev.stator.router.security.auth;
 
+import org.jspecify.annotations.Nullable;
+
 /** Identifies the caller of a request. Implementations are thread-safe. */
 public interface Authenticator {
   /**
@@ -15,5 +17,10 @@ public interface Authenticator {
   /** Whether callers are verified. If so, nothing may be decompressed or parsed before that. */
   default boolean verifies() {
     return true;
+  }
+
+  /** Returns null unless each access key has its own namespace. */
+  default @Nullable Namespaces namespaces() {
+    return null;
   }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param identity the authenticated user or role session. It is null on an open cluster and for the
  *     router's own work, where everything is allowed.
  * @param audit belongs to this request
+ * @param namespace null unless the server has namespaces
  */
 public record Principal(
     String account,
@@ -21,7 +22,13 @@ public record Principal(
     String signingRegion,
     @Nullable Identity identity,
     RequestOrigin origin,
-    RequestAudit audit) {
+    RequestAudit audit, @Nullable Namespace namespace) {
+
+  /** Creates a caller on a server without namespaces. */
+  public Principal(String account, String accessKeyId, String region, String signingRegion, @Nullable Identity identity, RequestOrigin origin, RequestAudit audit) {
+    this(account, accessKeyId, region, signingRegion, identity, origin, audit, null);
+  }
+
 
   /** Creates a caller to which no policy applies. */
   public Principal(String account, String accessKeyId, String region, String signingRegion) {
@@ -41,7 +48,7 @@ public record Principal(
    */
   public String tokenNamespace() {
     if (identity == null) {
-      return account;
+      return namespace == null ? account : namespace.tokenScope();
     }
     var id = identity.userId();
     int session = id.indexOf(':');

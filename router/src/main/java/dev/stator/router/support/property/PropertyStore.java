@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 /** Reads and changes cluster properties for API operations. Blocks; thread-safe. */
 public final class PropertyStore {
   private static final int ATTEMPTS_MAX = 20;
+private static final int CONTENDED_ATTEMPTS_MAX = 500;
   private static final int REFRESH_ATTEMPTS_MAX = 3;
 
   private final Supplier<ClusterImage> map;
@@ -78,7 +79,16 @@ public final class PropertyStore {
 
   /** Computes an edit from the map and applies it. After a conflict it is computed again. */
   public <R> R update(Function<ClusterImage, Edit<R>> editor) {
-    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    return attempt(editor, ATTEMPTS_MAX);
+  }
+
+  /** Like {@link #update}, for a property that many requests change at once. */
+  public <R> R updateContended(Function<ClusterImage, Edit<R>> editor) {
+    return attempt(editor, CONTENDED_ATTEMPTS_MAX);
+  }
+
+  private <R> R attempt(Function<ClusterImage, Edit<R>> editor, int attemptsMax) {
+    for (int attempt = 0; attempt < attemptsMax; attempt++) {
       var image = map.get();
       var edit = editor.apply(image);
       if (edit.changes().isEmpty()) {

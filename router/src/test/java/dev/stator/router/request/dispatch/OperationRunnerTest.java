@@ -40,7 +40,7 @@ class OperationRunnerTest {
                 "RemoveRegion",
                 "ClearFaults",
                 "ListFaults",
-                "PutFault")
+                "PutFault", "ResetNamespace")
             .map(name -> "Stator." + name);
     assertEquals(
         Stream.of(dynamoDb, autoScaling, stator).flatMap(each -> each).collect(Collectors.toSet()),

@@ -478,9 +478,9 @@ final class SampleRequests {
     run.fails(
         "PutFault",
         "'Kind':'latency','TableName':'Orders','Operations':['Scan'],'Probability':0.5,'Seed':1,"
-            + "'DelayMillis':1,'DurationMillis':1",
+            + "'DelayMillis':1,'DurationMillis':1,'AccessKeyId':'a','Count':1",
         "need a lab");
+    run.fails("ClearFaults", "'Id':'a','Kind':'latency','AccessKeyId':'a','TableName':'Orders'", "need a lab");
     run.fails("DeleteExpiredItems", "'TableName':'Orders'", "--strict");
-    run.fails("ClearFaults", "'Id':'a','Kind':'latency','TableName':'Orders'", "need a lab");
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.bench.driver;
 
+import dev.stator.client.support.http.ClientSecurity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -92,7 +93,7 @@ final class DaxProtocol implements LaneProtocol {
         () ->
             security.signs(settings.endpoints().getFirst())
                 ? security.credentials()
-                : AwsBasicCredentials.create("stator", "stator"),
+                : AwsBasicCredentials.create(ClientSecurity.openAccessKey(), "stator"),
         "dax");
   }
 

@@ -1,5 +1,7 @@
 package dev.stator.router.request.operation.fault;
 
+import dev.stator.router.security.auth.Principal;
+import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.ActiveFault;
@@ -27,9 +29,13 @@ import java.util.function.Predicate;
 /**
  * PutFault, ListFaults and ClearFaults. Each responds with a list of faults: the one that was set,
  * all active ones, or those that were cleared.
+ *
+ * <p>On a server with namespaces, they apply to the caller's namespace, so that parallel tests do
+ * not affect each other. With the default key, they apply to the whole server.
  */
 public final class FaultOperations {
-  private static final int FAULTS_MAX = 32;
+  /** For each access key, and for all callers. The size of the property limits the total. */
+private static final int FAULTS_MAX = 32;
 
   private FaultOperations() {}
 
@@ -39,7 +45,8 @@ public final class FaultOperations {
         Map.of(
             "ClearFaults", authorized(FaultOperations::clear),
             "ListFaults", authorized(FaultOperations::list),
-            "PutFault", authorized(FaultOperations::put)));
+            "PutFault", authorized(FaultOperations::put),
+"ResetNamespace", authorized(new ResetNamespace())));
   }
 
   private static AuthorizedHandler authorized(OperationHandler handler) {
@@ -47,21 +54,42 @@ public final class FaultOperations {
   }
 
   private static Reply list(Call call) {
-    return reply(active(call.services().properties().image(), call));
+    var caller = call.principal();
+    return reply(active(call.services().properties().image(), call).stream()
+        .filter(each -> ownKey(caller).isEmpty() || each.appliesToCaller(caller.account(), caller.accessKeyId())).toList());
+  }
+
+  /** Returns the key to which a caller's operations apply, or an empty string for all keys. */
+  private static String ownKey(Principal caller) {
+    return caller.namespace() == null || caller.accessKeyId().equals(NamespaceAccounts.DEFAULT_KEY) ? "" : caller.accessKeyId();
+  }
+
+  private static String requestedKey(Call call) {
+    return Objects.requireNonNullElse(call.members().text("AccessKeyId"), ownKey(call.principal()));
+  }
+
+  /** Returns the account of a key's namespace, or an empty string if it has none. */
+  private static String accountOf(String accessKeyId, Call call) {
+    var namespace = call.principal().namespace();
+    return namespace == null || accessKeyId.isEmpty() ? "" : namespace.all().accountOf(accessKeyId);
   }
 
   private static Reply put(Call call) {
-    var fault = read(call.members());
+    var fault = read(call.members(), requestedKey(call));
     call.principal().audit().detail("fault", fault.describe());
     call.principal().audit().detail("durationMillis", String.valueOf(fault.duration().toMillis()));
-    var added = new ActiveFault(fault, call.nowMillis() + fault.duration().toMillis());
-    return reply(call.services().properties().update(image -> add(image, added, call)));
+    var added = new ActiveFault(fault, call.nowMillis() + fault.duration().toMillis(), accountOf(fault.accessKeyId(), call), fault.count());
+    return reply(call.services().properties().updateContended(image -> add(image, added, call)));
   }
 
   private static Edit<List<ActiveFault>> add(ClusterImage image, ActiveFault added, Call call) {
     var faults = new ArrayList<>(active(image, call));
-    faults.removeIf(each -> each.fault().id().equals(added.fault().id()));
-    if (faults.size() >= FAULTS_MAX) {
+    if (added.fault().isScoped()) {
+checkScope(image, added, call);
+}
+faults.removeIf(each -> each.fault().id().equals(added.fault().id()));
+    String key = added.fault().accessKeyId();
+if (faults.stream().filter(each -> each.fault().accessKeyId().equals(key)).count() >= FAULTS_MAX) {
       throw RequestException.validation(
           "At most " + FAULTS_MAX + " faults can be active. Clear some with 'stator fault clear'.");
     }
@@ -69,7 +97,19 @@ public final class FaultOperations {
     return new Edit<>(List.of(StoredFaults.replace(image, faults)), List.of(added));
   }
 
-  private static ApiFault read(Members request) {
+  private static void checkScope(ClusterImage image, ActiveFault added, Call call) {
+    if (call.principal().identity() != null) {
+      throw RequestException.validation("On a secure cluster, a fault takes no access key and no count. Limit it by table, or use an open test server.");
+    }
+    if (image.clusterVersion() < StoredFaults.SCOPES_SINCE_VERSION) {
+      throw RequestException.validation("A fault with an access key or a count needs cluster version %d. Run 'stator upgrade finalize'.".formatted(StoredFaults.SCOPES_SINCE_VERSION));
+    }
+    if (added.fault().kind() == FaultKind.INDEX_DELAY && added.account().isEmpty()) {
+      throw RequestException.validation("index-delay affects all callers of a table. Remove the access key, or start 'stator local' with --namespaces.");
+    }
+  }
+
+  private static ApiFault read(Members request, String accessKeyId) {
     try {
       return new ApiFault(
           FaultKind.of(request.requiredText("Kind")),
@@ -80,17 +120,33 @@ public final class FaultOperations {
           Duration.ofMillis(Objects.requireNonNullElse(request.number("DelayMillis"), 0L)),
           Duration.ofMillis(
               Objects.requireNonNullElse(
-                  request.number("DurationMillis"), ApiFault.DURATION_DEFAULT.toMillis())));
+                  request.number("DurationMillis"), ApiFault.DURATION_DEFAULT.toMillis())), accessKeyId, Objects.requireNonNullElse(request.number("Count"), 0L));
     } catch (IllegalArgumentException e) {
       throw RequestException.validation(String.valueOf(e.getMessage()));
     }
   }
 
   private static Reply clear(Call call) {
-    var matches = filter(call.members());
-    var cleared = call.services().properties().update(image -> remove(image, matches, call));
+    var filter = filter(call.members());
+    String key = requestedKey(call);
+    String account = accountOf(key, call);
+    Predicate<ActiveFault> matches = each -> filter.test(each.fault()) && (key.isEmpty() || isLimitedTo(each, account, key));
+    var cleared = call.services().properties().updateContended(image -> remove(image, matches, call));
     call.principal().audit().detail("cleared", String.valueOf(cleared.size()));
     return reply(cleared);
+  }
+
+  /** Clears the faults of the caller's namespace. It writes nothing if there are none. */
+  static void clearNamespace(Call call) {
+    Predicate<ActiveFault> own = each -> each.account().equals(call.principal().account());
+    var properties = call.services().properties();
+    if (StoredFaults.active(properties.image(), call.nowMillis()).stream().anyMatch(own)) {
+      properties.updateContended(image -> remove(image, own, call));
+    }
+  }
+
+  private static boolean isLimitedTo(ActiveFault active, String account, String accessKeyId) {
+    return !active.fault().accessKeyId().isEmpty() && active.appliesToCaller(account, accessKeyId);
   }
 
   private static Predicate<ApiFault> filter(Members request) {
@@ -113,12 +169,12 @@ public final class FaultOperations {
    * fault that was just set through another router.
    */
   private static Edit<List<ActiveFault>> remove(
-      ClusterImage image, Predicate<ApiFault> matches, Call call) {
+      ClusterImage image, Predicate<ActiveFault> matches, Call call) {
     var faults = active(image, call);
-    var kept = faults.stream().filter(each -> !matches.test(each.fault())).toList();
+    var kept = faults.stream().filter(matches.negate()).toList();
     return new Edit<>(
         List.of(StoredFaults.replace(image, kept)),
-        faults.stream().filter(each -> matches.test(each.fault())).toList());
+        faults.stream().filter(matches).toList());
   }
 
   private static List<ActiveFault> active(ClusterImage image, Call call) {

@@ -1,0 +1,51 @@
+package dev.stator.api.fault;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.nio.file.Files;
+import dev.stator.testing.Slow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import dev.stator.testing.LocalStator;
+import dev.stator.testing.TestProcess;
+import dev.stator.testing.Checkout;
+import dev.stator.api.harness.RawClient;
+import java.util.stream.Stream;
+
+/** Starts the command of the testing guide's Compose file, and uses Stator's commands with it. */
+@Slow
+class NamespaceCommandsTest {
+  private static final Path EXAMPLES = Checkout.ROOT.resolve("deploy/examples/testing");
+
+  @Test
+  void commandsUseTheNamespaceOfTheVariable() throws Exception {
+    String line = Files.readString(EXAMPLES.resolve("compose.yaml")).replaceAll("(?s).*command: | /tables\n.*", "");
+    var command = TestProcess.stator(line.split(" "));
+    command.command().addAll(List.of(EXAMPLES.resolve("tables").toString(), "--port=0"));
+    try (var server = LocalStator.start(command)) {
+      run(server, "one", "sql", "-e", "INSERT INTO Orders VALUE {'id': 'added'}");
+      String rows = run(server, "", "sql", "-e", "SELECT id FROM Orders");
+      assertTrue(rows.contains("first") && !rows.contains("added"), rows);
+      String set = run(server, "one", "fault", "set", "throttle", "--count", "2");
+      assertTrue(set.contains("(access key one, 2 requests)"), set);
+    }
+  }
+
+  private static String run(LocalStator server, String namespace, String... arguments) {
+    var command = TestProcess.stator(arguments);
+    command.command().add("--endpoint=" + server.endpoint());
+    command.environment().put("STATOR_NAMESPACE", namespace);
+    var result = TestProcess.run(command);
+    assertEquals(0, result.exitCode(), result.output());
+    return result.output();
+  }
+}

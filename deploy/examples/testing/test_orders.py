@@ -1,0 +1,16 @@
+# mypy: allow-untyped-decorators, disable-error-code="import"
+from typing import Any
+
+import pytest
+from conftest import stator
+
+
+@pytest.mark.parametrize("order", ["second", "third"])
+def test_starts_with_the_initial_order(dynamodb: Any, order: str) -> None:
+    dynamodb.put_item(TableName="Orders", Item={"id": {"S": order}})
+    assert dynamodb.scan(TableName="Orders", ConsistentRead=True)["Count"] == 2
+
+
+def test_retries_throttling(dynamodb: Any) -> None:
+    stator("PutFault", Kind="throttle", Count=2)
+    assert dynamodb.scan(TableName="Orders")["ResponseMetadata"]["RetryAttempts"] >= 2

@@ -1,0 +1,22 @@
+package dev.stator.router.request.operation.fault;
+
+import dev.stator.router.request.operation.OperationHandler;
+import dev.stator.router.request.operation.Call;
+import dev.stator.router.request.operation.Reply;
+import dev.stator.router.request.json.JsonOutput;
+import dev.stator.model.error.RequestException;
+
+/** ResetNamespace: clears the caller's faults, and restores the tables of {@code --init}. */
+final class ResetNamespace implements OperationHandler {
+  @Override
+  public Reply handle(Call call) {
+    var namespace = call.principal().namespace();
+    if (namespace == null) {
+      throw RequestException.validation(
+          "This server has no namespaces. Start a test server with 'stator local --in-memory --namespaces'.");
+    }
+    FaultOperations.clearNamespace(call);
+    namespace.reset();
+    return Reply.ok(new JsonOutput().beginObject().name("Account").text(namespace.account()).endObject());
+  }
+}
