@@ -3,7 +3,6 @@ package dev.stator.deploy.init;
 import dev.stator.client.data.files.ItemFiles;
 import dev.stator.deploy.init.definition.Deployment;
 import dev.stator.deploy.init.definition.TableSpec;
-import dev.stator.deploy.init.document.InitException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,7 +41,9 @@ public record InitPlan(List<Table> tables) {
     for (var table : tables) {
       for (var files : chosen.test(table.name()) ? table.items() : List.<ItemFiles>of()) {
         var progress = new ItemProgress("Checking " + files.path(), problems, notes, _ -> {});
-        problems.collect(files.path(), () -> files.check(table.spec().schema(), progress));
+        var itemNotes = new ItemNotes(table.spec());
+        problems.collect(files.path(), () -> files.check(table.spec().schema(), progress, itemNotes::count));
+        itemNotes.report(files.path(), progress::note);
       }
     }
     problems.throwIfAny();

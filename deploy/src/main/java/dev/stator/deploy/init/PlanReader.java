@@ -4,6 +4,7 @@ import static dev.stator.archive.text.ItemBuilder.quote;
 
 import dev.stator.archive.text.GroupedNotices;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.TerminalText;
 import dev.stator.client.data.files.ItemFiles;
 import dev.stator.deploy.init.definition.Definitions;
 import dev.stator.deploy.init.definition.Deployment;
@@ -12,6 +13,8 @@ import dev.stator.deploy.init.document.InitException;
 import dev.stator.deploy.init.document.JsonDocument;
 import dev.stator.deploy.init.document.Place;
 import dev.stator.deploy.init.document.YamlDocument;
+import dev.stator.deploy.init.project.Projects;
+import dev.stator.deploy.init.project.SeedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,12 +36,15 @@ final class PlanReader {
   private static final int DEPTH_MAX = 20;
   private static final Pattern IGNORED =
       Pattern.compile(
-          "(?i)\\..*|readme(\\.txt)?|.*\\.md|.*~|~\\$.*|thumbs\\.db|desktop\\.ini|__MACOSX");
+          "(?i)\\..*|readme(\\.txt)?|.*\\.md|~\\$.*|thumbs\\.db|desktop\\.ini|__MACOSX");
   private static final Pattern YAML = Pattern.compile("(?i).*\\.ya?ml");
+  private static final String CONDITION_FALSE = "Skipped, because its table's Condition is false.";
 
   private final Path root;
   private final Consumer<String> notes;
   private final Definitions definitions;
+  private final Projects projects;
+  private final List<SeedFile> seeds = new ArrayList<>();
   private final Problems problems = new Problems();
 
   /** The files without definitions, and the directories of exports, which have no outline. */
@@ -50,16 +56,16 @@ final class PlanReader {
     this.root = root;
     this.notes = notes;
     this.definitions = new Definitions(deployment, notes);
+    this.projects = new Projects(deployment, definitions, seeds::add, notes);
   }
 
   InitPlan read() {
     visit(root, 0);
+    definitions.resolve((file, step) -> problems.collect(file, step::run));
     problems.throwIfAny(); // The item files of a rejected table would only add confusing errors.
+    seeds.forEach(seed -> problems.collect(seed.file(), () -> assignSeed(seed)));
     others.forEach((path, outline) -> problems.collect(path, () -> assign(path, outline)));
-    for (String name : definitions.unknownParameters()) {
-      problems.add(
-          "--init-parameters: No template has a parameter or resource " + quote(name) + ".");
-    }
+    definitions.parameters().unused().forEach(this::reportUnused);
     problems.throwIfAny();
     if (definitions.tables().isEmpty()) {
       notes.accept(root + " defines no tables.");
@@ -70,7 +76,22 @@ final class PlanReader {
             .toList());
   }
 
+  private void reportUnused(String name) {
+    if (definitions.parameters().isDeclared(name)) {
+      notes.accept("--init-parameters: note: " + quote(name) + " affects no table.");
+    } else {
+      var tables = definitions.tables().stream().map(table -> table.aliases().getFirst()).toList();
+      problems.add(
+          "--init-parameters: No template has a parameter or resource %s, and no table uses it. Name a parameter, a variable such as opt:stage, or a table%s."
+              .formatted(quote(name), tables.isEmpty() ? "" : ": " + GroupedNotices.list(tables)));
+    }
+  }
+
   private void visit(Path path, int depth) {
+    if (depth > 0 && BackupFiles.isOne(path)) {
+      notes.accept(TerminalText.escape(path + ": note: Skipped as a backup copy. To load it, rename it."));
+      return;
+    }
     problems.collect(
         path,
         () -> {
@@ -83,7 +104,7 @@ final class PlanReader {
             throw new InitException(path + ": The directories are nested too deeply.");
           } else if (isExport(path)) {
             others.put(path, null);
-          } else {
+          } else if (!projects.addDirectory(path)) {
             entriesOf(path).forEach(entry -> visit(entry, depth + 1));
           }
         });
@@ -109,6 +130,10 @@ final class PlanReader {
       OptionsFile.requireSubject(file);
       return;
     }
+    if (projects.addFile(file)) {
+      return;
+    }
+    String label = label(file);
     var outline = FileOutline.of(file);
     if (YAML.matcher(name(file)).matches()
         || (name(file).endsWith(".template") && !outline.definesTables())) {
@@ -116,18 +141,50 @@ final class PlanReader {
       if (documents.isEmpty()) {
         throw new Place(file, 1).error("The file is empty");
       }
-      documents.forEach(definitions::add);
+      for (var document : documents) {
+        if (!projects.addDocument(document)) {
+          definitions.add(label, document);
+        }
+      }
     } else if (outline.isWorkbenchModel()) {
       for (var document : JsonDocument.read(file, Set.of("TableData", "TableFacets"))) {
-        for (var table : definitions.add(document)) {
-          add(table, new ItemFiles(file, List.of(), table.name()));
+        definitions.add(label, document);
+        for (var table : document.get("DataModel").list()) {
+          seeds.add(new SeedFile(label, table.get("TableName"), file, /* format= */ null));
         }
       }
     } else if (outline.definesTables()) {
-      JsonDocument.read(file, Set.of()).forEach(definitions::add);
+      JsonDocument.read(file, Set.of()).forEach(document -> definitions.add(label, document));
     } else {
       others.put(file, outline);
     }
+  }
+
+  /** Names a file's stack: both orders.yaml and orders/template.yaml are "orders". */
+  private String label(Path file) {
+    String path = file.equals(root) ? name(file) : root.relativize(file).toString();
+    return path.replaceFirst("([./]template)?\\.\\w+$", "");
+  }
+
+  private void assignSeed(SeedFile seed) throws IOException {
+    String name = seed.table().text();
+    var own = table(seed.stack() + "/" + name);
+    var table = own != null ? own : table(name);
+    String format = seed.format();
+    if (table == null && definitions.isOmitted(name)) {
+      notes.accept(seed.table().place().note(CONDITION_FALSE));
+    } else if (table == null) {
+      throw seed.table().error("No file defines the table " + quote(name) + ". " + knownTables());
+    } else if (format == null) {
+      add(table, new ItemFiles(seed.file(), List.of(), name));
+    } else {
+      var options = new ArrayList<>(OptionsFile.read(seed.file()));
+      if (options.stream().noneMatch(option -> option.startsWith("--format"))) {
+        options.add("--format=" + format);
+      }
+      add(table, new ItemFiles(seed.file(), options, /* sourceTable= */ null));
+    }
+    others.remove(seed.file());
   }
 
   private void add(TableSpec table, ItemFiles files) {
@@ -149,7 +206,7 @@ final class PlanReader {
     } else if (owner != null) {
       add(owner, whole);
     } else if (names.stream().anyMatch(definitions::isOmitted)) {
-      notes.accept(new Place(path, 1).note("Skipped, because its table's Condition is false."));
+      notes.accept(new Place(path, 1).note(CONDITION_FALSE));
     } else if (outline != null && outline.syntaxError() != null) {
       throw outline.syntaxError();
     } else {
@@ -176,7 +233,9 @@ final class PlanReader {
     var table = table(name);
     if (table != null) {
       add(table, new ItemFiles(place.file(), options, name));
-    } else if (!definitions.isOmitted(name)) {
+    } else if (definitions.isOmitted(name)) {
+      notes.accept(place.note(CONDITION_FALSE));
+    } else {
       throw place.error("No file defines the table " + quote(name) + ". " + knownTables());
     }
   }
@@ -205,7 +264,7 @@ final class PlanReader {
     return names;
   }
 
-  /** Finds a table by its name or ARN, then by its logical ID, and then in any letter case. */
+  /** Finds a table by its name or ARN, then by its logical ID, in any letter case, and by an alias. */
   private @Nullable TableSpec table(String reference) {
     String name = reference.replaceFirst("^arn:[^/]*:table/", "");
     List<Predicate<TableSpec>> matchers =
@@ -213,7 +272,9 @@ final class PlanReader {
             table -> name.equals(table.name()),
             table -> name.equals(table.logicalId()),
             table -> name.equalsIgnoreCase(table.name()),
-            table -> name.equalsIgnoreCase(table.logicalId()));
+            table -> name.equalsIgnoreCase(table.logicalId()),
+ table -> table.aliases().contains(name),
+ table -> table.aliases().stream().anyMatch(name::equalsIgnoreCase));
     for (var matcher : matchers) {
       var found = definitions.tables().stream().filter(matcher).toList();
       if (found.size() > 1) {

@@ -34,7 +34,7 @@ final class LocalInit {
           "init-parameters",
           "NAME=VALUE[,..]",
           LocalInit::assignments,
-          "With --init, values for the parameters of templates.");
+          "With --init, table names, and values for template parameters and Serverless variables.");
 
   static final Setting<Boolean> NAMESPACES =
       Setting.ofSwitch("namespaces", "Give each access key its own tables, which a test can reset to those of --init. Needs --in-memory.");
@@ -94,7 +94,7 @@ this.namespaces = settings.get(NAMESPACES);
   /** A comma starts the next assignment only if a name and "=" follow, so values can be lists. */
   private static Map<String, String> assignments(String text) {
     var values = new HashMap<String, String>();
-    for (String assignment : Values.text(text).split(",\\s*(?=[\\w:.]+\\s*=)", -1)) {
+    for (String assignment : Values.text(text).split(",\\s*(?=[\\w:./()~@-]+\\s*=)", -1)) {
       String[] parts = assignment.split("=", 2);
       if (parts.length < 2 || parts[0].isBlank()) {
         throw Values.expected("NAME=VALUE", assignment);

@@ -2,6 +2,7 @@ package dev.stator.client.data.files;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.support.http.DynamoReply;
+import dev.stator.model.Bytes;
 import dev.stator.model.table.TableSchema;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,12 +73,12 @@ public final class ItemFiles {
     return options.sourceTable() != null;
   }
 
-  /** Checks every row, and writes nothing. Returns the number of valid rows. */
-  public long check(TableSchema schema, Listener listener)
+  /** Checks every row, and writes nothing. Passes on the valid items, and returns their number. */
+  public long check(TableSchema schema, Listener listener, Consumer<Bytes> items)
       throws IOException, InterruptedException {
     Consumer<String> notes = showsNotes ? listener::note : _ -> {};
     var reader = new FileImport(schema, options, listener::problem, notes, BAD_ROWS_SHOWN);
-    read(reader, InputFile.expand(path, notes), listener, (_, _, _) -> {});
+    read(reader, InputFile.expand(path, notes), listener, (_, _, row) -> items.accept(row.item()));
     if (reader.succeeded()) {
       reader.findings().forEach(finding -> listener.note(path + ": note: " + finding));
     }

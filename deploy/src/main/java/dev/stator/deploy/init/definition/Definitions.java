@@ -1,69 +1,161 @@
 package dev.stator.deploy.init.definition;
 
 import dev.stator.deploy.init.document.Node;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the tables of documents in any of the supported formats. */
+/**
+ * Collects documents in any of the supported formats, and then resolves their tables. These are two
+ * steps because the name of a table can depend on the other stacks.
+ */
 public final class Definitions {
+  private static final int STACKS_MAX = 2_500;
+  private static final int STACK_DEPTH_MAX = 20;
+
+  private record Pending(Path file, Runnable step) {}
+
   private final Deployment deployment;
   private final Consumer<String> notes;
   private final TableChecker checker;
+  private final UserParameters parameters;
+  private final List<Pending> pending = new ArrayList<>();
   private final Map<String, TableSpec> tables = new LinkedHashMap<>();
-  private final Set<String> referable = new HashSet<>(Template.PSEUDO_PARAMETERS);
   private final Set<String> omitted = new HashSet<>();
+
+  /** For each logical ID, the number of stacks in which it is a table without a name. */
+  private final Map<String, Integer> unnamed = new HashMap<>();
+
+  private int stacks;
 
   public Definitions(Deployment deployment, Consumer<String> notes) {
     this.deployment = deployment;
     this.notes = notes;
     this.checker = new TableChecker(deployment, notes);
+    this.parameters = new UserParameters(deployment.parameters());
   }
 
-  /** Adds the tables of a document, and returns them. */
-  public List<TableSpec> add(Node document) {
-    var added = new ArrayList<TableSpec>();
+  public UserParameters parameters() {
+    return parameters;
+  }
+
+  /**
+   * Adds a document that belongs to no project.
+   *
+   * @param label see {@link StackSource#label}
+   */
+  public void add(String label, Node document) {
     if (document.isList()) {
-      document.list().forEach(element -> added.addAll(add(element)));
+      document.list().forEach(element -> add(label, element));
     } else if (document.has("Resources") || document.has("AWSTemplateFormatVersion")) {
-      var template = new Template(document, deployment);
-      referable.addAll(template.names());
-      var resources = new TemplateTables(template, notes);
-      resources.read().forEach((logicalId, table) -> added.add(put(table, logicalId)));
-      omitted.addAll(resources.omitted());
+      if (addStack(StackSource.of(label, document)) == 0) {
+        notes.accept(document.get("Resources").place().note("The template creates no tables."));
+      }
     } else if (document.has("DataModel")) {
       for (var table : document.get("DataModel").list()) {
-        added.add(put(WorkbenchTables.convert(table), null));
+        addTable(label, WorkbenchTables.convert(table, notes));
       }
-    } else if (document.has("Table") || document.has("TableDescription")) {
-      var description = document.get("Table").or(document.get("TableDescription"));
-      added.add(put(DescribedTables.convert(description), null));
-    } else if (document.has("TableStatus")) {
-      added.add(put(DescribedTables.convert(document), null));
+    } else if (document.has("Table") || document.has("TableDescription") || document.has("TableStatus")) {
+      addTable(label, DescribedTables.convert(document, notes));
     } else if (document.has("TableName") || document.has("KeySchema")) {
-      added.add(put(document, null));
+      addTable(label, document);
     } else {
       throw document.error(
-          "Expected a template with Resources, a CreateTable request, or a table description");
+          "Expected a template with Resources, a Serverless service, a CreateTable request, or a table description");
     }
-    return added;
   }
 
-  private TableSpec put(Node members, @Nullable String logicalId) {
-    var table = checker.check(members, logicalId);
-    var earlier = tables.putIfAbsent(table.name(), table);
-    if (earlier != null) {
-      throw members.error(
-          "The table %s is already defined at %s. Remove one of them"
-              .formatted(table.name(), earlier.place()));
+  private void addTable(String label, Node members) {
+    var name = members.require("TableName");
+    var aliases = UserParameters.qualified(label, List.of(name.text()));
+    Runnable step = () -> put(members.with("TableName", parameters.tableName(aliases, name.place()).or(name)), null, aliases);
+    pending.add(new Pending(members.place().file(), step));
+  }
+
+  /** Adds a stack and its nested stacks. Returns the number of their tables. */
+  public int addStack(StackSource stack) {
+    return addStack(stack, Set.of(), 0);
+  }
+
+  private int addStack(StackSource stack, Set<String> inherited, int depth) {
+    if (++stacks > STACKS_MAX || depth > STACK_DEPTH_MAX) {
+      throw stack.template().error("The stack contains itself, or there are too many stacks");
     }
-    return table;
+    parameters.declare(stack);
+    var template = new Template(stack, inherited, deployment, parameters, id -> unnamed.getOrDefault(id, 0) > 1);
+    pending.add(new Pending(stack.template().place().file(), () -> putTables(template)));
+    int count = 0;
+    for (var entry : template.section("Resources").fields().entrySet()) {
+      var resource = entry.getValue();
+      if (Template.isTable(resource) && template.creates(resource)) {
+        count++;
+        unnamed.merge(entry.getKey(), template.isNoValue(template.nameProperty(resource)) ? 1 : 0, Integer::sum);
+      } else if (Template.hasType(resource, "AWS::CloudFormation::Stack") || Template.hasType(resource, "AWS::Serverless::Application")) {
+        count += addNested(template, entry.getKey(), resource, depth);
+      }
+    }
+    return count;
+  }
+
+  private int addNested(Template parent, String id, Node resource, int depth) {
+    var outer = parent.source();
+    var document = outer.nestedTemplates().apply(resource);
+    if (!document.isPresent()) {
+      notes.accept(resource.place().note(
+          "The nested stack %s and its parameters are ignored. If it has tables, put its template into the directory.".formatted(id)));
+      return 0;
+    }
+    if (!parent.creates(resource)) {
+      return 0;
+    }
+    var arguments = resource.get("Properties").get("Parameters")
+        .mapFields(value -> Node.deferred(value.place(), () -> parent.evaluate(value)));
+    var inherited = new HashSet<>(arguments.fields().keySet());
+    inherited.retainAll(parent.section("Parameters").fields().keySet());
+    String name = id.replaceFirst("(?<=.)NestedStack.*NestedStackResource\\p{XDigit}{8}$", "");
+    var stack = new StackSource(outer.label() + "/" + name, StackSource.suffixed(outer.name(), name), document, arguments, outer.nestedTemplates());
+    return addStack(stack, inherited, depth + 1);
+  }
+
+  /**
+   * Names and checks the tables, after all documents were added.
+   *
+   * @param runner runs the step for a file, and handles its failure
+   */
+  public void resolve(BiConsumer<Path, Runnable> runner) {
+    pending.forEach(each -> runner.accept(each.file(), each.step()));
+    pending.clear();
+  }
+
+  private void putTables(Template template) {
+    var resources = new TemplateTables(template, notes);
+    resources.read().forEach((id, table) -> put(table, id, template.aliases(id)));
+    omitted.addAll(resources.omitted());
+    IgnoredContent.noteResources(template.source().template(), notes);
+  }
+
+  private void put(Node members, @Nullable String logicalId, List<String> aliases) {
+    var table = checker.check(members, logicalId, aliases);
+    var earlier = tables.putIfAbsent(table.name(), table);
+    if (earlier == null) {
+      return;
+    }
+    String conflict = "The table %s is already defined at %s.".formatted(table.name(), earlier.place());
+    // An app that is deployed to several accounts has the same resource in the stack of each.
+    if (!table.isSameResource(earlier)) {
+      throw members.error(
+          "%s Remove one of them, or rename this one with --init-parameters %s=NAME".formatted(conflict, aliases.getFirst()));
+    }
+    notes.accept(members.place().note(conflict + " The definitions are equal, so it is created once."));
   }
 
   /** Returns the tables in the order of their definitions. */
@@ -74,13 +166,5 @@ public final class Definitions {
   /** Whether the name is that of a table whose Condition is false. */
   public boolean isOmitted(String name) {
     return omitted.stream().anyMatch(name::equalsIgnoreCase);
-  }
-
-  /** Returns the names of the user's parameters that no template has. */
-  public List<String> unknownParameters() {
-    return deployment.parameters().keySet().stream()
-        .filter(name -> !referable.contains(name.replaceFirst("\\..*", "")))
-        .sorted()
-        .toList();
   }
 }

@@ -8,8 +8,13 @@ import java.util.Map;
  *
  * @param regions the regions of the process; the first gets every table
  * @param parameters the user's values for the references of templates
+ * @param environment the environment variables that a serverless.yml can refer to
  */
-public record Deployment(String account, List<String> regions, Map<String, String> parameters) {
+public record Deployment(String account, List<String> regions, Map<String, String> parameters, Map<String, String> environment) {
+  public Deployment(String account, List<String> regions, Map<String, String> parameters) {
+    this(account, regions, parameters, System.getenv());
+  }
+
   public String region() {
     return regions.getFirst();
   }

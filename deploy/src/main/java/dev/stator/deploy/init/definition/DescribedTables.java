@@ -3,15 +3,43 @@ package dev.stator.deploy.init.definition;
 import dev.stator.deploy.init.document.Node;
 import dev.stator.model.table.VectorIndex;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Converts the output of DescribeTable to the members of CreateTable. */
 final class DescribedTables {
   private static final String PROVISIONED = "ProvisionedThroughput";
 
+  /** These are converted, or describe the state of the original table. */
+  private static final String[] DESCRIPTION_MEMBERS =
+      """
+      $metadata ArchivalSummary BillingModeSummary CreationDateTime GlobalSecondaryIndexes
+      GlobalTableVersion ItemCount LatestStreamArn LatestStreamLabel LocalSecondaryIndexes
+      OnDemandThroughput ProvisionedThroughput Replicas ResponseMetadata RestoreSummary
+      SSEDescription StreamSpecification TableArn TableClassSummary TableId TableSizeBytes
+      TableStatus TimeToLiveDescription VectorIndexes WarmThroughput
+      """.split("\\s+");
+
   private DescribedTables() {}
 
-  static Node convert(Node described) {
-    var mode = described.get("BillingModeSummary").get("BillingMode");
+  /** Also accepts the settings that a description lacks, inside it or next to it. */
+  static Node convert(Node document, Consumer<String> notes) {
+    var inner = document.get("Table").or(document.get("TableDescription")).or(document);
+    var described = document.without("Table", "TableDescription").withAll(inner).at(inner.place());
+    var table = definition(described)
+        .with("TimeToLiveSpecification", timeToLive(described.get("TimeToLiveDescription")))
+        .withAll(described.only("TimeToLiveSpecification", "Tags", "SSESpecification", "TableClass", "ResourcePolicy"));
+    IgnoredContent.noteFields(described.without(DESCRIPTION_MEMBERS).without(table.fields().keySet().toArray(String[]::new)), notes);
+    return table;
+  }
+
+  private static Node timeToLive(Node described) {
+    return described.isPresent() && described.require("TimeToLiveStatus").text().startsWith("ENABL")
+        ? described.only("AttributeName").with("Enabled", "true")
+        : Node.absent(described.place());
+  }
+
+  private static Node definition(Node described) {
+    var mode = described.get("BillingMode").or(described.get("BillingModeSummary").get("BillingMode"));
     var reads = described.get(PROVISIONED).get("ReadCapacityUnits");
     boolean onDemand =
         mode.isPresent() ? mode.is("PAY_PER_REQUEST") : !reads.isPresent() || reads.number() == 0;
@@ -34,8 +62,9 @@ final class DescribedTables {
             .with(
                 "Replicas",
                 described.get("Replicas").mapElements(each -> each.require("RegionName")));
-    if (described.get("StreamSpecification").get("StreamEnabled").flag()) {
-      table = table.with("StreamSpecification", described.get("StreamSpecification"));
+    var stream = described.get("StreamSpecification");
+    if (stream.has("StreamEnabled") ? stream.get("StreamEnabled").flag() : stream.has("StreamViewType")) {
+      table = table.with("StreamSpecification", stream.with("StreamEnabled", "true"));
     }
     if (described.get("SSEDescription").has("SSEType")) {
       table = table.with("SSESpecification", described.newMap().with("Enabled", "true"));

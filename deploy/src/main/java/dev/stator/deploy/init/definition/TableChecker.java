@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class TableChecker {
   private static final String TIME_TO_LIVE = "TimeToLiveSpecification";
   private static final Set<String> UNSUPPORTED =
       Set.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
+  private static final Pattern VARIABLE = Pattern.compile("[$#{]\\{[^{}]++}");
 
   private final ApiModel model = ApiModel.load();
   private final Deployment deployment;
@@ -47,7 +49,8 @@ final class TableChecker {
     this.notes = notes;
   }
 
-  TableSpec check(Node table, @Nullable String logicalId) {
+  TableSpec check(Node table, @Nullable String logicalId, List<String> aliases) {
+    rejectVariables(table);
     var name = table.require("TableName");
     if (!TableNames.isValid(name.text())) {
       throw name.error(
@@ -59,10 +62,23 @@ final class TableChecker {
     return new TableSpec(
         table.place(),
         logicalId,
+        aliases,
         request,
         schema(table, request),
         timeToLive(table),
         replicaRegions(table));
+  }
+
+  /** Any text is a valid attribute name, so DynamoDB's rules would accept a variable as one. */
+  private static void rejectVariables(Node value) {
+    if (value.isMap()) {
+      value.without("ResourcePolicy", "KMSMasterKeyId").fields().values().forEach(TableChecker::rejectVariables);
+    } else if (value.isList()) {
+      value.list().forEach(TableChecker::rejectVariables);
+    } else if (value.isText() && VARIABLE.matcher(value.text()).find()) {
+      throw value.error(
+          quote(value.text()) + " has an unresolved variable. Use Fn::Sub or a literal value, or give --init the serverless.yml that includes this file");
+    }
   }
 
   /** A new cluster has no customer keys, and AWS's keys do not exist here. */

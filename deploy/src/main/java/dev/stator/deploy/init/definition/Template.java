@@ -7,6 +7,7 @@ import dev.stator.deploy.init.document.Node;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,14 +31,17 @@ final class Template {
           "AWS::AccountId");
 
   static final Set<String> TABLE_TYPES =
-      Set.of("AWS::DynamoDB::Table", "AWS::DynamoDB::GlobalTable", "AWS::Serverless::SimpleTable");
+      Set.of("AWS::DynamoDB::Table", "AWS::DynamoDB::GlobalTable", "AWS::Serverless::SimpleTable", "Custom::AmplifyDynamoDBTable", "Custom::ImportedAmplifyDynamoDBTable");
 
-  private static final String STACK_NAME = "local";
   private static final int TEXT_CHARS_MAX = 1 << 16;
   private static final int REFERENCE_DEPTH_MAX = 50;
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
 
+  private final StackSource source;
   private final Node root;
+  private final Set<String> inherited;
+  private final UserParameters parameters;
+  private final Predicate<String> isSharedId;
   private final Deployment deployment;
   private final Map<String, Boolean> conditions = new HashMap<>();
   private final Map<String, Node> tableNames = new HashMap<>();
@@ -45,9 +49,22 @@ final class Template {
   /** The conditions and table names being evaluated, to detect cycles. */
   private final Set<String> evaluating = new HashSet<>();
 
-  Template(Node root, Deployment deployment) {
-    this.root = root;
+  /**
+   * @param inherited the parameters that the parent stack declares and passes on; a value that the
+   *     user sets for all stacks reaches them through the parent
+   * @param isSharedId whether several stacks have a table without a name under this logical ID
+   */
+  Template(StackSource source, Set<String> inherited, Deployment deployment, UserParameters parameters, Predicate<String> isSharedId) {
+    this.source = source;
+    this.root = source.template();
+    this.inherited = inherited;
     this.deployment = deployment;
+    this.parameters = parameters;
+    this.isSharedId = isSharedId;
+  }
+
+  StackSource source() {
+    return source;
   }
 
   Node section(String name) {
@@ -58,26 +75,67 @@ final class Template {
     return deployment.region();
   }
 
-  /** Returns the names of the parameters and resources. */
-  List<String> names() {
-    return Stream.of("Parameters", "Resources")
-        .flatMap(section -> root.get(section).fields().keySet().stream())
-        .toList();
+  static boolean hasType(Node resource, String type) {
+    return resource.isMap() && resource.get("Type").is(type);
   }
 
   static boolean isTable(Node resource) {
-    return resource.has("Type") && TABLE_TYPES.stream().anyMatch(resource.get("Type")::is);
+    return TABLE_TYPES.stream().anyMatch(type -> hasType(resource, type));
   }
 
-  /** Returns a table's TableName, or else its logical ID. CloudFormation would generate one. */
+  boolean creates(Node resource) {
+    return !resource.has("Condition") || isTrue(resource.get("Condition"));
+  }
+
+  Node nameProperty(Node resource) {
+    var properties = branch(resource.get("Properties"));
+    return properties.get(AmplifyTables.isCustomTable(resource) && properties.has("tableName") ? "tableName" : "TableName");
+  }
+
+  /** Whether a value is known to be absent or AWS::NoValue. It evaluates only conditions. */
+  boolean isNoValue(Node value) {
+    try {
+      var chosen = branch(value);
+      return !chosen.isPresent() || (chosen.isMap() && chosen.get("Ref").is("AWS::NoValue"));
+    } catch (InitException _) {
+      return false; // It is reported if the value is needed.
+    }
+  }
+
+  /** Returns the user's name for a table, or else the template's. */
   Node tableName(String logicalId) {
+    var place = root.get("Resources").get(logicalId).place();
+    return parameters.tableName(aliases(logicalId), place).or(declaredName(logicalId));
+  }
+
+  /** Returns a table's logical ID, CDK construct ID and declared name, with and without the stack. */
+  List<String> aliases(String logicalId) {
+    var names = new LinkedHashSet<>(List.of(logicalId, logicalId.replaceFirst("(?<=.)[0-9A-F]{8}$", "")));
+    var metadata = root.get("Resources").get(logicalId).get("Metadata");
+    if (metadata.has("aws:cdk:path")) {
+      names.add(metadata.get("aws:cdk:path").text().replaceAll("/(Resource|Default)(?=/|$)", "").replaceFirst(".*/", ""));
+    }
+    try {
+      names.add(declaredName(logicalId).text());
+    } catch (InitException _) {
+      // The name need not be resolvable if the table is renamed or not created.
+    }
+    return UserParameters.qualified(source.label(), names);
+  }
+
+  /** Returns the TableName, or else the logical ID. A failure is thrown when the result is read. */
+  private Node declaredName(String logicalId) {
     var known = tableNames.get(logicalId);
     if (known == null) {
       var resource = root.get("Resources").get(logicalId);
+      String prefix = isSharedId.test(logicalId) ? source.label().replaceAll("[^\\w.-]", "-") + "-" : "";
       enter("Resource " + logicalId, resource);
       try {
-        var name = evaluate(branch(resource.get("Properties")).get("TableName"));
-        known = name.or(Node.of(resource.place(), logicalId));
+        known = evaluate(nameProperty(resource)).or(Node.of(resource.place(), prefix + logicalId));
+      } catch (InitException e) {
+        known = Node.deferred(resource.place(), () -> {
+          throw e;
+        });
       } finally {
         evaluating.remove("Resource " + logicalId);
       }
@@ -185,42 +243,43 @@ final class Template {
 
   /** Resolves the name of a parameter, a resource, or a resource's attribute. */
   private Node reference(String name, Node use) {
-    String given = deployment.parameters().get(name);
     if (root.get("Parameters").has(name)) {
       return parameter(name, use);
     }
+    if (isTable(root.get("Resources").get(name))) {
+      return tableName(name);
+    }
+    String given = parameters.get(source.label(), name);
     if (given != null) {
       return Node.of(use.place(), given);
     }
     if (name.startsWith("AWS::")) {
       return pseudoParameter(name, use);
     }
-    if (isTable(root.get("Resources").get(name))) {
-      return tableName(name);
+    var resource = root.get("Resources").get(name.replaceFirst("\\..*", ""));
+    if (name.endsWith(".ApiId") && hasType(resource, "AWS::AppSync::GraphQLApi")) {
+      return Node.of(use.place(), AmplifyTables.API_ID);
     }
-    if (root.get("Resources").has(name.replaceFirst("\\..*", ""))) {
-      throw unresolved(name, "it is known only after a deployment", use);
+    if (resource.isPresent()) {
+      throw UserParameters.unresolved(name, "it is known only after a deployment", use);
     }
     throw use.error("The template has no parameter or resource " + quote(name));
-  }
-
-  private static InitException unresolved(String name, String reason, Node use) {
-    return use.error(
-        "Cannot resolve %s: %s. Set it with --init-parameters %s=VALUE"
-            .formatted(name, reason, name));
   }
 
   private Node parameter(String name, Node use) {
     var declared = root.get("Parameters").get(name);
     String type = declared.has("Type") ? declared.get("Type").text() : "String";
-    String given = deployment.parameters().get(name);
-    if (given == null && type.startsWith("AWS::SSM::Parameter::Value")) {
-      throw unresolved(name, "its value is in the SSM Parameter Store", use);
+    boolean stored = type.startsWith("AWS::SSM::Parameter::Value");
+    String given = inherited.contains(name) && !stored ? parameters.get(source.label() + "/" + name) : parameters.get(source.label(), name);
+    if (given == null && stored) {
+      throw UserParameters.unresolved(name, "its value is in the SSM Parameter Store", use);
     }
-    if (given == null && !declared.has("Default")) {
-      throw unresolved(name, "the parameter has no default", use);
+    var value = given != null
+        ? Node.of(declared.place(), given)
+        : source.arguments().get(name).or(declared.get("Default")).or(AmplifyTables.defaultArgument(name, declared.place()));
+    if (!value.isPresent() || value.isMap()) {
+      throw UserParameters.unresolved(name, value.isMap() ? "its value is computed during a deployment" : "the parameter has no default", use);
     }
-    var value = given == null ? declared.get("Default") : Node.of(declared.place(), given);
     boolean list = type.contains("List");
     if (list && value.isText()) {
       value = split(value, "\\s*,\\s*");
@@ -249,7 +308,7 @@ final class Template {
           case "AWS::AccountId" -> deployment.account();
           case "AWS::Partition" -> "aws";
           case "AWS::URLSuffix" -> "amazonaws.com";
-          case "AWS::StackName" -> STACK_NAME;
+          case "AWS::StackName" -> source.name().text();
           case "AWS::StackId" ->
               "arn:aws:cloudformation:%s:%s:stack/%s/00000000-0000-0000-0000-000000000000"
                   .formatted(

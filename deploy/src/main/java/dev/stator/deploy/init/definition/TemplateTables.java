@@ -53,7 +53,7 @@ final class TemplateTables {
           if (id.startsWith("Fn::")) {
             rejectHiddenTables(id, resource);
           } else if (Template.isTable(resource)) {
-            if (!resource.has("Condition") || template.isTrue(resource.get("Condition"))) {
+            if (template.creates(resource)) {
               tables.put(id, convert(id, resource));
             } else {
               omit(id);
@@ -62,9 +62,6 @@ final class TemplateTables {
             rejectMisspeltType(resource.get("Type"));
           }
         });
-    if (tables.isEmpty()) {
-      notes.accept(resources.place().note("The template creates no tables."));
-    }
     return tables;
   }
 
@@ -74,7 +71,7 @@ final class TemplateTables {
   }
 
   private void omit(String id) {
-    omitted.add(id);
+    omitted.addAll(template.aliases(id));
     try {
       omitted.add(template.tableName(id).text());
     } catch (InitException _) {
@@ -91,7 +88,7 @@ final class TemplateTables {
   }
 
   private void rejectHiddenTables(String function, Node value) {
-    if (containsTable(value)) {
+    if (IgnoredContent.contains(value, Template::isTable)) {
       throw value.error("Cannot resolve " + function + ". List its tables as resources");
     }
     if (function.equals("Fn::Transform")) {
@@ -99,22 +96,23 @@ final class TemplateTables {
     }
   }
 
-  private static boolean containsTable(Node value) {
-    return value.isMap()
-        ? Template.isTable(value)
-            || value.fields().values().stream().anyMatch(TemplateTables::containsTable)
-        : value.isList() && value.list().stream().anyMatch(TemplateTables::containsTable);
-  }
-
   private Node convert(String id, Node resource) {
+    IgnoredContent.noteFields(
+        resource.without("Type", "Properties", "Condition", "Connectors", "DeletionPolicy", "DependsOn", "Description", "IgnoreGlobals", "Metadata", "UpdateReplacePolicy"), notes);
+    boolean amplify = AmplifyTables.isCustomTable(resource);
     var ignored = new ArrayList<String>();
-    var properties =
-        template
-            .evaluate(
-                resource.get("Properties"),
-                field -> IGNORED.contains(field.getKey()) && ignored.add(field.getKey()))
-            .at(resource.place())
-            .with("TableName", template.tableName(id));
+    var evaluated = template.evaluate(resource.get("Properties"), field -> {
+      String name = amplify ? AmplifyTables.cloudFormationName(field.getKey()) : field.getKey();
+      if (IGNORED.contains(name) && !template.isNoValue(field.getValue())) {
+        ignored.add(name);
+      }
+      return IGNORED.contains(name)
+          || field.getValue().equals(template.nameProperty(resource))
+          || (amplify && AmplifyTables.DEPLOYMENT_PROPERTIES.contains(field.getKey()));
+    });
+    var properties = (amplify ? AmplifyTables.withCloudFormationNames(evaluated) : evaluated)
+        .at(resource.place())
+        .with("TableName", template.tableName(id));
     if (!ignored.isEmpty()) {
       String names = String.join(", ", ignored.stream().distinct().toList());
       notes.accept(resource.place().note("Ignored in " + id + ": " + names + "."));
@@ -123,19 +121,31 @@ final class TemplateTables {
         switch (resource.get("Type").text()) {
           case "AWS::DynamoDB::GlobalTable" -> globalTable(properties);
           case "AWS::Serverless::SimpleTable" -> simpleTable(properties);
-          default -> properties;
+          default -> withCdkReplicas(id, properties);
         };
     return withApiNames(table);
   }
 
+  /** CDK's replicationRegions adds a custom resource for each region. */
+  private Node withCdkReplicas(String id, Node table) {
+    var regions = template.section("Resources").fields().values().stream()
+        .filter(resource -> Template.hasType(resource, "Custom::DynamoDBReplica"))
+        .map(resource -> resource.get("Properties"))
+        .filter(replica -> replica.get("TableName").has("Ref") && replica.get("TableName").get("Ref").is(id))
+        .map(replica -> template.evaluate(replica.require("Region")))
+        .toList();
+    return regions.isEmpty() ? table : table.with("Replicas", Node.of(table.place(), regions));
+  }
+
   /** Converts the properties that CloudFormation spells differently from the API. */
-  private static Node withApiNames(Node properties) {
+  private Node withApiNames(Node properties) {
     var table = properties;
     var stream = table.get("StreamSpecification");
     if (stream.isPresent() && !stream.has("StreamEnabled")) {
       table = table.with("StreamSpecification", stream.with("StreamEnabled", "true"));
     }
     var encryption = table.get("SSESpecification");
+    IgnoredContent.noteFields(encryption.without("SSEEnabled", "SSEType"), notes);
     table = table.without("SSESpecification");
     if (encryption.get("SSEEnabled").flag()) {
       table = table.with("SSESpecification", encryption.newMap().with("Enabled", "true"));
@@ -159,6 +169,7 @@ final class TemplateTables {
   }
 
   private Node simpleTable(Node properties) {
+    IgnoredContent.noteFields(properties.only("AttributeDefinitions", "KeySchema", "BillingMode"), notes);
     var key =
         properties
             .get("PrimaryKey")
@@ -207,7 +218,7 @@ final class TemplateTables {
             .mapElements(index -> withThroughput(index, indexOf(replica, index), onDemand));
     var table = withThroughput(properties, replica, onDemand).with(GLOBAL_INDEXES, indexes);
     for (String name : List.of("Tags", "TableClass", "DeletionProtectionEnabled")) {
-      table = table.with(name, replica.get(name));
+      table = table.with(name, replica.get(name).or(table.get(name)));
     }
     return table.with("Replicas", replicas.mapElements(each -> each.require("Region")));
   }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Converts a table of a NoSQL Workbench model to the members of CreateTable. */
 final class WorkbenchTables {
@@ -14,7 +15,9 @@ final class WorkbenchTables {
 
   private WorkbenchTables() {}
 
-  static Node convert(Node model) {
+  static Node convert(Node model, Consumer<String> notes) {
+    IgnoredContent.noteFields(
+        model.without("TableName", "KeyAttributes", "NonKeyAttributes", "GlobalSecondaryIndexes", "LocalSecondaryIndexes", "BillingMode", "ProvisionedCapacitySettings", "DataAccess", "SampleDataFormats"), notes);
     return new WorkbenchTables().table(model);
   }
 

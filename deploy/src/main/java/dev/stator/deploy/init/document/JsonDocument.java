@@ -29,7 +29,7 @@ public final class JsonDocument {
   /**
    * Returns the top-level values of a file.
    *
-   * @param skipped the names of fields to leave out, at any depth
+   * @param skipped the names of fields to leave out, below the top two levels
    */
   public static List<Node> read(Path file, Set<String> skipped) throws IOException {
     try (var text = Documents.open(file);
@@ -75,8 +75,9 @@ public final class JsonDocument {
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       var namePlace = place();
       String name = size.count(namePlace, json.currentName());
+      boolean skips = skipped.contains(name) && json.getParsingContext().getNestingDepth() > 2;
       json.nextToken();
-      if (skipped.contains(name)) {
+      if (skips) {
         json.skipChildren();
       } else {
         Documents.put(fields, name, value(namePlace));

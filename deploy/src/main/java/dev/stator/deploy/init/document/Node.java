@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -13,38 +15,49 @@ import org.jspecify.annotations.Nullable;
  * An immutable value of a document: text, a list, a map, or absent. Numbers and booleans are text,
  * as in CloudFormation, and null is absent. A method that needs another kind of value throws an
  * {@link InitException} with the value's place.
+ *
+ * <p>A {@linkplain #deferred deferred} value is computed when its content is first read, so a mistake
+ * in a value that nothing reads is not an error. Not thread-safe.
  */
 public final class Node {
-  private final Place place;
-  private final @Nullable String text;
-  private final @Nullable List<Node> list;
-  private final @Nullable Map<String, Node> map;
+  private record Content(@Nullable String text, @Nullable List<Node> list, @Nullable Map<String, Node> map) {}
 
-  private Node(
-      Place place,
-      @Nullable String text,
-      @Nullable List<Node> list,
-      @Nullable Map<String, Node> map) {
+  private final Place place;
+  private @Nullable Supplier<Node> source;
+  private @Nullable Content content;
+
+  private Node(Place place, @Nullable Content content, @Nullable Supplier<Node> source) {
     this.place = place;
-    this.text = text;
-    this.list = list;
-    this.map = map;
+    this.content = content;
+    this.source = source;
   }
 
   public static Node absent(Place place) {
-    return new Node(place, null, null, null);
+    return new Node(place, new Content(null, null, null), null);
   }
 
   public static Node of(Place place, String text) {
-    return new Node(place, text, null, null);
+    return new Node(place, new Content(text, null, null), null);
   }
 
   public static Node of(Place place, List<Node> elements) {
-    return new Node(place, null, List.copyOf(elements), null);
+    return new Node(place, new Content(null, List.copyOf(elements), null), null);
   }
 
   public static Node of(Place place, Map<String, Node> fields) {
-    return new Node(place, null, null, new LinkedHashMap<>(fields));
+    return new Node(place, new Content(null, null, new LinkedHashMap<>(fields)), null);
+  }
+
+  public static Node deferred(Place place, Supplier<Node> source) {
+    return new Node(place, null, source);
+  }
+
+  private Content content() {
+    if (content == null) {
+      content = Objects.requireNonNull(source).get().content();
+      source = null;
+    }
+    return content;
   }
 
   /** Returns an empty map at this value's place. */
@@ -54,7 +67,7 @@ public final class Node {
 
   /** Returns this value at another place. */
   public Node at(Place other) {
-    return new Node(other, text, list, map);
+    return new Node(other, content, source);
   }
 
   public Place place() {
@@ -70,15 +83,15 @@ public final class Node {
   }
 
   public boolean isText() {
-    return text != null;
+    return content().text() != null;
   }
 
   public boolean isList() {
-    return list != null;
+    return content().list() != null;
   }
 
   public boolean isMap() {
-    return map != null;
+    return content().map() != null;
   }
 
   public Node or(Node other) {
@@ -86,10 +99,11 @@ public final class Node {
   }
 
   public boolean is(String expected) {
-    return expected.equals(text);
+    return expected.equals(content().text());
   }
 
   public String text() {
+    var text = content().text();
     if (text == null) {
       throw expected("a single value");
     }
@@ -115,6 +129,7 @@ public final class Node {
 
   /** An absent value has no elements. */
   public List<Node> list() {
+    var list = content().list();
     if (list == null && isPresent()) {
       throw expected("a list");
     }
@@ -123,6 +138,7 @@ public final class Node {
 
   /** An absent value has no fields. The caller must not change the result. */
   public Map<String, Node> fields() {
+    var map = content().map();
     if (map == null && isPresent()) {
       throw expected("a map");
     }
@@ -156,6 +172,19 @@ public final class Node {
     return with(name, of(place, value));
   }
 
+  /** Returns a map with the fields of both maps. Those of the other one win. */
+  public Node withAll(Node other) {
+    var copy = new LinkedHashMap<>(fields());
+    copy.putAll(other.fields());
+    return of(place, copy);
+  }
+
+  public Node mapFields(UnaryOperator<Node> convert) {
+    var copy = new LinkedHashMap<>(fields());
+    copy.replaceAll((_, value) -> convert.apply(value));
+    return of(place, copy);
+  }
+
   public Node without(String... names) {
     var copy = new LinkedHashMap<>(fields());
     List.of(names).forEach(copy::remove);
@@ -175,7 +204,7 @@ public final class Node {
 
   private InitException expected(String kind) {
     String found =
-        text != null ? quote(text) : isList() ? "a list" : isMap() ? "a map" : "no value";
+        isText() ? quote(text()) : isList() ? "a list" : isMap() ? "a map" : "no value";
     return error("Expected " + kind + ", but found " + found);
   }
 }

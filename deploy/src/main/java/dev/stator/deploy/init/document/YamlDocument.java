@@ -79,24 +79,16 @@ public final class YamlDocument {
 
   /** Checks the characters first, because the parser reads ahead and cannot name their line. */
   private static String text(Path file) throws IOException {
-    var text = new StringBuilder();
-    try (var in = Documents.open(file)) {
-      char[] chunk = new char[8192];
-      for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
-        if (text.append(chunk, 0, count).length() > Documents.CHARS_MAX) {
-          throw new Place(file, 1).error("The file is too large for a definition. Divide it");
-        }
-      }
-    }
+    String text = Documents.text(file);
     int line = 0;
-    for (var lines = text.toString().lines().iterator(); lines.hasNext(); ) {
+    for (var lines = text.lines().iterator(); lines.hasNext(); ) {
       line++;
       if (!lines.next().codePoints().allMatch(StreamReader::isPrintable)) {
         throw new Place(file, line)
             .error("The line has a control character or is not valid UTF-8. Save it as UTF-8");
       }
     }
-    return text.toString();
+    return text;
   }
 
   private Place place(org.yaml.snakeyaml.nodes.Node node) {

@@ -35,8 +35,8 @@ public final class Expiry {
     return attribute == null || item == null ? NEVER : seconds(item, attribute);
   }
 
-  /** Rounds a fraction of a second up. */
-  private static long seconds(Bytes item, String attribute) {
+  /** The expiry time in this attribute, or {@link #NEVER}. Rounds a fraction of a second up. */
+  public static long seconds(Bytes item, String attribute) {
     var value = Items.attribute(item, attribute);
     if (value == null || Items.type(value) != ValueType.N) {
       return NEVER;

@@ -1,0 +1,81 @@
+package dev.stator.deploy.init;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each part of the input takes effect, or is named in a note or an error. */
+class IgnoredInputTest extends PlanFixture {
+  private static final String TABLE =
+      "TableName: Orders, BillingMode: PAY_PER_REQUEST, KeySchema: [{AttributeName: id, KeyType: HASH}], AttributeDefinitions: [{AttributeName: id, AttributeType: S}]";
+  private static final String TTL = "TimeToLiveSpecification: {AttributeName: expires, Enabled: true}";
+
+  private void define(String text) throws IOException {
+    write("t.yaml", text.replace("TABLE", TABLE).replace("TTL", TTL).replace("TYPE", "Type: 'AWS::DynamoDB::Table'"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.json.bak", "b.json.orig", "a.json~", "#a.json#", "a.old.json", "a copy 2.json", "a - Copy.json", "a.json.2024-01-01", "a_BASE_12.json", "a.json___jb_old___"})
+  void backupCopiesAreSkipped(String name) throws Exception {
+    define("{TABLE}");
+    for (String file : List.of("a.json", "a.2.json", name)) {
+      write("Orders/" + file, "{\"id\": \"1\"}");
+    }
+    assertFiles(read("").getFirst(), "a.2.json", "a.json");
+    assertNoted(name + ": note: Skipped as a backup copy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Table: {TABLE, TTL}", "{Table: {TABLE}, TTL}", "{Table: {TABLE}, TimeToLiveDescription: {AttributeName: expires, TimeToLiveStatus: ENABLED}}"})
+  void aDescriptionKeepsItsTimeToLive(String text) throws Exception {
+    define(text);
+    assertEquals("expires", read("").getFirst().spec().timeToLiveAttribute());
+    assertEquals(List.of(), notes);
+  }
+
+  @ParameterizedTest @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+          """
+          Table: {TABLE, Tagz: []}                                                      | "Tagz" is ignored
+          Resources: {A: {TYPE, Properties: {TABLE}, TTL}}                              | "TimeToLiveSpecification" is ignored
+          Resources: {A: {TYPE, Properties: {TABLE, SSESpecification: {Enabled: true}}}} | "Enabled" is ignored
+          Resources: {A: {Type: 'AWS::Dynamo::Table', Properties: {TABLE}}}             | The table in A is ignored
+          {Resources: {}, A: {TYPE}}                                                    | A table outside Resources
+          Resources: {A: {Type: 'AWS::CloudFormation::Stack'}}                          | The nested stack A
+          """)
+  void whatHasNoEffectIsNoted(String text, String note) throws Exception {
+    define(text);
+    read("");
+    assertNoted(note);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"${self:custom.ttl}", "${Name}", "{{ name }}"})
+  void aVariableIsNotAnAttributeName(String variable) throws IOException {
+    define("Resources: {A: {TYPE, Properties: {TABLE, TTL}}}");
+    replace("t.yaml", "expires", "'" + variable + "'");
+    assertRejected("has an unresolved variable");
+  }
+
+  @Test
+  void aRepeatedKeyIsAnErrorOnlyIfItChangesATable() throws Exception {
+    define("Resources: {A: {TYPE, Properties: {TABLE, TABLE}}, B: {Properties: {a: 1, a: 2, a: 3}}}");
+    assertTables("", "Orders");
+    define("Resources: {A: {TYPE, Properties: {TABLE, TableName: Other}}}");
+    assertRejected("\"TableName\" is already set");
+  }
+
+  @Test
+  void expiredItemsAreCounted() throws Exception {
+    define("{TABLE, TTL}");
+    long now = Instant.now().getEpochSecond();
+    write("Orders.csv", "id,expires (N)\na,%d\nb,%d\n".formatted(now - 86_400, now + 86_400));
+    read("");
+    assertNoted("The time to live of 1 item has expired");
+  }
+}
