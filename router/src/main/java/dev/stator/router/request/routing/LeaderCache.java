@@ -18,7 +18,7 @@ final class LeaderCache {
    *
    * @param answered whether any node has answered as the partition's leader
    * @param confirmed whether this node has, and no call to it has failed since
-   * @param confirmedNanos about when it last answered, if it is confirmed
+   * @param confirmedNanos about when a leader last answered, if one has
    */
   private record Leader(String nodeId, boolean answered, boolean confirmed, long confirmedNanos) {}
 
@@ -40,6 +40,12 @@ final class LeaderCache {
   boolean hasAnsweredSince(PartitionRecord partition, long nanos) {
     var leader = leaders.get(partition.partitionId());
     return leader != null && leader.confirmed && leader.confirmedNanos - nanos > 0;
+  }
+
+  /** Like {@link #hasAnsweredSince}, but also for a leader that has been doubted since. */
+  boolean hadLeaderSince(PartitionRecord partition, long nanos) {
+    var leader = leaders.get(partition.partitionId());
+    return leader != null && leader.answered && leader.confirmedNanos - nanos > 0;
   }
 
   /** Whether no node has answered as the leader yet, as for a new partition. */
@@ -72,7 +78,9 @@ final class LeaderCache {
             if (known == null) {
               return new Leader(next, false, false, 0);
             }
-            return nodeId.equals(known.nodeId) ? new Leader(next, known.answered, false, 0) : known;
+            return nodeId.equals(known.nodeId)
+                ? new Leader(next, known.answered, false, known.confirmedNanos)
+                : known;
           });
     }
   }

@@ -70,6 +70,9 @@ final class RetryLoop {
   private @Nullable OverloadCause lastOverload;
   private boolean indexIncomplete;
 
+  /** Whether a replica has given a reason that overload does not explain. */
+  private boolean rejectedForOtherReason;
+
   /** The attempt that {@link #start} sent, until {@link #run} takes it over. */
   private @Nullable Started started;
 
@@ -339,6 +342,7 @@ final class RetryLoop {
 
   /** Records a rejection, and returns the node that it suggests, if any. */
   private @Nullable String recordRejection(@Nullable StorageReply rejection, String asked) {
+    rejectedForOtherReason |= rejection != null && !(rejection instanceof StorageReply.NotLeader);
     return switch (rejection) {
       case null -> null;
       case StorageReply.Unknown(var leader) -> {
@@ -444,6 +448,9 @@ final class RetryLoop {
         && node.equals(responsiveLeader(partition))
         && !mayHaveBeenApplied()) {
       permit.reacquire();
+      if (deadlineNanos - System.nanoTime() < attemptNanos()) {
+        throw throttled(OverloadCause.ROUTER_BUSY); // The reply could come too late.
+      }
     }
   }
 
@@ -690,6 +697,19 @@ final class RetryLoop {
         cause, "The partition has more requests waiting than it can take. Try again later.");
   }
 
+  /**
+   * Whether the leader has recently served other requests instead of this one. A very slow log
+   * rejects writes like a stalled one. A read can also time out on a faulty disk, so there must be
+   * other signs of overload.
+   */
+  private boolean isLeaderBusy() {
+    var partition = locate.apply(client.locations.image());
+    var permit = memory.permit();
+    return partition != null
+        && client.leaders.hadLeaderSince(partition, startNanos + (deadlineNanos - startNanos) / 2)
+        && ((write && !rejectedForOtherReason) || (permit != null && permit.isUnderOverload()));
+  }
+
   private RequestException deadlineExceeded() {
     if (mayHaveBeenApplied()) {
       return new RequestException(
@@ -704,6 +724,9 @@ final class RetryLoop {
         && deadlineNanos - startNanos
             < TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()) / 2) {
       return throttled(OverloadCause.NODE_BUSY); // slow but successful steps took most of the time
+    }
+    if (lastOverload == null && isLeaderBusy()) {
+      return throttled(OverloadCause.NODE_BUSY);
     }
     return lastOverload != null
         ? throttled(lastOverload)

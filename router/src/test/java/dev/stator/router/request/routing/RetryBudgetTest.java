@@ -29,6 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How many calls the requests of a router repeat, and which they cancel. */
 class RetryBudgetTest extends StorageClientFixture {
@@ -112,6 +114,29 @@ class RetryBudgetTest extends StorageClientFixture {
     assertEquals(APPLIED, outcome.join());
     permit.close();
     assertEquals(0, controller.inFlightCost());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, THROTTLING", "false, SERVICE_UNAVAILABLE"})
+  void aWriteThatNeverGetsItsTurnIsThrottledIfTheLeaderServesOthers(
+      boolean servesOthers, ErrorCode expected) {
+    client = client(limits(NEVER, NEVER, NEVER));
+    nodes.when(
+        "n1",
+        _ -> {
+          if (servesOthers) {
+            client.leaders.learn(7, "n1");
+          }
+          return CompletableFuture.completedFuture(new StorageReply.NotLeader(null));
+        });
+    nodes.answers("n2", new StorageReply.NotLeader("n1"));
+    nodes.answers("n3", new StorageReply.NotLeader("n1"));
+    var loop = new RetryLoop(client, image -> image.partitionOf(KEY), true, System.nanoTime());
+
+    var error =
+        assertThrows(
+            RequestException.class, () -> loop.run(id -> new StorageCall.Write(id, COMMAND), true));
+    assertEquals(expected, error.code());
   }
 
   private static RequestMemory departedClient() {
