@@ -70,8 +70,7 @@ final class RetryLoop {
   private @Nullable OverloadCause lastOverload;
   private boolean indexIncomplete;
 
-  /** Whether a replica has given a reason that overload does not explain. */
-  private boolean rejectedForOtherReason;
+  private boolean keyMoved;
 
   /** The attempt that {@link #start} sent, until {@link #run} takes it over. */
   private @Nullable Started started;
@@ -295,6 +294,7 @@ final class RetryLoop {
       return asked;
     }
     if (rejection instanceof StorageReply.Moved || rejection instanceof StorageReply.Written) {
+      keyMoved = true;
       // The key's new partition is not known yet. The leader will know it first.
       pause(true);
       return anyReplica == null ? client.leaders.of(partition) : choose(partition, asked, null);
@@ -342,7 +342,6 @@ final class RetryLoop {
 
   /** Records a rejection, and returns the node that it suggests, if any. */
   private @Nullable String recordRejection(@Nullable StorageReply rejection, String asked) {
-    rejectedForOtherReason |= rejection != null && !(rejection instanceof StorageReply.NotLeader);
     return switch (rejection) {
       case null -> null;
       case StorageReply.Unknown(var leader) -> {
@@ -698,16 +697,21 @@ final class RetryLoop {
   }
 
   /**
-   * Whether the leader has recently served other requests instead of this one. A very slow log
-   * rejects writes like a stalled one. A read can also time out on a faulty disk, so there must be
-   * other signs of overload.
+   * Whether the leader has served other requests instead of this one. A very slow log or stream
+   * rejects writes like a stalled one. A read can also time out on a faulty disk, so it needs other
+   * signs of overload.
    */
   private boolean isLeaderBusy() {
     var partition = locate.apply(client.locations.image());
+    if (partition == null || keyMoved) {
+      return false;
+    }
     var permit = memory.permit();
-    return partition != null
-        && client.leaders.hadLeaderSince(partition, startNanos + (deadlineNanos - startNanos) / 2)
-        && ((write && !rejectedForOtherReason) || (permit != null && permit.isUnderOverload()));
+    if (permit != null && permit.isUnderLoad()) {
+      return client.leaders.hadLeaderSince(partition, startNanos);
+    }
+    long halfwayNanos = startNanos + (deadlineNanos - startNanos) / 2;
+    return write && client.leaders.hadLeaderSince(partition, halfwayNanos);
   }
 
   private RequestException deadlineExceeded() {

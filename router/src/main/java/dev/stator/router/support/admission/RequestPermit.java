@@ -119,7 +119,8 @@ public final class RequestPermit implements AutoCloseable {
     return !checkBlocks && isUnderLoad() && hasClientLeft();
   }
 
-  private boolean isUnderLoad() {
+  /** Whether requests wait for admission, or some were throttled recently. */
+  public boolean isUnderLoad() {
     return admission.isContended() || admission.isOverloaded();
   }
 

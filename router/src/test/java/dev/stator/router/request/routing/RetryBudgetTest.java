@@ -129,7 +129,7 @@ class RetryBudgetTest extends StorageClientFixture {
           }
           return CompletableFuture.completedFuture(new StorageReply.NotLeader(null));
         });
-    nodes.answers("n2", new StorageReply.NotLeader("n1"));
+    nodes.answers("n2", new StorageReply.Unavailable("the node does not reply"));
     nodes.answers("n3", new StorageReply.NotLeader("n1"));
     var loop = new RetryLoop(client, image -> image.partitionOf(KEY), true, System.nanoTime());
 
