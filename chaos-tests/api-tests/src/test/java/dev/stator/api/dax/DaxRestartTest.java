@@ -79,7 +79,8 @@ class DaxRestartTest {
             base.memory(),
             base.settings(),
             base.security(),
-            List.of());
+            List.of(),
+            /* combined= */ false);
     try (var cluster = ThrowawayCluster.start(spec);
         var client = JavaDaxClient.connect("dax://127.0.0.1:" + port)) {
       var _ =

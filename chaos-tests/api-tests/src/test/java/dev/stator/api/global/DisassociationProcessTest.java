@@ -147,7 +147,7 @@ class DisassociationProcessTest {
             switch (role) {
               case STORAGE_NODE -> cluster.processes.leaderOf(partitionId);
               case CONTROL_PLANE -> cluster.processes.controlPlaneLeader();
-              case ROUTER -> cluster.processes.processes(role).getFirst();
+              case ROUTER, SERVER -> cluster.processes.processes(role).getFirst();
             };
     Await.until("there is a leader", () -> found.updateAndGet(_ -> find.get()) != null);
     return found.get();
