@@ -41,18 +41,21 @@ class RouterRoutesTest {
         new ClusterImage("test", 1, Map.of("n1", local, "n2", remote), new TreeMap<>(), Map.of());
     try (var channels = new GrpcChannels();
         var routes = new RouterRoutes(channels, null);
+        var allLocal = new RouterRoutes(channels, null);
         var controlPlane = new ControlPlaneClient(List.of(remote.serviceAddress()), channels::to)) {
+      allLocal.start(() -> map, controlPlane, _ -> true);
       routes.start(() -> map, controlPlane, "n1"::equals);
       Await.until(
-          "a link is reported",
+          "the links to the remote node and member are reported",
           () -> {
             var _ = routes.nodes().to(local.serviceAddress());
             var _ = routes.nodes().to(remote.serviceAddress());
             var _ = routes.members().to(remote.serviceAddress());
-            return !routes.nodes().problems().isEmpty();
+            var _ = allLocal.members().to(remote.serviceAddress());
+            return !routes.nodes().problems().isEmpty() && !routes.members().problems().isEmpty();
           });
       assertFalse(routes.nodes().shouldAvoid(local.serviceAddress()));
-      assertFalse(routes.members().shouldAvoid(remote.serviceAddress()));
+      assertFalse(allLocal.members().shouldAvoid(remote.serviceAddress()));
     }
   }
 
