@@ -49,6 +49,9 @@ class IamAuthorizationTest {
     var ann = iam.user("ann");
     iam.role("r", trust(ACCOUNT));
     for (var operation : Operation.all()) {
+      if (operation.name().equals("AssumeRoleWithWebIdentity")) {
+        continue; // Only the role's trust policy decides: see AssumeRoleWithWebIdentityTest.
+      }
       var parameters =
           operation.parameters().stream()
               .filter(Parameter::required)
