@@ -95,13 +95,14 @@ record MemberPlan(String id, String members, List<String> join, boolean awaitsRe
     int port = Hosts.portOf(address);
     String host = Hosts.hostOf(address);
     String name = host.toLowerCase(Locale.ROOT).replaceAll("[^\\w.-]", "_");
-    return "c-%s%s=%s:%d:%d"
-        .formatted(
-            name,
-            port == ServerSettings.DEFAULT_PORT ? "" : "-" + port,
-            host,
-            port + ServerSettings.MEMBER_RAFT_OFFSET,
-            port);
+    return String.format(
+        Locale.ROOT,
+        "c-%s%s=%s:%d:%d",
+        name,
+        port == ServerSettings.DEFAULT_PORT ? "" : "-" + port,
+        host,
+        port + ServerSettings.MEMBER_RAFT_OFFSET,
+        port);
   }
 
   private static String idIn(List<Peer> peers, String self) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -106,8 +107,13 @@ final class Layout {
       var member = new Ports(free.next(), free.next(), 0);
       members.add(member);
       entries.add(
-          "%s=%s:%d:%d"
-              .formatted(ServerRole.SERVER.member(number), HOST, member.raft(), member.service()));
+          String.format(
+              Locale.ROOT,
+              "%s=%s:%d:%d",
+              ServerRole.SERVER.member(number),
+              HOST,
+              member.raft(),
+              member.service()));
     }
     controlPlane =
         String.join(",", members.stream().map(each -> HOST + ":" + each.service()).toList());
