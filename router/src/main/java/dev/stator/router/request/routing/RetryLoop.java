@@ -70,6 +70,8 @@ final class RetryLoop {
   private @Nullable OverloadCause lastOverload;
   private boolean indexIncomplete;
 
+  private boolean keyMoved;
+
   /** The attempt that {@link #start} sent, until {@link #run} takes it over. */
   private @Nullable Started started;
 
@@ -292,6 +294,7 @@ final class RetryLoop {
       return asked;
     }
     if (rejection instanceof StorageReply.Moved || rejection instanceof StorageReply.Written) {
+      keyMoved = true;
       // The key's new partition is not known yet. The leader will know it first.
       pause(true);
       return anyReplica == null ? client.leaders.of(partition) : choose(partition, asked, null);
@@ -444,6 +447,9 @@ final class RetryLoop {
         && node.equals(responsiveLeader(partition))
         && !mayHaveBeenApplied()) {
       permit.reacquire();
+      if (deadlineNanos - System.nanoTime() < attemptNanos()) {
+        throw throttled(OverloadCause.ROUTER_BUSY); // The reply could come too late.
+      }
     }
   }
 
@@ -690,6 +696,24 @@ final class RetryLoop {
         cause, "The partition has more requests waiting than it can take. Try again later.");
   }
 
+  /**
+   * Whether the leader has served other requests instead of this one. A very slow log or stream
+   * rejects writes like a stalled one. A read can also time out on a faulty disk, so it needs other
+   * signs of overload.
+   */
+  private boolean isLeaderBusy() {
+    var partition = locate.apply(client.locations.image());
+    if (partition == null || keyMoved) {
+      return false;
+    }
+    var permit = memory.permit();
+    if (permit != null && permit.isUnderLoad()) {
+      return client.leaders.hadLeaderSince(partition, startNanos);
+    }
+    long halfwayNanos = startNanos + (deadlineNanos - startNanos) / 2;
+    return write && client.leaders.hadLeaderSince(partition, halfwayNanos);
+  }
+
   private RequestException deadlineExceeded() {
     if (mayHaveBeenApplied()) {
       return new RequestException(
@@ -704,6 +728,9 @@ final class RetryLoop {
         && deadlineNanos - startNanos
             < TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()) / 2) {
       return throttled(OverloadCause.NODE_BUSY); // slow but successful steps took most of the time
+    }
+    if (lastOverload == null && isLeaderBusy()) {
+      return throttled(OverloadCause.NODE_BUSY);
     }
     return lastOverload != null
         ? throttled(lastOverload)
