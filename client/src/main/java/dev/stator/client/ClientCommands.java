@@ -1,12 +1,12 @@
 package dev.stator.client;
 
-import dev.stator.client.experiment.fault.ExpireCommand;
 import dev.stator.client.data.files.ExportCommand;
 import dev.stator.client.data.files.ImportCommand;
 import dev.stator.client.data.migrate.MigrateCommand;
 import dev.stator.client.data.sql.SqlCommand;
 import dev.stator.client.experiment.bench.BenchCommand;
 import dev.stator.client.experiment.demo.DemoCommand;
+import dev.stator.client.experiment.fault.ExpireCommand;
 import dev.stator.client.experiment.fault.FaultCommand;
 import dev.stator.client.experiment.load.LoadCommand;
 import dev.stator.client.experiment.run.ExperimentCommand;
@@ -53,7 +53,7 @@ public final class ClientCommands {
         new UpgradeCommand(),
         new DemoCommand(),
         new FaultCommand(),
-new ExpireCommand(),
+        new ExpireCommand(),
         new BenchCommand(),
         new ExperimentCommand(),
         new LoadCommand(),

@@ -28,13 +28,14 @@ final class ConsoleWiring {
       secure = new ConsoleAccess.Secure(sessions, secureHttp.auditor());
     }
     var authenticator = frontEnd.operations().authenticator();
-var access =
+    var access =
         new ConsoleAccess(
             config.account(),
             config.region(),
             new AllowedHosts(() -> hostNames(config, authenticator.namespaces() != null)),
             operations.authorizer(),
-            secure, authenticator::namespaces);
+            secure,
+            authenticator::namespaces);
     var api = ConsoleApi.of(access, frontEnd.operations(), frontEnd.access().queries(), services);
     return new FrontEnd(frontEnd.operations(), frontEnd.access().withConsole(api));
   }
@@ -43,9 +44,9 @@ var access =
   private static List<String> hostNames(RouterConfig config, boolean hasNamespaces) {
     var names = new ArrayList<>(config.console().hosts());
     if (hasNamespaces) {
-names.add("*" + ConsoleAccess.NAMESPACE_DOMAIN);
-}
-names.add(config.host());
+      names.add("*" + ConsoleAccess.NAMESPACE_DOMAIN);
+    }
+    names.add(config.host());
     names.add(config.bind());
     names.add(AllowedHosts.withoutPort(config.advertisedEndpoint()));
     if (config.security().enabled()) {

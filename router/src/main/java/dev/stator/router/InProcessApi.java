@@ -1,21 +1,21 @@
 package dev.stator.router;
 
-import dev.stator.router.security.auth.Namespace;
-import dev.stator.router.security.auth.Namespaces;
-import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.model.cluster.ClusterImage;
-import java.util.function.Function;
 import dev.stator.model.settings.CapacitySettings;
 import dev.stator.router.request.dispatch.Api;
 import dev.stator.router.request.dispatch.InProcessRequest;
 import dev.stator.router.request.dispatch.OperationRunner;
 import dev.stator.router.request.operation.Reply;
+import dev.stator.router.security.auth.Namespace;
+import dev.stator.router.security.auth.Namespaces;
 import dev.stator.router.security.auth.Principal;
+import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.map.MapWatch;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * The DynamoDB API for the process that runs the router. Its requests need no credentials, no
@@ -32,10 +32,15 @@ public final class InProcessApi {
       OperationRunner operations,
       ControlPlaneClient controlPlane,
       MapWatch map) {
-    this(new Principal(config.account(), "stator", config.region(), config.region()), operations, controlPlane, map);
+    this(
+        new Principal(config.account(), "stator", config.region(), config.region()),
+        operations,
+        controlPlane,
+        map);
   }
 
-  private InProcessApi(Principal caller, OperationRunner operations, ControlPlaneClient controlPlane, MapWatch map) {
+  private InProcessApi(
+      Principal caller, OperationRunner operations, ControlPlaneClient controlPlane, MapWatch map) {
     this.caller = caller;
     this.operations = operations;
     this.controlPlane = controlPlane;

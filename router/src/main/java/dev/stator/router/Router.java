@@ -1,8 +1,8 @@
 package dev.stator.router;
 
-import dev.stator.model.fault.StrictMode;
 import dev.stator.admin.AdminClient;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.router.RouterConfig.LocalTriggers;
 import dev.stator.router.console.ClusterStatus;
 import dev.stator.router.console.endpoint.ConsoleServices;

@@ -20,14 +20,17 @@ final class RouterPages {
   static Map<String, Page> of(
       ClusterStatus status, CollectorRegistry registry, Health health, @Nullable String az) {
     var ready = new Page.Probe(health::notRoutingBecause, az);
-return Map.of(
+    return Map.of(
         "/health",
         new Page.Probe(health::notAliveBecause, /* az= */ null),
         "/ready",
         ready,
         // Health checks that were written for DynamoDB Local ask for its shell.
-"/shell", ready, "/shell/", ready,
-"/console/status.json",
+        "/shell",
+        ready,
+        "/shell/",
+        ready,
+        "/console/status.json",
         new Page.TextWithMinimal("application/json", status::json, status::addressesJson),
         "/metrics",
         new Page.Streamed(MetricsPage.CONTENT_TYPE, new MetricsPage(registry)::render));

@@ -16,7 +16,8 @@ final class BackupFiles {
       List.of(
           Pattern.compile("(?i)(.+?)(?:\\." + MARK + "|(?: -)? \\(?copy[ (\\d)]*)(\\..+)"),
           Pattern.compile("(.+)[._](?:BACKUP|BASE|LOCAL|REMOTE)[._]\\d+(\\..+)"),
-          Pattern.compile("(?i)(.+)(\\.(?:jsonl?|ndjson|csv|tsv|ion|ya?ml))(?!\\.(?:options|gz|zstd?)\\b)[-._ ].+"));
+          Pattern.compile(
+              "(?i)(.+)(\\.(?:jsonl?|ndjson|csv|tsv|ion|ya?ml))(?!\\.(?:options|gz|zstd?)\\b)[-._ ].+"));
 
   private BackupFiles() {}
 
@@ -25,6 +26,7 @@ final class BackupFiles {
     return BACKUP.matcher(name).matches()
         || COPIES.stream()
             .map(pattern -> pattern.matcher(name))
-            .anyMatch(copy -> copy.matches() && Files.exists(path.resolveSibling(copy.group(1) + copy.group(2))));
+            .anyMatch(copy ->
+                copy.matches() && Files.exists(path.resolveSibling(copy.group(1) + copy.group(2))));
   }
 }

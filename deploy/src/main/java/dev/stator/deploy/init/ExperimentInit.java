@@ -42,7 +42,9 @@ public final class ExperimentInit implements InitReader {
     // The experiment adds the replicas in a second region itself.
     var deployment =
         new Deployment(
-            RouterConfig.DEFAULT_ACCOUNT, List.of(cluster.regions().getFirst()), cluster.initParameters());
+            RouterConfig.DEFAULT_ACCOUNT,
+            List.of(cluster.regions().getFirst()),
+            cluster.initParameters());
     boolean enforcesCapacity =
         Boolean.parseBoolean(cluster.settings().get(CapacitySettings.ENFORCE.name()));
     try {

@@ -42,7 +42,8 @@ public record InitPlan(List<Table> tables) {
       for (var files : chosen.test(table.name()) ? table.items() : List.<ItemFiles>of()) {
         var progress = new ItemProgress("Checking " + files.path(), problems, notes, _ -> {});
         var itemNotes = new ItemNotes(table.spec());
-        problems.collect(files.path(), () -> files.check(table.spec().schema(), progress, itemNotes::count));
+        problems.collect(
+            files.path(), () -> files.check(table.spec().schema(), progress, itemNotes::count));
         itemNotes.report(files.path(), progress::note);
       }
     }

@@ -2,11 +2,8 @@ package dev.stator.deploy.init;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.stator.deploy.init.InitRecord.State;
 import dev.stator.deploy.init.definition.TableSpec;
-import dev.stator.deploy.init.document.InitException;
-import dev.stator.model.throughput.TableLimits;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.runtime.retry.Poll;
 import dev.stator.runtime.text.Figures;
@@ -127,7 +124,7 @@ public final class Initializer {
     var spec = table.spec();
     var calls = new TableCalls(api, spec.name());
     var loader = new TableLoader(api, table);
-if (!loader.create()) {
+    if (!loader.create()) {
       LOG.info(LEFT_UNCHANGED, spec.name());
       record.set(region, List.of(spec.name()), null);
       return;

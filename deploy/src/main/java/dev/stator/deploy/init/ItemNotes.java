@@ -26,7 +26,8 @@ final class ItemNotes {
   }
 
   void count(Bytes item) {
-    if (timeToLiveAttribute != null && Expiry.isDue(Expiry.seconds(item, timeToLiveAttribute), nowMillis)) {
+    if (timeToLiveAttribute != null
+        && Expiry.isDue(Expiry.seconds(item, timeToLiveAttribute), nowMillis)) {
       expired++;
     }
     if (hasBuffer(item)) {
@@ -49,12 +50,14 @@ final class ItemNotes {
 
   void report(Path file, Consumer<String> notes) {
     if (expired > 0) {
-      notes.accept("%s: note: The time to live of %s has expired. Without --strict, expired items are deleted soon after the start."
-          .formatted(file, Figures.count(expired, "item")));
+      notes.accept(
+          "%s: note: The time to live of %s has expired. Without --strict, expired items are deleted soon after the start."
+              .formatted(file, Figures.count(expired, "item")));
     }
     if (withBuffers > 0) {
-      notes.accept("%s: note: In %s, a Node.js Buffer is stored as a map. For a binary value, use DynamoDB JSON."
-          .formatted(file, Figures.count(withBuffers, "item")));
+      notes.accept(
+          "%s: note: In %s, a Node.js Buffer is stored as a map. For a binary value, use DynamoDB JSON."
+              .formatted(file, Figures.count(withBuffers, "item")));
     }
   }
 }

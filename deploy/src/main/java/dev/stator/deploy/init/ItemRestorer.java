@@ -1,15 +1,14 @@
 package dev.stator.deploy.init;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import java.io.UncheckedIOException;
-import dev.stator.proto.json.JsonMappers;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.stator.client.support.http.DynamoReply;
 import dev.stator.model.capacity.Limits;
-import java.util.List;
+import dev.stator.proto.json.JsonMappers;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -75,8 +74,8 @@ final class ItemRestorer {
 
   private String keyOf(JsonNode item) {
     var key = JsonMappers.items().createObjectNode();
-keyNames.forEach(name -> key.set(name, item.get(name)));
-return key.toString();
+    keyNames.forEach(name -> key.set(name, item.get(name)));
+    return key.toString();
   }
 
   private boolean compare() throws InterruptedException {
@@ -99,11 +98,13 @@ return key.toString();
   }
 
   /** Returns false unless every write succeeded. */
-  private boolean write(String kind, String member, List<String> values) throws InterruptedException {
+  private boolean write(String kind, String member, List<String> values)
+      throws InterruptedException {
     for (int from = 0; from < values.size(); from += Limits.BATCH_WRITE_ITEMS_MAX) {
       var request = JsonMappers.items().createObjectNode();
       var writes = request.putObject("RequestItems").putArray(table);
-      for (String value : values.subList(from, Math.min(values.size(), from + Limits.BATCH_WRITE_ITEMS_MAX))) {
+      for (String value :
+          values.subList(from, Math.min(values.size(), from + Limits.BATCH_WRITE_ITEMS_MAX))) {
         writes.addObject().putObject(kind).putRawValue(member, new RawValue(value));
       }
       var reply = calls.send("BatchWriteItem", request.toString());

@@ -1,25 +1,25 @@
 package dev.stator.deploy.init;
 
-import dev.stator.model.fault.StrictMode;
-import dev.stator.router.security.auth.Namespace;
-import dev.stator.router.InProcessApi;
-import dev.stator.deploy.init.document.InitException;
-import dev.stator.model.error.RequestException;
-import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.client.support.http.DynamoReply;
-import org.jspecify.annotations.Nullable;
+import dev.stator.deploy.init.document.InitException;
+import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictMode;
+import dev.stator.router.InProcessApi;
+import dev.stator.router.security.auth.Namespace;
 import java.time.Duration;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.TreeSet;
 import java.util.ArrayList;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the tables of one namespace to the state that {@code --init} defines.
@@ -37,7 +37,8 @@ public final class NamespaceTables implements Namespace.Contents {
   private final InitApi api;
   private final Map<String, TableState> initialStates = new ConcurrentHashMap<>();
 
-  private record Shared(Map<String, InitPlan.Table> tables, String planAccount, Semaphore permits) {}
+  private record Shared(
+      Map<String, InitPlan.Table> tables, String planAccount, Semaphore permits) {}
 
   /** Everything but the items. The properties include policies, scaling and recovery settings. */
   private record TableState(TableRecord table, Map<String, String> properties) {}
@@ -46,7 +47,11 @@ public final class NamespaceTables implements Namespace.Contents {
   private record NamespaceApi(InitApi api, String planAccount, String account) implements InitApi {
     @Override
     public DynamoReply call(String operation, String body) {
-      return api.call(operation, operation.equals("CreateTable") ? body.replace(":" + planAccount + ":", ":" + account + ":") : body);
+      return api.call(
+          operation,
+          operation.equals("CreateTable")
+              ? body.replace(":" + planAccount + ":", ":" + account + ":")
+              : body);
     }
 
     @Override
@@ -70,14 +75,19 @@ public final class NamespaceTables implements Namespace.Contents {
   public static void enable(InProcessApi router, InitPlan plan) {
     var tables = new HashMap<String, InitPlan.Table>();
     plan.tables().forEach(table -> tables.put(table.name(), table));
-    var shared = new Shared(tables, router.account(), new Semaphore(CONCURRENT_TABLES, /* fair= */ true));
+    var shared =
+        new Shared(tables, router.account(), new Semaphore(CONCURRENT_TABLES, /* fair= */ true));
     router.enableNamespaces(namespace -> new NamespaceTables(shared, namespace));
   }
 
   @Override
   public void restore() throws InterruptedException {
     var names = new TreeSet<>(shared.tables().keySet());
-    router.image().tables().after(router.account(), router.region(), "").forEach(table -> names.add(table.name()));
+    router
+        .image()
+        .tables()
+        .after(router.account(), router.region(), "")
+        .forEach(table -> names.add(table.name()));
     var tasks = new ArrayList<Callable<String>>();
     for (String name : names) {
       tasks.add(() -> {
@@ -91,7 +101,9 @@ public final class NamespaceTables implements Namespace.Contents {
       }
     } catch (ExecutionException e) {
       if (e.getCause() instanceof InitException cause) {
-        throw RequestException.validation("The namespace cannot get its initial tables. Correct this and try again: " + cause.text());
+        throw RequestException.validation(
+            "The namespace cannot get its initial tables. Correct this and try again: "
+                + cause.text());
       }
       throw new IllegalStateException(e);
     }
@@ -114,7 +126,9 @@ public final class NamespaceTables implements Namespace.Contents {
   }
 
   private boolean isReusable(TableState state) {
-    return state.equals(initialStates.get(state.table().name())) && state.table().schema().stream() == null && !StrictMode.isOn(router.image());
+    return state.equals(initialStates.get(state.table().name()))
+        && state.table().schema().stream() == null
+        && !StrictMode.isOn(router.image());
   }
 
   private boolean restoreItems(InitPlan.Table table) throws InterruptedException {
@@ -143,6 +157,10 @@ public final class NamespaceTables implements Namespace.Contents {
   private @Nullable TableState stateOf(String name) {
     var image = router.image();
     var table = image.table(router.account(), router.region(), name);
-    return table == null ? null : new TableState(table, Map.copyOf(ClusterProperties.withPrefix(image, ClusterProperties.tableKey(table, ""))));
+    return table == null
+        ? null
+        : new TableState(
+            table,
+            Map.copyOf(ClusterProperties.withPrefix(image, ClusterProperties.tableKey(table, ""))));
   }
 }

@@ -89,7 +89,8 @@ final class PlanReader {
 
   private void visit(Path path, int depth) {
     if (depth > 0 && BackupFiles.isOne(path)) {
-      notes.accept(TerminalText.escape(path + ": note: Skipped as a backup copy. To load it, rename it."));
+      notes.accept(
+          TerminalText.escape(path + ": note: Skipped as a backup copy. To load it, rename it."));
       return;
     }
     problems.collect(
@@ -264,7 +265,9 @@ final class PlanReader {
     return names;
   }
 
-  /** Finds a table by its name or ARN, then by its logical ID, in any letter case, and by an alias. */
+  /**
+   * Finds a table by its name or ARN, then by its logical ID, in any letter case, and by an alias.
+   */
   private @Nullable TableSpec table(String reference) {
     String name = reference.replaceFirst("^arn:[^/]*:table/", "");
     List<Predicate<TableSpec>> matchers =
@@ -273,8 +276,8 @@ final class PlanReader {
             table -> name.equals(table.logicalId()),
             table -> name.equalsIgnoreCase(table.name()),
             table -> name.equalsIgnoreCase(table.logicalId()),
- table -> table.aliases().contains(name),
- table -> table.aliases().stream().anyMatch(name::equalsIgnoreCase));
+            table -> table.aliases().contains(name),
+            table -> table.aliases().stream().anyMatch(name::equalsIgnoreCase));
     for (var matcher : matchers) {
       var found = definitions.tables().stream().filter(matcher).toList();
       if (found.size() > 1) {

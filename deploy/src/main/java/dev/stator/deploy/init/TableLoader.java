@@ -2,9 +2,9 @@ package dev.stator.deploy.init;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.stator.client.data.files.ItemFiles;
 import dev.stator.deploy.init.definition.TableSpec;
 import dev.stator.deploy.init.document.InitException;
-import dev.stator.client.data.files.ItemFiles;
 import dev.stator.model.throughput.TableLimits;
 import java.util.function.Consumer;
 
@@ -19,8 +19,12 @@ final class TableLoader {
     this.table = table;
     this.spec = table.spec();
     this.calls = new TableCalls(api, table.name());
-    this.mayBeThrottled = api.enforcesCapacity()
-        || spec.request().path("Tags").findValuesAsText("Key").contains(TableLimits.ENFORCE_TAG);
+    this.mayBeThrottled =
+        api.enforcesCapacity()
+            || spec.request()
+                .path("Tags")
+                .findValuesAsText("Key")
+                .contains(TableLimits.ENFORCE_TAG);
   }
 
   boolean mayBeThrottled() {
@@ -35,7 +39,11 @@ final class TableLoader {
   boolean create() throws InterruptedException {
     var request = spec.request().deepCopy();
     if (liftsLimits()) {
-      request.putArray("Tags").addObject().put("Key", TableLimits.ENFORCE_TAG).put("Value", "false");
+      request
+          .putArray("Tags")
+          .addObject()
+          .put("Key", TableLimits.ENFORCE_TAG)
+          .put("Value", "false");
     }
     try {
       if (calls.require("CreateTable", request, "ResourceInUseException").ok()) {
@@ -65,14 +73,14 @@ final class TableLoader {
     long[] count = {0};
     for (var files : table.items()) {
       var progress = new ItemProgress("Loading " + files.path(), problems, _ -> {}, status);
-      problems.collect(files.path(), () -> count[0] += files.write(spec.schema(), sender, progress));
+      problems.collect(
+          files.path(), () -> count[0] += files.write(spec.schema(), sender, progress));
       problems.throwIfAny();
     }
     return count[0];
   }
 
-  private void restoreTags(String arn)
-      throws InterruptedException {
+  private void restoreTags(String arn) throws InterruptedException {
     ObjectNode resource = spec.request().objectNode().put("ResourceArn", arn);
     var removal = resource.deepCopy();
     removal.putArray("TagKeys").add(TableLimits.ENFORCE_TAG);
@@ -83,8 +91,7 @@ final class TableLoader {
     }
   }
 
-  private void enableTimeToLive()
-      throws InterruptedException {
+  private void enableTimeToLive() throws InterruptedException {
     if (spec.timeToLiveAttribute() != null) {
       var request = calls.request();
       request
@@ -94,5 +101,4 @@ final class TableLoader {
       calls.require("UpdateTimeToLive", request);
     }
   }
-
 }

@@ -1,11 +1,11 @@
 package dev.stator.deploy.local;
 
-import dev.stator.model.fault.StrictMode;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.upgrade.Finalization;
 import dev.stator.control.ControlPlane;
 import dev.stator.control.MemberSupervisor;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.router.Router;
 import dev.stator.router.delivery.region.wiring.RegionWiring;
@@ -197,7 +197,7 @@ public final class LocalCluster implements AutoCloseable {
         });
     // The saved map has the previous start's flags until the control plane publishes this one's.
     boolean lab = config.control().settings().containsKey(LabMode.NAME);
- boolean strict = config.control().settings().containsKey(StrictMode.NAME);
+    boolean strict = config.control().settings().containsKey(StrictMode.NAME);
     await(
         data,
         () ->

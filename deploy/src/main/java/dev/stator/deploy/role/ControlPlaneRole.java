@@ -123,7 +123,7 @@ final class ControlPlaneRole implements Role {
                 StartupSettings.ENFORCE_CAPACITY,
                 StartupSettings.SET,
                 StartupSettings.LAB,
-StartupSettings.STRICT,
+                StartupSettings.STRICT,
                 ELECTION_TIMEOUT)),
         List.of(
             "Examples:",

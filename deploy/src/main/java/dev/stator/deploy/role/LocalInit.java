@@ -1,10 +1,10 @@
 package dev.stator.deploy.role;
 
-import dev.stator.deploy.init.NamespaceTables;
 import dev.stator.deploy.init.InitApi;
 import dev.stator.deploy.init.InitPlan;
 import dev.stator.deploy.init.InitRecord;
 import dev.stator.deploy.init.Initializer;
+import dev.stator.deploy.init.NamespaceTables;
 import dev.stator.deploy.init.definition.Deployment;
 import dev.stator.deploy.init.document.InitException;
 import dev.stator.deploy.local.LocalCluster;
@@ -37,7 +37,9 @@ final class LocalInit {
           "With --init, table names, and values for template parameters and Serverless variables.");
 
   static final Setting<Boolean> NAMESPACES =
-      Setting.ofSwitch("namespaces", "Give each access key its own tables, which a test can reset to those of --init. Needs --in-memory.");
+      Setting.ofSwitch(
+          "namespaces",
+          "Give each access key its own tables, which a test can reset to those of --init. Needs --in-memory.");
 
   private static final long CLOSE_TIMEOUT_SECONDS = 20;
   private static final String INITIALIZING = "initializing tables";
@@ -46,7 +48,7 @@ final class LocalInit {
 
   private final Deployment deployment;
   private final RoleProcess process;
-private final boolean namespaces;
+  private final boolean namespaces;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final Map<String, Path> directories = new HashMap<>();
   private InitPlan plan = InitPlan.EMPTY;
@@ -73,7 +75,7 @@ private final boolean namespaces;
             regions,
             settings.find(PARAMETERS).orElse(Map.of()));
     this.process = process;
-this.namespaces = settings.get(NAMESPACES);
+    this.namespaces = settings.get(NAMESPACES);
     process.closing.add(() -> closed.complete(null));
     var path = settings.find(setting);
     if (path.isEmpty() && settings.isSet(PARAMETERS)) {
@@ -129,10 +131,12 @@ this.namespaces = settings.get(NAMESPACES);
       return;
     }
     if (settings.get(LocalSecurity.SECURE) || settings.isSet(SharedSettings.SECURITY_DIR)) {
-      throw new SettingsException("--namespaces lets any access key create and delete tables, so a secure server cannot have it. Remove one of the two settings.");
+      throw new SettingsException(
+          "--namespaces lets any access key create and delete tables, so a secure server cannot have it. Remove one of the two settings.");
     }
     if (durable) {
-      throw new SettingsException("--namespaces is for test data, which a reset deletes. Add --in-memory, without --data.");
+      throw new SettingsException(
+          "--namespaces is for test data, which a reset deletes. Add --in-memory, without --data.");
     }
     if (hasRegions) {
       throw new SettingsException("--namespaces works in one region. Remove it or --regions.");
@@ -148,7 +152,8 @@ this.namespaces = settings.get(NAMESPACES);
   }
 
   private boolean hasWork(InitRecord record) {
-    return namespaces || !plan.tables().isEmpty()
+    return namespaces
+        || !plan.tables().isEmpty()
         || deployment.regions().stream().anyMatch(name -> !record.unfinished(name).isEmpty());
   }
 
@@ -165,9 +170,9 @@ this.namespaces = settings.get(NAMESPACES);
           () -> new Initializer(regions, record, process.health::blockClients).run(plan));
     }
     if (namespaces) {
-NamespaceTables.enable(clusters.firstEntry().getValue().router().api(), plan);
-}
-process.health.blockClients(null);
+      NamespaceTables.enable(clusters.firstEntry().getValue().router().api(), plan);
+    }
+    process.health.blockClients(null);
   }
 
   void run(LocalCluster cluster) throws IOException {

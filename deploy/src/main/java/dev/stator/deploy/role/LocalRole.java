@@ -114,7 +114,7 @@ final class LocalRole implements Role {
                         LocalSecurity.SECURE,
                         initFiles,
                         LocalInit.PARAMETERS,
-LocalInit.NAMESPACES,
+                        LocalInit.NAMESPACES,
                         PORT,
                         inContainer ? HOST.withDefault("0.0.0.0") : HOST,
                         INSECURE.withDefault(inContainer),
@@ -139,7 +139,7 @@ LocalInit.NAMESPACES,
                         StartupSettings.ENFORCE_CAPACITY,
                         StartupSettings.SET,
                         StartupSettings.LAB,
-StartupSettings.STRICT,
+                        StartupSettings.STRICT,
                         EXPIRY_INTERVAL,
                         PlantedBugs.SETTING)))),
         List.of(
@@ -175,7 +175,7 @@ StartupSettings.STRICT,
     long startedNanos = System.nanoTime();
     boolean durable = isDurable(settings, warnings);
     var regions = LocalRegionsMode.read(settings);
-LocalInit.checkNamespaces(settings, durable, regions != null);
+    LocalInit.checkNamespaces(settings, durable, regions != null);
     var layout = chooseLayout(settings, durable, regions);
     process.sizing = process.sizing.withNodes(layout.nodes());
     var config =

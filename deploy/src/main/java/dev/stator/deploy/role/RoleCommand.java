@@ -127,7 +127,7 @@ public final class RoleCommand {
       listeners.awaitAvailable(
           process.security(), process.isSecure(), LoggerFactory.getLogger("settings")::warn);
       process.startWatchdog();
-process.watchLabFaults();
+      process.watchLabFaults();
       process.offerBundleFiles();
       String banner;
       try (var _ = SlowStartLog.start()) {

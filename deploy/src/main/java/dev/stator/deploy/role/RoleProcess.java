@@ -1,7 +1,5 @@
 package dev.stator.deploy.role;
 
-import dev.stator.runtime.lab.FaultFile;
-import dev.stator.runtime.lab.FaultFileWatcher;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.discovery.RouterRegistry;
 import dev.stator.client.support.discovery.RunningRouter;
@@ -19,6 +17,8 @@ import dev.stator.runtime.diagnostics.ProcessFiles.Source;
 import dev.stator.runtime.diagnostics.ProcessSummary;
 import dev.stator.runtime.grpc.InProcessTransport;
 import dev.stator.runtime.health.UnexpectedExceptions;
+import dev.stator.runtime.lab.FaultFile;
+import dev.stator.runtime.lab.FaultFileWatcher;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.Watchdog;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -244,14 +244,14 @@ final class RoleProcess implements AutoCloseable {
   }
 
   /** Simulates disk and link faults if a lab or an experiment has started this process. */
-void watchLabFaults() {
-String path = System.getenv(FaultFile.VARIABLE);
-if (path != null && !path.isBlank()) {
-closing.add(FaultFileWatcher.start(new FaultFile(Path.of(path))));
-}
-}
+  void watchLabFaults() {
+    String path = System.getenv(FaultFile.VARIABLE);
+    if (path != null && !path.isBlank()) {
+      closing.add(FaultFileWatcher.start(new FaultFile(Path.of(path))));
+    }
+  }
 
-/** Makes dead and deadlocked threads fail the liveness check, and reports defects. */
+  /** Makes dead and deadlocked threads fail the liveness check, and reports defects. */
   void startWatchdog() {
     exceptions.install();
     var watchdog = closing.add(new Watchdog());

@@ -28,7 +28,8 @@ class CdkAndAmplifyTest extends PlanFixture {
   void aRenamedTableKeepsItsItems(String reference) throws Exception {
     copyProject("cdk", "app");
     write("Orders.csv", "id\n1\n");
-    parameters = Map.of(reference, "sales", "Shop/Data/TodoTable", "todos", "Test/Logs/Log", "logs");
+    parameters =
+        Map.of(reference, "sales", "Shop/Data/TodoTable", "todos", "Test/Logs/Log", "logs");
     assertTables("", "sales", "todos", "logs");
     assertFiles(read("").getFirst(), "Orders.csv");
   }
@@ -39,7 +40,9 @@ class CdkAndAmplifyTest extends PlanFixture {
     copyProject("cdk/cdk.out", ".amplify/artifacts/cdk.out");
     var table = read(path).get(1).spec();
     assertEquals("_ttl", table.timeToLiveAttribute());
-    assertEquals("owner", table.request().at("/GlobalSecondaryIndexes/0/KeySchema/0/AttributeName").asText());
+    assertEquals(
+        "owner",
+        table.request().at("/GlobalSecondaryIndexes/0/KeySchema/0/AttributeName").asText());
     assertEquals("NEW_IMAGE", table.request().at("/StreamSpecification/StreamViewType").asText());
     assertTrue(table.request().at("/SSESpecification/Enabled").asBoolean());
   }
@@ -56,7 +59,11 @@ class CdkAndAmplifyTest extends PlanFixture {
     assertTables("amplify", "Post-abc-prod", "likes-prod");
   }
 
-  @ParameterizedTest @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
           """
           cdk  | cdk.out/manifest.json                                       | Run `cdk synth` first
           cdk  | cdk.out/Data.nested.template.json                           | There is no file

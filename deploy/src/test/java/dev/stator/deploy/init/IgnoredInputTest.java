@@ -14,14 +14,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IgnoredInputTest extends PlanFixture {
   private static final String TABLE =
       "TableName: Orders, BillingMode: PAY_PER_REQUEST, KeySchema: [{AttributeName: id, KeyType: HASH}], AttributeDefinitions: [{AttributeName: id, AttributeType: S}]";
-  private static final String TTL = "TimeToLiveSpecification: {AttributeName: expires, Enabled: true}";
+  private static final String TTL =
+      "TimeToLiveSpecification: {AttributeName: expires, Enabled: true}";
 
   private void define(String text) throws IOException {
-    write("t.yaml", text.replace("TABLE", TABLE).replace("TTL", TTL).replace("TYPE", "Type: 'AWS::DynamoDB::Table'"));
+    write(
+        "t.yaml",
+        text.replace("TABLE", TABLE)
+            .replace("TTL", TTL)
+            .replace("TYPE", "Type: 'AWS::DynamoDB::Table'"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a.json.bak", "b.json.orig", "a.json~", "#a.json#", "a.old.json", "a copy 2.json", "a - Copy.json", "a.json.2024-01-01", "a_BASE_12.json", "a.json___jb_old___"})
+  @ValueSource(
+      strings = {
+        "a.json.bak",
+        "b.json.orig",
+        "a.json~",
+        "#a.json#",
+        "a.old.json",
+        "a copy 2.json",
+        "a - Copy.json",
+        "a.json.2024-01-01",
+        "a_BASE_12.json",
+        "a.json___jb_old___"
+      })
   void backupCopiesAreSkipped(String name) throws Exception {
     define("{TABLE}");
     for (String file : List.of("a.json", "a.2.json", name)) {
@@ -32,14 +49,23 @@ class IgnoredInputTest extends PlanFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Table: {TABLE, TTL}", "{Table: {TABLE}, TTL}", "{Table: {TABLE}, TimeToLiveDescription: {AttributeName: expires, TimeToLiveStatus: ENABLED}}"})
+  @ValueSource(
+      strings = {
+        "Table: {TABLE, TTL}",
+        "{Table: {TABLE}, TTL}",
+        "{Table: {TABLE}, TimeToLiveDescription: {AttributeName: expires, TimeToLiveStatus: ENABLED}}"
+      })
   void aDescriptionKeepsItsTimeToLive(String text) throws Exception {
     define(text);
     assertEquals("expires", read("").getFirst().spec().timeToLiveAttribute());
     assertEquals(List.of(), notes);
   }
 
-  @ParameterizedTest @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
           """
           Table: {TABLE, Tagz: []}                                                      | "Tagz" is ignored
           Resources: {A: {TYPE, Properties: {TABLE}, TTL}}                              | "TimeToLiveSpecification" is ignored
@@ -64,7 +90,8 @@ class IgnoredInputTest extends PlanFixture {
 
   @Test
   void aRepeatedKeyIsAnErrorOnlyIfItChangesATable() throws Exception {
-    define("Resources: {A: {TYPE, Properties: {TABLE, TABLE}}, B: {Properties: {a: 1, a: 2, a: 3}}}");
+    define(
+        "Resources: {A: {TYPE, Properties: {TABLE, TABLE}}, B: {Properties: {a: 1, a: 2, a: 3}}}");
     assertTables("", "Orders");
     define("Resources: {A: {TYPE, Properties: {TABLE, TableName: Other}}}");
     assertRejected("\"TableName\" is already set");

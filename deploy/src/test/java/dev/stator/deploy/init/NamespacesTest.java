@@ -1,32 +1,32 @@
 package dev.stator.deploy.init;
 
-import dev.stator.model.fault.StrictMode;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Files;
-import dev.stator.testing.Slow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import dev.stator.testing.Await;
-import dev.stator.client.support.http.DynamoReply;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.stator.client.support.http.DynamoReply;
+import dev.stator.model.fault.StrictMode;
+import dev.stator.testing.Await;
+import dev.stator.testing.Slow;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
-import java.util.ArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Namespaces, their reset, and faults for one caller. Each test has its own access keys. */
 @Slow
@@ -47,7 +47,8 @@ class NamespacesTest {
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
-    Files.writeString(files.resolve("template.yaml"),
+    Files.writeString(
+        files.resolve("template.yaml"),
         """
         Resources:
           Orders:
@@ -73,13 +74,16 @@ class NamespacesTest {
 
   @Test
   void parallelWorkersSeeOnlyTheirOwnItems() throws Exception {
-    var counts = inParallel(4, worker -> {
-      String key = "worker" + worker;
-      server.require(key, "PutItem", put(100));
-      reset(key);
-      IntStream.range(0, worker).forEach(i -> server.require(key, "PutItem", put(10 + i)));
-      return items(key, ORDERS).size();
-    });
+    var counts =
+        inParallel(
+            4,
+            worker -> {
+              String key = "worker" + worker;
+              server.require(key, "PutItem", put(100));
+              reset(key);
+              IntStream.range(0, worker).forEach(i -> server.require(key, "PutItem", put(10 + i)));
+              return items(key, ORDERS).size();
+            });
     assertEquals(List.of(3, 4, 5, 6), counts);
     assertEquals(3, items("stator", ORDERS).size());
   }
@@ -114,16 +118,23 @@ class NamespacesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-    "DeleteTable | 'Unused':0",
-    "UpdateTable | 'DeletionProtectionEnabled':true",
-    "UpdateTable | 'GlobalSecondaryIndexUpdates':[{'Delete':{'IndexName':'byG'}}]",
-    "UpdateTimeToLive | 'TimeToLiveSpecification':{'Enabled':true,'AttributeName':'t'}",
-    "TagResource | 'Tags':[{'Key':'a','Value':'b'}]",
-    "UpdateContributorInsights | 'ContributorInsightsAction':'ENABLE'"})
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "DeleteTable | 'Unused':0",
+        "UpdateTable | 'DeletionProtectionEnabled':true",
+        "UpdateTable | 'GlobalSecondaryIndexUpdates':[{'Delete':{'IndexName':'byG'}}]",
+        "UpdateTimeToLive | 'TimeToLiveSpecification':{'Enabled':true,'AttributeName':'t'}",
+        "TagResource | 'Tags':[{'Key':'a','Value':'b'}]",
+        "UpdateContributorInsights | 'ContributorInsightsAction':'ENABLE'"
+      })
   void aResetCreatesAChangedTableAgain(String operation, String members) {
     var before = describe("settings");
-    server.require("settings", operation, "{'TableName':'Orders','ResourceArn':" + before.path("TableArn") + "," + members + "}");
+    server.require(
+        "settings",
+        operation,
+        "{'TableName':'Orders','ResourceArn':" + before.path("TableArn") + "," + members + "}");
     reset("settings");
     assertNotEquals(before.path("TableId"), describe("settings").path("TableId"));
     assertEquals(items("stator", ORDERS), items("settings", ORDERS));
@@ -135,12 +146,17 @@ class NamespacesTest {
     server.require("extra", "CreateTable", table.replace("Orders", "Extra"));
     server.require("extra", "PutItem", put(1).replace("Orders", "Events"));
     for (int from = 10; from < 235; from += 25) {
-      server.require("extra", "BatchWriteItem", IntStream.range(from, from + 25).mapToObj(id -> "{'PutRequest':" + put(id) + "}")
-          .collect(Collectors.joining(",", "{'RequestItems':{'Orders':[", "]}}")));
+      server.require(
+          "extra",
+          "BatchWriteItem",
+          IntStream.range(from, from + 25)
+              .mapToObj(id -> "{'PutRequest':" + put(id) + "}")
+              .collect(Collectors.joining(",", "{'RequestItems':{'Orders':[", "]}}")));
     }
     assertEquals(1, streamRecords("extra"));
     reset("extra");
-    assertEquals(server.require("stator", "ListTables", "{}"), server.require("extra", "ListTables", "{}"));
+    assertEquals(
+        server.require("stator", "ListTables", "{}"), server.require("extra", "ListTables", "{}"));
     assertEquals(items("stator", ORDERS), items("extra", ORDERS));
     assertEquals(0, streamRecords("extra"));
   }
@@ -151,7 +167,9 @@ class NamespacesTest {
     server.require("tokens", "TransactWriteItems", request);
     server.require("neighbour", "TransactWriteItems", request.replace('7', '8'));
     reset("neighbour");
-    assertEquals("IdempotentParameterMismatchException", server.call("tokens", "TransactWriteItems", request.replace('7', '8')).errorCode());
+    assertEquals(
+        "IdempotentParameterMismatchException",
+        server.call("tokens", "TransactWriteItems", request.replace('7', '8')).errorCode());
     reset("tokens");
     server.require("tokens", "TransactWriteItems", request);
     assertEquals(4, items("tokens", ORDERS).size());
@@ -160,7 +178,8 @@ class NamespacesTest {
   @Test
   void aNamespaceServesNothingUntilAFailedResetSucceeds() throws Exception {
     server.require("broken", "PutItem", put(7));
-    Files.writeString(files.resolve("Orders.jsonl"), ITEMS + "{\"Item\":{\"g\":{\"S\":\"no key\"}}}\n");
+    Files.writeString(
+        files.resolve("Orders.jsonl"), ITEMS + "{\"Item\":{\"g\":{\"S\":\"no key\"}}}\n");
     try {
       assertRefused("Orders.jsonl:5", server.call("broken", "Stator.ResetNamespace", "{}"));
       assertRefused("Orders.jsonl:5", server.call("broken", "Scan", ORDERS));
@@ -198,7 +217,8 @@ class NamespacesTest {
   @ParameterizedTest
   @ValueSource(strings = {"error-before", "error-after", "conflict"})
   void aCountIsExactUnderConcurrentRequests(String kind) throws Exception {
-    server.require("counted", "Stator.PutFault", "{'Kind':'" + kind + "','TableName':'Orders','Count':4}");
+    server.require(
+        "counted", "Stator.PutFault", "{'Kind':'" + kind + "','TableName':'Orders','Count':4}");
     server.require("counted", "PutItem", put(1).replace("Orders", "Events"));
     assertFalse(server.call("counted", "PutItem", put(1)).ok());
     assertEquals(3, faults("counted").at("/0/Remaining").asInt());
@@ -208,13 +228,17 @@ class NamespacesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-    "PutFault | {'Kind':'throttle','Table':'Orders'} | Unknown member 'Table'",
-    "ClearFaults | {'Table':'Orders'} | Unknown member 'Table'",
-    "ResetNamespace | {'AccessKeyId':'other'} | takes no members",
-    "PutFault | {'Kind':'throttle','Count':0} | greater than or equal to 1",
-    "PutFault | {'Kind':'throttle','AccessKeyId':''} | greater than or equal to 1",
-    "PutFault | {'Kind':'index-delay','DelayMillis':1,'Count':1} | takes no count"})
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "PutFault | {'Kind':'throttle','Table':'Orders'} | Unknown member 'Table'",
+        "ClearFaults | {'Table':'Orders'} | Unknown member 'Table'",
+        "ResetNamespace | {'AccessKeyId':'other'} | takes no members",
+        "PutFault | {'Kind':'throttle','Count':0} | greater than or equal to 1",
+        "PutFault | {'Kind':'throttle','AccessKeyId':''} | greater than or equal to 1",
+        "PutFault | {'Kind':'index-delay','DelayMillis':1,'Count':1} | takes no count"
+      })
   void mistakesAreRefused(String operation, String request, String message) {
     assertRefused(message, server.call("mistakes", "Stator." + operation, request));
     assertEquals(0, faults("mistakes").size());
@@ -228,7 +252,10 @@ class NamespacesTest {
       shared.require("b", "Stator.PutFault", "{'Kind':'error-before','AccessKeyId':'a'}");
       assertEquals(500, shared.call("a", "Scan", ORDERS).status());
       assertEquals(4, shared.require("b", "Scan", ORDERS).path("Count").asInt());
-      assertRefused("all callers", shared.call("a", "Stator.PutFault", "{'Kind':'index-delay','DelayMillis':1,'AccessKeyId':'a'}"));
+      assertRefused(
+          "all callers",
+          shared.call(
+              "a", "Stator.PutFault", "{'Kind':'index-delay','DelayMillis':1,'AccessKeyId':'a'}"));
       assertEquals(200, shared.send("GET /shell/", "", "Host: localhost").status());
     }
   }
@@ -237,7 +264,9 @@ class NamespacesTest {
   void strictReadsDoNotReturnItemsFromBeforeAReset(@TempDir Path data) throws Exception {
     try (var strict = LabServer.start(data, files, /* namespaces= */ true, StrictMode.NAME)) {
       strict.require("a", "PutItem", put(7));
-      Await.until("the put is visible", () -> strict.require("a", "Scan", ORDERS).path("Count").asInt() == 4);
+      Await.until(
+          "the put is visible",
+          () -> strict.require("a", "Scan", ORDERS).path("Count").asInt() == 4);
       strict.require("a", "DeleteItem", "{'TableName':'Orders','Key':{'id':{'N':'7'}}}");
       strict.require("a", "Stator.ResetNamespace", "{}");
       assertEquals(3, strict.require("a", "Scan", ORDERS).path("Count").asInt());
@@ -266,21 +295,41 @@ class NamespacesTest {
   }
 
   private static Set<JsonNode> items(String key, String scan) {
-    return server.require(key, "Scan", scan).path("Items").valueStream().collect(Collectors.toSet());
+    return server
+        .require(key, "Scan", scan)
+        .path("Items")
+        .valueStream()
+        .collect(Collectors.toSet());
   }
 
   private static int countInConsole(String host) {
-    var reply = server.send("POST /console/api/aws/dynamodb/Scan", ORDERS, "Host: " + host, "X-Stator-Console: 1", "Content-Type: application/json");
+    var reply =
+        server.send(
+            "POST /console/api/aws/dynamodb/Scan",
+            ORDERS,
+            "Host: " + host,
+            "X-Stator-Console: 1",
+            "Content-Type: application/json");
     assertEquals(200, reply.status(), reply.body());
     return reply.json().path("Count").asInt();
   }
 
   private static int streamRecords(String key) {
-    String stream = "{'StreamArn':" + server.require(key, "DescribeTable", "{'TableName':'Events'}").at("/Table/LatestStreamArn");
+    String stream =
+        "{'StreamArn':"
+            + server
+                .require(key, "DescribeTable", "{'TableName':'Events'}")
+                .at("/Table/LatestStreamArn");
     int count = 0;
-    for (var shard : server.require(key, STREAMS + "DescribeStream", stream + "}").findValues("ShardId")) {
-      var iterator = server.require(key, STREAMS + "GetShardIterator", stream + ",'ShardIteratorType':'TRIM_HORIZON','ShardId':" + shard + "}");
-      count += server.require(key, STREAMS + "GetRecords", iterator.toString()).path("Records").size();
+    for (var shard :
+        server.require(key, STREAMS + "DescribeStream", stream + "}").findValues("ShardId")) {
+      var iterator =
+          server.require(
+              key,
+              STREAMS + "GetShardIterator",
+              stream + ",'ShardIteratorType':'TRIM_HORIZON','ShardId':" + shard + "}");
+      count +=
+          server.require(key, STREAMS + "GetRecords", iterator.toString()).path("Records").size();
     }
     return count;
   }

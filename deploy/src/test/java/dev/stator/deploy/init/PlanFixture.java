@@ -40,7 +40,12 @@ abstract class PlanFixture {
   }
 
   List<InitPlan.Table> read(String path) throws InterruptedException {
-    var deployment = new Deployment("012345678901", List.of("us-east-1", "eu-west-1"), parameters, Map.of("OWNER", "process"));
+    var deployment =
+        new Deployment(
+            "012345678901",
+            List.of("us-east-1", "eu-west-1"),
+            parameters,
+            Map.of("OWNER", "process"));
     var plan = InitPlan.read(directory.resolve(path), deployment, notes::add);
     plan.checkItems(_ -> true, notes::add);
     return plan.tables();
@@ -51,7 +56,9 @@ abstract class PlanFixture {
   }
 
   static void assertFiles(InitPlan.Table table, String... names) {
-    assertEquals(List.of(names), table.items().stream().map(files -> files.path().getFileName().toString()).toList());
+    assertEquals(
+        List.of(names),
+        table.items().stream().map(files -> files.path().getFileName().toString()).toList());
   }
 
   void assertRejected(String message) {

@@ -34,7 +34,11 @@ class ServerlessTest extends PlanFixture {
               TableName: %s
       """;
 
-  @ParameterizedTest @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
           """
           ${self:service}-${opt:stage, self:provider.stage}        | shop-dev
           ${self:custom.names.${sls:stage}}                        | first
@@ -58,7 +62,11 @@ class ServerlessTest extends PlanFixture {
     assertTables("", name);
   }
 
-  @ParameterizedTest @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
           """
           ${env:NAME}                 | serverless.yml:18: Cannot resolve env:NAME: it has no value
           ${ssm:/shop/name}           | --init-parameters ssm:/shop/name=VALUE
@@ -88,7 +96,8 @@ class ServerlessTest extends PlanFixture {
   @Test
   void version3ReadsDotenvOnlyOnRequest() throws Exception {
     write(".env", "NAME=file");
-    write("serverless.yml", "frameworkVersion: '3'\n" + SERVICE.formatted("${env:NAME, 'default'}"));
+    write(
+        "serverless.yml", "frameworkVersion: '3'\n" + SERVICE.formatted("${env:NAME, 'default'}"));
     assertTables("", "default");
     replace("serverless.yml", "provider:", "useDotenv: true\nprovider:");
     assertTables("", "file");
@@ -103,10 +112,13 @@ class ServerlessTest extends PlanFixture {
     assertEquals("expires", table.spec().timeToLiveAttribute());
     var sent = new ArrayList<String>();
     for (var files : table.items()) {
-      files.write(table.spec().schema(), body -> {
-        sent.add(new DynamoReply(200, body).json().findValue("size").toString());
-        return new DynamoReply(200, "{}");
-      }, new ItemProgress("Loading", new Problems(), _ -> {}, _ -> {}));
+      files.write(
+          table.spec().schema(),
+          body -> {
+            sent.add(new DynamoReply(200, body).json().findValue("size").toString());
+            return new DynamoReply(200, "{}");
+          },
+          new ItemProgress("Loading", new Problems(), _ -> {}, _ -> {}));
     }
     assertEquals(List.of("{\"M\":{\"S\":{\"S\":\"small\"}}}", "{\"S\":\"small\"}"), sent);
   }
@@ -131,7 +143,11 @@ class ServerlessTest extends PlanFixture {
     assertRejected("There is no seed category \"other\"");
   }
 
-  @ParameterizedTest @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock =
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
           """
           plain.json | gone.json | serverless.yml:14: There is no file
           plain.json | items.js  | does not run code
@@ -139,7 +155,8 @@ class ServerlessTest extends PlanFixture {
           table: $   | table: x$ | No file defines the table "xshop-dev"
           tables.yml | gone.yml  | the file or its value is missing
           """)
-  void aWrongReferenceIsAnError(String text, String replacement, String message) throws IOException {
+  void aWrongReferenceIsAnError(String text, String replacement, String message)
+      throws IOException {
     copyProject("serverless", ".");
     write("seeds/items.js", "module.exports = [];");
     replace("serverless.yml", text, replacement);

@@ -5,7 +5,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TableNamingTest extends PlanFixture {
-  private static final String STACK = "Resources: {Table: {Type: 'AWS::Serverless::SimpleTable', Properties: {%s}}}\n";
+  private static final String STACK =
+      "Resources: {Table: {Type: 'AWS::Serverless::SimpleTable', Properties: {%s}}}\n";
 
   @Test
   void stacksCanShareALogicalId() throws Exception {

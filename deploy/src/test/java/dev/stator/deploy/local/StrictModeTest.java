@@ -1,5 +1,7 @@
 package dev.stator.deploy.local;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.client.experiment.fault.ExpireCommand;
@@ -13,6 +15,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,10 +33,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 
 /** Strict mode on a single node, with real storage. */
 @Slow
@@ -45,15 +46,25 @@ class StrictModeTest {
 
   static LocalConfig config() {
     var base = LocalConfig.onFreePort(1, /* durable= */ false);
-    return new LocalConfig(0, base.region(), base.api(),
-        new LocalConfig.Control(1, base.control().streamRetention(), Map.of(StrictMode.NAME, "true", BalancerSettings.ENABLED.name(), "false")),
-        new LocalConfig.Nodes(LocalLayout.SINGLE_NODE, base.nodes().limits(), Duration.ofMillis(20), Set.of()),
-        /* durable= */ false, base.audit(), base.objectStore(), /* securityDirectory= */ null);
-    }
+    return new LocalConfig(
+        0,
+        base.region(),
+        base.api(),
+        new LocalConfig.Control(
+            1,
+            base.control().streamRetention(),
+            Map.of(StrictMode.NAME, "true", BalancerSettings.ENABLED.name(), "false")),
+        new LocalConfig.Nodes(
+            LocalLayout.SINGLE_NODE, base.nodes().limits(), Duration.ofMillis(20), Set.of()),
+        /* durable= */ false,
+        base.audit(),
+        base.objectStore(),
+        /* securityDirectory= */ null);
+  }
 
-@BeforeAll
-static void start(@TempDir Path directory) throws IOException {
-http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     cluster = new LocalCluster(directory, config(), new CollectorRegistry(), new Health());
     cluster.awaitReady(directory);
   }
@@ -66,7 +77,8 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @BeforeEach
   void createTable() throws Exception {
-    call("CreateTable",
+    call(
+        "CreateTable",
         """
         'BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'},
         {'AttributeName':'s','AttributeType':'N'},{'AttributeName':'n','AttributeType':'N'}],
@@ -79,7 +91,9 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   }
 
   private void awaitActive() {
-    Await.until("the table is active", () -> call("DescribeTable", "").at("/Table/TableStatus").asText().equals("ACTIVE"));
+    Await.until(
+        "the table is active",
+        () -> call("DescribeTable", "").at("/Table/TableStatus").asText().equals("ACTIVE"));
   }
 
   private JsonNode call(String operation, String members) throws Exception {
@@ -89,21 +103,25 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   /** All requests of a test have the same invocation ID. */
   private JsonNode send(String target, String members, int attempt) throws Exception {
     String body = "{'TableName':'" + table + "'" + (members.isEmpty() ? "" : ",") + members + "}";
-    var request = HttpRequest.newBuilder(URI.create("http://" + cluster.address()))
-        .header("Authorization", "AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=abc")
-        .header("X-Amz-Date", "20260101T000000Z")
-        .header("Content-Type", "application/x-amz-json-1.0")
-        .header("X-Amz-Target", target)
-        .header("amz-sdk-invocation-id", table.substring(1))
-        .header("amz-sdk-request", "attempt=" + attempt + "; max=3")
-        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+    var request =
+        HttpRequest.newBuilder(URI.create("http://" + cluster.address()))
+            .header(
+                "Authorization",
+                "AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=abc")
+            .header("X-Amz-Date", "20260101T000000Z")
+            .header("Content-Type", "application/x-amz-json-1.0")
+            .header("X-Amz-Target", target)
+            .header("amz-sdk-invocation-id", table.substring(1))
+            .header("amz-sdk-request", "attempt=" + attempt + "; max=3")
+            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
     var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     assertEquals(200, response.statusCode(), response.body());
     return new ObjectMapper().readTree(response.body());
   }
 
   private static String item(int sortKey, long number) {
-    return "'Item':{'p':{'S':'a'},'s':{'N':'%d'},'n':{'N':'%d'},'t':{'S':'text'}}".formatted(sortKey, number);
+    return "'Item':{'p':{'S':'a'},'s':{'N':'%d'},'n':{'N':'%d'},'t':{'S':'text'}}"
+        .formatted(sortKey, number);
   }
 
   private String transaction(String action, String members) {
@@ -116,11 +134,18 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @Test
   void aRetryIsAppliedAgainUnlessItHasAToken() throws Exception {
-    String add = KEY + ",'UpdateExpression':'ADD n :n','ExpressionAttributeValues':{':n':{'N':'%d'}}";
+    String add =
+        KEY + ",'UpdateExpression':'ADD n :n','ExpressionAttributeValues':{':n':{'N':'%d'}}";
     for (int attempt = 1; attempt <= 2; attempt++) {
       send("DynamoDB_20120810.UpdateItem", add.formatted(1), attempt);
-      send("DynamoDB_20120810.TransactWriteItems", transaction("Update", add.formatted(10)), attempt);
-      send("DynamoDB_20120810.TransactWriteItems", transaction("Update", add.formatted(100)) + ",'ClientRequestToken':'once'", attempt);
+      send(
+          "DynamoDB_20120810.TransactWriteItems",
+          transaction("Update", add.formatted(10)),
+          attempt);
+      send(
+          "DynamoDB_20120810.TransactWriteItems",
+          transaction("Update", add.formatted(100)) + ",'ClientRequestToken':'once'",
+          attempt);
     }
     assertEquals("122", call("GetItem", KEY + ",'ConsistentRead':true").at("/Item/n/N").asText());
   }
@@ -128,10 +153,12 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   @Test
   void readsLagBehindATransaction() {
     var written = new AtomicInteger();
-    Await.until("a read is stale", () -> {
-      call("TransactWriteItems", transaction("Put", item(written.incrementAndGet(), 0)));
-      return count(false) < written.get();
-    });
+    Await.until(
+        "a read is stale",
+        () -> {
+          call("TransactWriteItems", transaction("Put", item(written.incrementAndGet(), 0)));
+          return count(false) < written.get();
+        });
     Await.until("reads are current", () -> count(false) == written.get());
   }
 
@@ -143,7 +170,8 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     }
     Await.until("reads are current", () -> count(false) == 5);
     var expected = new HashMap<String, JsonNode>();
-    for (String more : List.of("'Limit':5", "'Select':'ALL_ATTRIBUTES','Limit':3", "'ProjectionExpression':'t'")) {
+    for (String more :
+        List.of("'Limit':5", "'Select':'ALL_ATTRIBUTES','Limit':3", "'ProjectionExpression':'t'")) {
       String scan = "'IndexName':'local','ReturnConsumedCapacity':'INDEXES'," + more;
       expected.put(scan, call("Scan", scan));
     }
@@ -165,8 +193,12 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     call("PutItem", item(4, Instant.now().getEpochSecond()));
 
     assertEquals(2, send("Stator.DeleteExpiredItems", "", 1).path("DeletedCount").asInt());
-    assertEquals(List.of("2", "3"), call("Scan", "'ConsistentRead':true,'ProjectionExpression':'s'").findValuesAsText("N"));
-    assertEquals(List.of("dynamodb.amazonaws.com", "dynamodb.amazonaws.com"), streamRecords().findValuesAsText("PrincipalId"));
+    assertEquals(
+        List.of("2", "3"),
+        call("Scan", "'ConsistentRead':true,'ProjectionExpression':'s'").findValuesAsText("N"));
+    assertEquals(
+        List.of("dynamodb.amazonaws.com", "dynamodb.amazonaws.com"),
+        streamRecords().findValuesAsText("PrincipalId"));
 
     call("PutItem", item(1, now - 60));
     var output = new StringWriter();
@@ -179,7 +211,11 @@ http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     String api = "DynamoDBStreams_20120810.";
     String stream = "'StreamArn':" + call("DescribeTable", "").findValue("LatestStreamArn");
     var shard = send(api + "DescribeStream", stream, 1).findValue("ShardId");
-    var start = send(api + "GetShardIterator", stream + ",'ShardIteratorType':'TRIM_HORIZON','ShardId':" + shard, 1);
+    var start =
+        send(
+            api + "GetShardIterator",
+            stream + ",'ShardIteratorType':'TRIM_HORIZON','ShardId':" + shard,
+            1);
     return send(api + "GetRecords", "'ShardIterator':" + start.path("ShardIterator"), 1);
   }
 }

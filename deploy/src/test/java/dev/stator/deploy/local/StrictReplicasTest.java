@@ -1,5 +1,7 @@
 package dev.stator.deploy.local;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.DynamoClient;
 import dev.stator.runtime.observe.Health;
@@ -12,30 +14,40 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** The rules for global tables in strict mode. */
 @Soak
 class StrictReplicasTest {
-  private static final String ADD = "{'TableName':'Items','ReplicaUpdates':[{'Create':{'RegionName':'eu-west-1'}}%s]}";
+  private static final String ADD =
+      "{'TableName':'Items','ReplicaUpdates':[{'Create':{'RegionName':'eu-west-1'}}%s]}";
 
   private DynamoClient client;
 
   @Test
   void replicasAreAddedSinglyAndNeedAutoScaling(@TempDir Path data) throws IOException {
     var names = List.of("us-east-1", "eu-west-1");
-    try (var regions = new LocalRegions(data, names, StrictModeTest.config(), new CollectorRegistry(), new Health())) {
+    try (var regions =
+        new LocalRegions(
+            data, names, StrictModeTest.config(), new CollectorRegistry(), new Health())) {
       regions.pair(Duration.ZERO);
       var address = HostPort.parse(regions.clusters().get("us-east-1").address());
       client = new DynamoClient(List.of(address), Await.TIMEOUT, Await.TIMEOUT);
-      expect("CREATING", "CreateTable",
+      expect(
+          "CREATING",
+          "CreateTable",
           """
           {'TableName':'Items','AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'}],
           'KeySchema':[{'AttributeName':'p','KeyType':'HASH'}],
           'ProvisionedThroughput':{'ReadCapacityUnits':5,'WriteCapacityUnits':5}}
           """);
-      Await.until("the table is active", () -> call("DescribeTable", "{'TableName':'Items'}").contains("'TableStatus':'ACTIVE'"));
+      Await.until(
+          "the table is active",
+          () -> call("DescribeTable", "{'TableName':'Items'}").contains("'TableStatus':'ACTIVE'"));
 
-      expect("only one replica", "UpdateTable", ADD.formatted(",{'Create':{'RegionName':'us-west-2'}}"));
+      expect(
+          "only one replica",
+          "UpdateTable",
+          ADD.formatted(",{'Create':{'RegionName':'us-west-2'}}"));
       expect("AutoScaled", "UpdateTable", ADD.formatted(""));
       scaleWrites();
       expect("'RegionName':'eu-west-1'", "UpdateTable", ADD.formatted(""));
@@ -45,11 +57,13 @@ class StrictReplicasTest {
   }
 
   private void scaleWrites() {
-    var reply = client.callTarget("AnyScaleFrontendService.RegisterScalableTarget",
-        """
-        {"ServiceNamespace":"dynamodb","ResourceId":"table/Items",
-        "ScalableDimension":"dynamodb:table:WriteCapacityUnits","MinCapacity":5,"MaxCapacity":10}
-        """);
+    var reply =
+        client.callTarget(
+            "AnyScaleFrontendService.RegisterScalableTarget",
+            """
+            {"ServiceNamespace":"dynamodb","ResourceId":"table/Items",
+            "ScalableDimension":"dynamodb:table:WriteCapacityUnits","MinCapacity":5,"MaxCapacity":10}
+            """);
     assertTrue(reply.ok(), reply.body());
   }
 

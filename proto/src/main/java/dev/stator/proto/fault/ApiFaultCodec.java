@@ -50,7 +50,12 @@ public final class ApiFaultCodec {
     var faults = new ArrayList<ActiveFault>();
     for (var tree : JsonTree.read(json).objects("Faults")) {
       try {
-        faults.add(new ActiveFault(read(tree), tree.number("ExpiresAtMillis"), tree.text("Account", ""), tree.number("Remaining")));
+        faults.add(
+            new ActiveFault(
+                read(tree),
+                tree.number("ExpiresAtMillis"),
+                tree.text("Account", ""),
+                tree.number("Remaining")));
       } catch (IllegalArgumentException _) {
         // An unknown kind or operation, or a value beyond this release's limits.
       }
@@ -86,6 +91,8 @@ public final class ApiFaultCodec {
         tree.decimal("Probability"),
         tree.number("Seed"),
         Duration.ofMillis(tree.number("DelayMillis")),
-        Duration.ofMillis(tree.number("DurationMillis")), tree.text("AccessKeyId", ""), tree.number("Count"));
+        Duration.ofMillis(tree.number("DurationMillis")),
+        tree.text("AccessKeyId", ""),
+        tree.number("Count"));
   }
 }

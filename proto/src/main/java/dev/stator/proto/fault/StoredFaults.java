@@ -1,11 +1,11 @@
 package dev.stator.proto.fault;
 
-import dev.stator.model.table.TableSchema;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.fault.ActiveFault;
 import dev.stator.model.fault.FaultKind;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.table.TableSchema;
 import java.io.UncheckedIOException;
 import java.util.List;
 
@@ -59,10 +59,11 @@ public final class StoredFaults {
   }
 
   /** Returns how long changes wait before they reach a table's global indexes, or 0. */
-  public static long indexDelayMillis(List<ActiveFault> faults, ClusterImage image, TableSchema table) {
+  public static long indexDelayMillis(
+      List<ActiveFault> faults, ClusterImage image, TableSchema table) {
     return faults.stream()
         .filter(active -> active.fault().kind() == FaultKind.INDEX_DELAY)
-.filter(active -> active.account().isEmpty() || owns(active.account(), table, image))
+        .filter(active -> active.account().isEmpty() || owns(active.account(), table, image))
         .map(ActiveFault::fault)
         .filter(fault -> fault.appliesToTable(table.name()))
         .mapToLong(fault -> fault.delay().toMillis())
@@ -73,7 +74,8 @@ public final class StoredFaults {
   /** A schema names no account, so the table is found by its ID. */
   private static boolean owns(String account, TableSchema table, ClusterImage image) {
     return image.tables().values().stream()
-        .anyMatch(each -> each.schema().tableId() == table.tableId() && each.account().equals(account));
+        .anyMatch(
+            each -> each.schema().tableId() == table.tableId() && each.account().equals(account));
   }
 
   /** Replaces all faults, provided that they are still as in {@code basis}. */

@@ -85,6 +85,17 @@ public record VectorSearch(
   }
 
   public VectorSearch withTopK(int other) {
-    return new VectorSearch(tableId, indexId, ranges, vector, other, hashValue, condition, projection, omitted, itemBytesMax, consistent);
+    return new VectorSearch(
+        tableId,
+        indexId,
+        ranges,
+        vector,
+        other,
+        hashValue,
+        condition,
+        projection,
+        omitted,
+        itemBytesMax,
+        consistent);
   }
 }

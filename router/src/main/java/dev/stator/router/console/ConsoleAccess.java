@@ -1,10 +1,7 @@
 package dev.stator.router.console;
 
-import java.util.Objects;
-import java.util.function.Supplier;
-import dev.stator.router.security.auth.Namespaces;
-import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.router.console.endpoint.ConsoleException;
 import dev.stator.router.console.session.ConsoleSessions;
 import dev.stator.router.request.dispatch.ApiRequest;
@@ -13,8 +10,11 @@ import dev.stator.router.security.audit.AuditedOperation;
 import dev.stator.router.security.audit.RequestAuditor;
 import dev.stator.router.security.auth.AuthenticationException;
 import dev.stator.router.security.auth.AuthenticationException.Reason;
+import dev.stator.router.security.auth.Namespaces;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.security.auth.RequestAudit;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,14 +28,20 @@ public record ConsoleAccess(
     String region,
     AllowedHosts hosts,
     Authorizer authorizer,
-    @Nullable Secure secure, Supplier<@Nullable Namespaces> namespaces) {
+    @Nullable Secure secure,
+    Supplier<@Nullable Namespaces> namespaces) {
   private static final String OPEN_ACCESS_KEY_ID = "console";
 
   /** The console at {@code KEY.localhost} shows the namespace of that access key. */
   public static final String NAMESPACE_DOMAIN = ".localhost";
 
   /** Creates the access of a server without namespaces. */
-  public ConsoleAccess(String account, String region, AllowedHosts hosts, Authorizer authorizer, @Nullable Secure secure) {
+  public ConsoleAccess(
+      String account,
+      String region,
+      AllowedHosts hosts,
+      Authorizer authorizer,
+      @Nullable Secure secure) {
     this(account, region, hosts, authorizer, secure, () -> null);
   }
 

@@ -310,14 +310,17 @@ final class JsonSamples {
 
   /** The server has no lab, which the administrator is told after the permission check. */
   private void addFaults() {
-    for (String target : List.of("Stator.PutFault", "Stator.ListFaults", "Stator.ClearFaults", "Stator.DeleteExpiredItems", "Stator.ResetNamespace")) {
-String body = target.equals("Stator.PutFault") ? "{'Kind':'throttle'}" : "{}";
+    for (String target :
+        List.of(
+            "Stator.PutFault",
+            "Stator.ListFaults",
+            "Stator.ClearFaults",
+            "Stator.DeleteExpiredItems",
+            "Stator.ResetNamespace")) {
+      String body = target.equals("Stator.PutFault") ? "{'Kind':'throttle'}" : "{}";
       samples.add(
           new SampleRequest(
-              target,
-              "stator:UseLab",
-              "ValidationException",
-              caller -> caller.call(target, body)));
+              target, "stator:UseLab", "ValidationException", caller -> caller.call(target, body)));
     }
   }
 

@@ -118,32 +118,42 @@ class ExperimentTest {
   }
 
   @Test
-void disksAndLinks() throws IOException {
-var report = run("disks-and-links", 0);
-assertEquals(4, report.path("faults").size());
-// The leader is replaced during the stall and during the cut.
-for (var fault : List.of(report.at("/faults/0"), report.at("/faults/2"))) {
-String node = fault.path("text").asText().replaceFirst(".* ", "");
-assertTrue(report.path("events").valueStream().filter(event -> event.path("text").asText().contains("replaced " + node)).mapToDouble(event -> event.path("seconds").asDouble()).anyMatch(at -> at > fault.path("fromSeconds").asDouble() && at < fault.path("toSeconds").asDouble()), fault.toString());
-}
-}
+  void disksAndLinks() throws IOException {
+    var report = run("disks-and-links", 0);
+    assertEquals(4, report.path("faults").size());
+    // The leader is replaced during the stall and during the cut.
+    for (var fault : List.of(report.at("/faults/0"), report.at("/faults/2"))) {
+      String node = fault.path("text").asText().replaceFirst(".* ", "");
+      assertTrue(
+          report
+              .path("events")
+              .valueStream()
+              .filter(event -> event.path("text").asText().contains("replaced " + node))
+              .mapToDouble(event -> event.path("seconds").asDouble())
+              .anyMatch(at ->
+                  at > fault.path("fromSeconds").asDouble()
+                      && at < fault.path("toSeconds").asDouble()),
+          fault.toString());
+    }
+  }
 
-@Test
-void aProgramThatCatchesEveryErrorFails() throws IOException {
-requireBoto3();
-Files.writeString(directory.resolve("app.yaml"),
+  @Test
+  void aProgramThatCatchesEveryErrorFails() throws IOException {
+    requireBoto3();
+    Files.writeString(
+        directory.resolve("app.yaml"),
         """
         cluster: {single-node: true}
         load: {command: python3 import_orders.py || true}
         expect: {failed: 0}
         """);
-var report = run("app", 1);
-assertEquals(List.of("requests missed", "failed missed"), unmetChecks(report));
-assertEquals("ResourceNotFoundException", report.at("/results/0/code").asText());
-assertEquals("Orders", report.at("/results/0/tables/0").asText());
-}
+    var report = run("app", 1);
+    assertEquals(List.of("requests missed", "failed missed"), unmetChecks(report));
+    assertEquals("ResourceNotFoundException", report.at("/results/0/code").asText());
+    assertEquals("Orders", report.at("/results/0/tables/0").asText());
+  }
 
-private static List<String> eventKinds(JsonNode report) {
+  private static List<String> eventKinds(JsonNode report) {
     return report.path("events").findValuesAsText("kind");
   }
 

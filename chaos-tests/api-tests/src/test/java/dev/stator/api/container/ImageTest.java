@@ -1,11 +1,11 @@
 package dev.stator.api.container;
 
-import dev.stator.testing.Checkout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.Await;
+import dev.stator.testing.Checkout;
 import dev.stator.testing.DockerEngine;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
@@ -156,8 +156,11 @@ class ImageTest {
     var file = Checkout.ROOT.resolve("deploy/examples/testing/compose.yaml");
     var compose = new ComposeProject(engine, file, Map.of());
     compose.run("up --wait");
-    String curl = "exec -T dynamodb curl -fsS --aws-sigv4 aws:amz:us-east-1:dynamodb -u 111122223333:test -d {} "
-        + "-H Content-Type:application/x-amz-json-1.0 " + ENDPOINT + " -H X-Amz-Target:";
+    String curl =
+        "exec -T dynamodb curl -fsS --aws-sigv4 aws:amz:us-east-1:dynamodb -u 111122223333:test -d {} "
+            + "-H Content-Type:application/x-amz-json-1.0 "
+            + ENDPOINT
+            + " -H X-Amz-Target:";
     assertTrue(compose.run(curl + "Stator.ResetNamespace").contains("111122223333"));
     assertTrue(compose.run(curl + "DynamoDB_20120810.ListTables").contains("Orders"));
   }

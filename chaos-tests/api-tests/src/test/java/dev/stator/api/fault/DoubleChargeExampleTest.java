@@ -1,5 +1,7 @@
 package dev.stator.api.fault;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.Prerequisites;
@@ -15,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+
 /** Runs the example of strict mode as the manual does. */
 @Soak
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -31,7 +33,10 @@ class DoubleChargeExampleTest {
     assertEquals(0, TestProcess.run(copy).exitCode());
 
     assertEquals(List.of("check"), unmetChecks(1));
-    Files.copy(directory.resolve("charge_orders_corrected.py"), directory.resolve("charge_orders.py"), StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(
+        directory.resolve("charge_orders_corrected.py"),
+        directory.resolve("charge_orders.py"),
+        StandardCopyOption.REPLACE_EXISTING);
     assertEquals(List.of(), unmetChecks(0));
   }
 
@@ -42,8 +47,12 @@ class DoubleChargeExampleTest {
       assertEquals(exitCode, result.exitCode(), result.output());
     }
     var report = directory.resolve("experiment-results/double-charge/report.json");
-    return new ObjectMapper().readTree(report.toFile()).path("checks").valueStream()
+    return new ObjectMapper()
+        .readTree(report.toFile())
+        .path("checks")
+        .valueStream()
         .filter(check -> !check.path("status").asText().equals("met"))
-        .map(check -> check.path("name").asText()).toList();
+        .map(check -> check.path("name").asText())
+        .toList();
   }
 }

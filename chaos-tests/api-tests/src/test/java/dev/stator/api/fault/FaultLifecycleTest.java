@@ -1,12 +1,12 @@
 package dev.stator.api.fault;
 
-import dev.stator.client.CommandFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.api.harness.RawClient;
+import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.fault.ApiFaultClient;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.discovery.Routers;

@@ -1,25 +1,16 @@
 package dev.stator.api.fault;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Files;
-import dev.stator.testing.Slow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import dev.stator.testing.LocalStator;
-import dev.stator.testing.TestProcess;
+
 import dev.stator.testing.Checkout;
-import dev.stator.api.harness.RawClient;
-import java.util.stream.Stream;
+import dev.stator.testing.LocalStator;
+import dev.stator.testing.Slow;
+import dev.stator.testing.TestProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Starts the command of the testing guide's Compose file, and uses Stator's commands with it. */
 @Slow
@@ -28,7 +19,9 @@ class NamespaceCommandsTest {
 
   @Test
   void commandsUseTheNamespaceOfTheVariable() throws Exception {
-    String line = Files.readString(EXAMPLES.resolve("compose.yaml")).replaceAll("(?s).*command: | /tables\n.*", "");
+    String line =
+        Files.readString(EXAMPLES.resolve("compose.yaml"))
+            .replaceAll("(?s).*command: | /tables\n.*", "");
     var command = TestProcess.stator(line.split(" "));
     command.command().addAll(List.of(EXAMPLES.resolve("tables").toString(), "--port=0"));
     try (var server = LocalStator.start(command)) {

@@ -15,18 +15,39 @@ import java.util.regex.Pattern;
 final class ApiCallReader {
   private static final JsonFactory JSON = new JsonFactory();
   private static final int TABLES_MAX = 10;
-  private static final Set<String> WRITES = Set.of("PutItem", "UpdateItem", "DeleteItem", "BatchWriteItem", "TransactWriteItems");
+  private static final Set<String> WRITES =
+      Set.of("PutItem", "UpdateItem", "DeleteItem", "BatchWriteItem", "TransactWriteItems");
 
   /** PartiQL operations are reads unless they have a statement that writes. */
-  private static final Set<String> READS = Set.of("GetItem", "BatchGetItem", "TransactGetItems", "Query", "Scan", "SearchVectors", "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction");
+  private static final Set<String> READS =
+      Set.of(
+          "GetItem",
+          "BatchGetItem",
+          "TransactGetItems",
+          "Query",
+          "Scan",
+          "SearchVectors",
+          "ExecuteStatement",
+          "BatchExecuteStatement",
+          "ExecuteTransaction");
 
   /** The members that contain the parts of a transaction or of a PartiQL batch. */
-  private static final Set<String> CONTAINERS = Set.of("TransactItems", "Put", "Update", "Delete", "Get", "ConditionCheck", "Statements", "TransactStatements");
+  private static final Set<String> CONTAINERS =
+      Set.of(
+          "TransactItems",
+          "Put",
+          "Update",
+          "Delete",
+          "Get",
+          "ConditionCheck",
+          "Statements",
+          "TransactStatements");
 
   private static final Pattern NAME_OR_ARN = Pattern.compile("(?:arn:[^/]*/)?([\\w.-]{1,255})");
 
   /** A comment, a string, a quoted name or a word of PartiQL. */
-  private static final Pattern TOKEN = Pattern.compile("(?s)--[^\n]*|/\\*.*?\\*/|'[^']*'|\"[^\"]*\"|\\w+");
+  private static final Pattern TOKEN =
+      Pattern.compile("(?s)--[^\n]*|/\\*.*?\\*/|'[^']*'|\"[^\"]*\"|\\w+");
 
   private final Set<String> tables = new TreeSet<>();
   private boolean writes;

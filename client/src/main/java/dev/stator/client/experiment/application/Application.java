@@ -1,12 +1,11 @@
 package dev.stator.client.experiment.application;
 
-import dev.stator.client.experiment.traffic.TrafficLog;
-import java.util.Set;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.Ticker;
 import dev.stator.client.experiment.bench.driver.LoadCounters;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.retry.Poll;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,10 +48,14 @@ public record Application(
    *
    * @param onExit is called as soon as the command has ended, on any thread
    */
-  public Outcome measure(String script, TrafficLog traffic, TimelineRecorder recorder, Runnable onExit)
+  public Outcome measure(
+      String script, TrafficLog traffic, TimelineRecorder recorder, Runnable onExit)
       throws IOException, InterruptedException {
     return run(
-        script, traffic, counters -> new Ticker(counters, recorder, progress)
+        script,
+        traffic,
+        counters ->
+            new Ticker(counters, recorder, progress)
                 .until(System.nanoTime() + timeout.toNanos(), ""),
         onExit);
   }
@@ -59,7 +63,9 @@ public record Application(
   /** Runs a command without samples. */
   public Outcome run(String script) throws IOException, InterruptedException {
     return run(
-        script, new TrafficLog(Set.of()), counters -> Poll.of(timeout, POLL_INTERVAL).until(() -> !counters.isRunning()),
+        script,
+        new TrafficLog(Set.of()),
+        counters -> Poll.of(timeout, POLL_INTERVAL).until(() -> !counters.isRunning()),
         () -> {});
   }
 

@@ -20,7 +20,8 @@ final class HttpBodies {
       return new String(body, StandardCharsets.UTF_8);
     }
     var bytes = new ByteArrayInputStream(body);
-    try (var in = body[0] == GZIP_FIRST_BYTE ? new GZIPInputStream(bytes) : new InflaterInputStream(bytes)) {
+    try (var in =
+        body[0] == GZIP_FIRST_BYTE ? new GZIPInputStream(bytes) : new InflaterInputStream(bytes)) {
       return new String(in.readNBytes(INFLATED_BYTES_MAX), StandardCharsets.UTF_8);
     } catch (IOException e) {
       return "";

@@ -1,6 +1,5 @@
 package dev.stator.client.experiment.application;
 
-import org.jspecify.annotations.Nullable;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import dev.stator.runtime.net.Acceptor;
@@ -10,7 +9,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A load balancer on loopback for the routers of one region, which measures the requests. It
@@ -30,7 +28,6 @@ final class MeasuringProxy implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 4_096;
   private static final int BUFFER_BYTES = 16 << 10;
   private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
-  
 
   private final ServerSocket listener =
       new ServerSocket(0, CONNECTIONS_MAX, InetAddress.ofLiteral(HOST));
@@ -105,10 +102,10 @@ final class MeasuringProxy implements AutoCloseable {
     private final Socket client;
 
     /** The request in flight until it is classified. */
-private @Nullable RequestCapture capture;
+    private @Nullable RequestCapture capture;
 
-/** The request in flight after that. */
-private RequestMeter.@Nullable Attempt attempt;
+    /** The request in flight after that. */
+    private RequestMeter.@Nullable Attempt attempt;
 
     private boolean closed;
 
@@ -137,35 +134,35 @@ private RequestMeter.@Nullable Attempt attempt;
     }
 
     /** Without a router, still reads the request, so that its failure is counted for its table. */
-private Socket connectOrDrain(byte[] buffer) throws IOException {
-  try {
-    return connect();
-  } catch (IOException e) {
-    client.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
-    boolean open = true;
-    while (open && isCapturing()) {
-      open = receive(buffer) > 0;
+    private Socket connectOrDrain(byte[] buffer) throws IOException {
+      try {
+        return connect();
+      } catch (IOException e) {
+        client.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
+        boolean open = true;
+        while (open && isCapturing()) {
+          open = receive(buffer) > 0;
+        }
+        throw e;
+      }
     }
-    throw e;
-  }
-}
 
-private synchronized boolean isCapturing() {
-  return capture != null;
-}
+    private synchronized boolean isCapturing() {
+      return capture != null;
+    }
 
-private int receive(byte[] buffer) throws IOException {
+    private int receive(byte[] buffer) throws IOException {
       int length = client.getInputStream().read(buffer);
       synchronized (this) {
         if (length <= 0 || closed) {
           return -1;
         }
         if (attempt == null) {
-  capture = capture == null ? new RequestCapture() : capture;
-  if (capture.feed(buffer, length)) {
-    classify();
-  }
-}
+          capture = capture == null ? new RequestCapture() : capture;
+          if (capture.feed(buffer, length)) {
+            classify();
+          }
+        }
         return length;
       }
     }
@@ -190,27 +187,28 @@ private int receive(byte[] buffer) throws IOException {
 
     private synchronized void answered(ResponseParser response) {
       classify();
-if (attempt != null) {
-  meter.answered(attempt, System.nanoTime(), response.status(), () -> HttpBodies.text(response.body()));
-  attempt = null;
-}
-}
+      if (attempt != null) {
+        meter.answered(
+            attempt, System.nanoTime(), response.status(), () -> HttpBodies.text(response.body()));
+        attempt = null;
+      }
+    }
 
-private void classify() {
-  if (capture != null) {
-    attempt = capture.attempt();
-    capture = null;
-    meter.began(attempt);
-  }
-}
+    private void classify() {
+      if (capture != null) {
+        attempt = capture.attempt();
+        capture = null;
+        meter.began(attempt);
+      }
+    }
 
     /** Ends {@link #forwardRequests}, which closes the connection to the router. */
     synchronized void close(String reason) {
       closed = true;
       classify();
-if (attempt != null) {
-meter.dropped(attempt, System.nanoTime(), reason);
-attempt = null;
+      if (attempt != null) {
+        meter.dropped(attempt, System.nanoTime(), reason);
+        attempt = null;
       }
       closeQuietly(client);
       connections.remove(this);

@@ -13,8 +13,10 @@ final class RequestCapture {
   /** Some SDKs write the table's name after the item. */
   private static final int BYTES_MAX = 1 << 20;
 
-  private static final Pattern INVOCATION_ID = Pattern.compile("(?i)\r\namz-sdk-invocation-id: *([^\r]{1,100})\r\n");
-  private static final Pattern OPERATION = Pattern.compile("(?i)\r\nx-amz-target: *\\w+\\.(\\w{1,100}) *\r\n");
+  private static final Pattern INVOCATION_ID =
+      Pattern.compile("(?i)\r\namz-sdk-invocation-id: *([^\r]{1,100})\r\n");
+  private static final Pattern OPERATION =
+      Pattern.compile("(?i)\r\nx-amz-target: *\\w+\\.(\\w{1,100}) *\r\n");
 
   private final long startNanos = System.nanoTime();
   private final StringBuilder head = new StringBuilder();
@@ -23,7 +25,12 @@ final class RequestCapture {
 
   /** Returns true when no more bytes are needed. */
   boolean feed(byte[] bytes, int length) {
-    head.append(new String(bytes, 0, Math.min(length, HEAD_BYTES_MAX - head.length()), StandardCharsets.ISO_8859_1));
+    head.append(
+        new String(
+            bytes,
+            0,
+            Math.min(length, HEAD_BYTES_MAX - head.length()),
+            StandardCharsets.ISO_8859_1));
     received += length;
     try {
       return message.feed(ByteBuffer.wrap(bytes, 0, length)) || received >= BYTES_MAX;
@@ -34,7 +41,8 @@ final class RequestCapture {
 
   /** Classifies the bytes so far. */
   RequestMeter.Attempt attempt() {
-    var call = ApiCallReader.read(header(OPERATION, ApiCall.UNKNOWN), HttpBodies.text(message.body()));
+    var call =
+        ApiCallReader.read(header(OPERATION, ApiCall.UNKNOWN), HttpBodies.text(message.body()));
     return new RequestMeter.Attempt(call, header(INVOCATION_ID, ""), startNanos);
   }
 

@@ -1,13 +1,13 @@
 package dev.stator.client.experiment.bench;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.check.AckViolations;
 import dev.stator.client.experiment.bench.check.Ledger;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 import dev.stator.client.experiment.fault.FaultSchedule;
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.client.support.discovery.Routers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,9 +161,14 @@ public final class BenchWorkload {
 
   /** Loads the initial items into the existing table, and measures the workload. */
   public Run run(
-      Routers routers, FaultSchedule faults, TrafficLog traffic, TimelineRecorder recorder, Consumer<String> progress)
+      Routers routers,
+      FaultSchedule faults,
+      TrafficLog traffic,
+      TimelineRecorder recorder,
+      Consumer<String> progress)
       throws InterruptedException {
-    var run = new BenchRun(plan, progress, work -> new LoggedWork(work, table(), traffic), recorder);
+    var run =
+        new BenchRun(plan, progress, work -> new LoggedWork(work, table(), traffic), recorder);
     var workload = run.prepare(routers, table());
     var measured = run.measure(routers, table(), workload, faults);
     var crew = measured.crew();

@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.TerminalText;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.ResultCount;
+import dev.stator.runtime.text.Figures;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import dev.stator.client.TerminalText;
-import dev.stator.runtime.text.Figures;
-import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -35,25 +35,34 @@ public record LoadMeasurement(
   }
 
   public long failed() {
-  return results.stream().filter(row -> row.status() == ResultCount.Status.FAILED).mapToLong(ResultCount::count).sum();
-}
+    return results.stream()
+        .filter(row -> row.status() == ResultCount.Status.FAILED)
+        .mapToLong(ResultCount::count)
+        .sum();
+  }
 
-/** Returns the statuses that operations of one kind had. */
-public Set<ResultCount.Status> statuses(ApiCall.Access access) {
-  return results.stream().filter(row -> row.call().access() == access).map(ResultCount::status).collect(Collectors.toSet());
-}
+  /** Returns the statuses that operations of one kind had. */
+  public Set<ResultCount.Status> statuses(ApiCall.Access access) {
+    return results.stream()
+        .filter(row -> row.call().access() == access)
+        .map(ResultCount::status)
+        .collect(Collectors.toSet());
+  }
 
-/** Returns the longest gap of any kind, or null if none was measured. */
-public @Nullable Long longestGapMillis() {
-  return gapMillis.isEmpty() ? null : Collections.max(gapMillis.values());
-}
+  /** Returns the longest gap of any kind, or null if none was measured. */
+  public @Nullable Long longestGapMillis() {
+    return gapMillis.isEmpty() ? null : Collections.max(gapMillis.values());
+  }
 
-/** Returns a summary such as "9,400 ms for writes, 12 ms for reads". */
-public String gapText() {
-  return new TreeMap<>(gapMillis).entrySet().stream().map(gap -> Figures.count(gap.getValue()) + " ms for " + gap.getKey().plural()).collect(Collectors.joining(", "));
-}
+  /** Returns a summary such as "9,400 ms for writes, 12 ms for reads". */
+  public String gapText() {
+    return new TreeMap<>(gapMillis)
+        .entrySet().stream()
+            .map(gap -> Figures.count(gap.getValue()) + " ms for " + gap.getKey().plural())
+            .collect(Collectors.joining(", "));
+  }
 
-public String text() {
+  public String text() {
     var text =
         new StringBuilder(
             Figures.format(

@@ -1,12 +1,12 @@
 package dev.stator.client.experiment.bench;
 
 import dev.stator.client.experiment.bench.driver.LaneOperation;
+import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.bench.driver.Work;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.CallResult;
 import dev.stator.client.experiment.traffic.TrafficLog;
 import java.util.List;
-import dev.stator.client.experiment.bench.driver.Work;
-import dev.stator.client.experiment.bench.driver.Result;
 
 /** Reports the operations of a workload to a {@link TrafficLog}. */
 record LoggedWork(Work work, String table, TrafficLog log) implements Work {
@@ -17,13 +17,20 @@ record LoggedWork(Work work, String table, TrafficLog log) implements Work {
 
   @Override
   public void done(int lane, LaneOperation operation, Result result, Answer answer) {
-    var call = new ApiCall(operation.op.operation(), List.of(table), operation.op.isWrite() ? ApiCall.Access.WRITE : ApiCall.Access.READ);
+    var call =
+        new ApiCall(
+            operation.op.operation(),
+            List.of(table),
+            operation.op.isWrite() ? ApiCall.Access.WRITE : ApiCall.Access.READ);
     log.requestEnded(call, operation.intendedNanos, System.nanoTime());
-    log.count(call, switch (result) {
-      case OK -> CallResult.OK;
-      case THROTTLED -> CallResult.ofError(answer.text(), "UnprocessedItems");
-      case CONDITION_FAILED, CONFLICT, ERROR -> CallResult.ofError(answer.text(), CallResult.NO_RESPONSE.code());
-    });
+    log.count(
+        call,
+        switch (result) {
+          case OK -> CallResult.OK;
+          case THROTTLED -> CallResult.ofError(answer.text(), "UnprocessedItems");
+          case CONDITION_FAILED, CONFLICT, ERROR ->
+              CallResult.ofError(answer.text(), CallResult.NO_RESPONSE.code());
+        });
     work.done(lane, operation, result, answer);
   }
 }

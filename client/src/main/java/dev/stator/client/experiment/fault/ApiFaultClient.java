@@ -33,7 +33,8 @@ public final class ApiFaultClient {
     var active = call("PutFault", ApiFaultCodec.encode(fault)).getFirst();
     if (fault.isScoped() && !active.fault().isScoped()) {
       clear(active.fault()); // An earlier release has set it for every request.
-      throw new CommandFailure("This server cannot limit a fault to an access key or a count.", "Upgrade it.");
+      throw new CommandFailure(
+          "This server cannot limit a fault to an access key or a count.", "Upgrade it.");
     }
     return active;
   }
@@ -54,7 +55,8 @@ public final class ApiFaultClient {
   }
 
   /** Like the method above, but only for the faults of an access key, unless that is null. */
-  public List<ActiveFault> clear(@Nullable FaultKind kind, @Nullable String table, @Nullable String accessKeyId) {
+  public List<ActiveFault> clear(
+      @Nullable FaultKind kind, @Nullable String table, @Nullable String accessKeyId) {
     return call(
         "ClearFaults",
         JsonText.object(out -> {
@@ -64,9 +66,9 @@ public final class ApiFaultClient {
           if (table != null) {
             out.writeStringField("TableName", table);
           }
-if (accessKeyId != null) {
-out.writeStringField("AccessKeyId", accessKeyId);
-}
+          if (accessKeyId != null) {
+            out.writeStringField("AccessKeyId", accessKeyId);
+          }
         }));
   }
 

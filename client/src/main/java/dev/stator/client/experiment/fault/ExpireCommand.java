@@ -9,14 +9,16 @@ import dev.stator.runtime.text.Figures;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code stator expire}. */
-@Command(name = "expire", mixinStandardHelpOptions = true,
+@Command(
+    name = "expire",
+    mixinStandardHelpOptions = true,
     description = "Deletes the expired items of a server that has --strict.",
     footer = {"", "Examples:", "  stator expire", "  stator expire --table Sessions"})
 public final class ExpireCommand implements Callable<Integer> {
@@ -37,15 +39,21 @@ public final class ExpireCommand implements Callable<Integer> {
   }
 
   private int expire() {
-    String request = JsonText.object(out -> {
-      if (table != null) {
-        out.writeStringField("TableName", table);
-      }
-    });
-    var reply = endpoints.routers().client(ATTEMPT_TIMEOUT, Duration.ZERO).callTarget("Stator.DeleteExpiredItems", request);
+    String request =
+        JsonText.object(out -> {
+          if (table != null) {
+            out.writeStringField("TableName", table);
+          }
+        });
+    var reply =
+        endpoints
+            .routers()
+            .client(ATTEMPT_TIMEOUT, Duration.ZERO)
+            .callTarget("Stator.DeleteExpiredItems", request);
     if (!reply.ok()) {
       throw new CommandFailure(
-          "DeleteExpiredItems failed with %s: %s".formatted(reply.errorCode(), TerminalText.escape(reply.errorMessage())),
+          "DeleteExpiredItems failed with %s: %s"
+              .formatted(reply.errorCode(), TerminalText.escape(reply.errorMessage())),
           "Check the table's name, and that the server runs with --strict.");
     }
     long deleted = reply.json().path("DeletedCount").asLong();

@@ -88,7 +88,7 @@ public final class FaultCommand implements Runnable {
         "Examples:",
         "  stator fault set throttle --table orders --probability 0.2",
         "  stator fault set error-after --access-key worker1 --count 1",
-"  stator fault set latency --operations Query,Scan --delay 300ms",
+        "  stator fault set latency --operations Query,Scan --delay 300ms",
         "  stator fault set index-delay --delay 2s --duration 10m"
       })
   static final class SetFault extends Subcommand {
@@ -128,10 +128,16 @@ public final class FaultCommand implements Runnable {
         description = "Time until the fault expires, up to 24h (default: 5m).")
     private @Nullable String duration;
 
-    @Option(names = "--access-key", paramLabel = "ID", description = "Affect only the caller with this access key (default: all callers).")
+    @Option(
+        names = "--access-key",
+        paramLabel = "ID",
+        description = "Affect only the caller with this access key (default: all callers).")
     private @Nullable String accessKey;
 
-    @Option(names = "--count", paramLabel = "N", description = "End the fault after it has affected N requests (default: no limit).")
+    @Option(
+        names = "--count",
+        paramLabel = "N",
+        description = "End the fault after it has affected N requests (default: no limit).")
     private @Nullable String count;
 
     @Override
@@ -147,12 +153,13 @@ public final class FaultCommand implements Runnable {
       putIfGiven(given, "seed", seed);
       putIfGiven(given, "delay", delay);
       putIfGiven(given, "duration", duration);
-putIfGiven(given, "access-key", accessKey);
-putIfGiven(given, "count", count);
+      putIfGiven(given, "access-key", accessKey);
+      putIfGiven(given, "count", count);
       var fault = parsed(() -> ApiFault.parse(given));
       var active = client().set(fault);
       return print(
-          List.of(active), "Set %s. It expires at %s.%n".formatted(active.fault().describe(), end(active)));
+          List.of(active),
+          "Set %s. It expires at %s.%n".formatted(active.fault().describe(), end(active)));
     }
   }
 
@@ -173,7 +180,7 @@ putIfGiven(given, "count", count);
       for (var active : faults) {
         var fault = active.fault();
         String left = fault.count() == 0 ? "" : ", " + active.remaining() + " left";
-rows.add(List.of(end(active), String.valueOf(fault.seed()), fault.describe() + left));
+        rows.add(List.of(end(active), String.valueOf(fault.seed()), fault.describe() + left));
       }
       return print(faults, faults.isEmpty() ? "No fault is active.\n" : Columns.align(rows));
     }
@@ -199,7 +206,10 @@ rows.add(List.of(end(active), String.valueOf(fault.seed()), fault.describe() + l
         description = "Only faults that were set for this table.")
     private @Nullable String table;
 
-    @Option(names = "--access-key", paramLabel = "ID", description = "Only faults that were set for this access key.")
+    @Option(
+        names = "--access-key",
+        paramLabel = "ID",
+        description = "Only faults that were set for this access key.")
     private @Nullable String accessKey;
 
     @Override

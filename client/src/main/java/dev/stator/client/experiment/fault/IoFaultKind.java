@@ -42,6 +42,12 @@ public enum IoFaultKind {
    */
   public String describe(String targets, @Nullable String peers, Duration delay) {
     String name = label + (hasDelay() ? " (" + Quantity.formatMillis(delay.toMillis()) + ")" : "");
-    return isDisk() ? name + " on " + targets : name + " between " + targets + " and " + Objects.requireNonNullElse(peers, "the other servers");
+    return isDisk()
+        ? name + " on " + targets
+        : name
+            + " between "
+            + targets
+            + " and "
+            + Objects.requireNonNullElse(peers, "the other servers");
   }
 }

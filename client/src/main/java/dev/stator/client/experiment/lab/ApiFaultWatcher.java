@@ -15,7 +15,10 @@ final class ApiFaultWatcher {
   }
 
   void poll(ClusterImage image) {
-    var active = StoredFaults.active(image, System.currentTimeMillis()).stream().map(ActiveFault::asSet).toList();
+    var active =
+        StoredFaults.active(image, System.currentTimeMillis()).stream()
+            .map(ActiveFault::asSet)
+            .toList();
     for (var each : known) {
       if (!active.contains(each)) {
         events.add(

@@ -31,9 +31,17 @@ public final class IoFaults {
    * @param peers the IDs at the other end of a link; empty for all others, including later ones
    * @param delayMillis 0 unless the kind has a delay
    */
-  public record Active(int id, IoFaultKind kind, List<String> targets, List<String> peers, long delayMillis, String text) {
+  public record Active(
+      int id,
+      IoFaultKind kind,
+      List<String> targets,
+      List<String> peers,
+      long delayMillis,
+      String text) {
     private boolean separates(ServerProcess target, ServerProcess peer) {
-      return !kind.isDisk() && target != peer && targets.contains(target.id())
+      return !kind.isDisk()
+          && target != peer
+          && targets.contains(target.id())
           && (peers.isEmpty() ? !targets.contains(peer.id()) : peers.contains(peer.id()));
     }
   }
@@ -51,16 +59,25 @@ public final class IoFaults {
    *
    * @param peers the other end of a link; empty for all other servers
    */
-  public synchronized Active add(IoFaultKind kind, List<ServerProcess> targets, List<ServerProcess> peers, Duration delay) {
+  public synchronized Active add(
+      IoFaultKind kind, List<ServerProcess> targets, List<ServerProcess> peers, Duration delay) {
     if (active.size() == FAULTS_MAX) {
       throw new CommandFailure(FAULTS_MAX + " disk and link faults are active.", "End one first.");
     }
     var affected = targets.stream().filter(each -> !kind.isDisk() || storesData(each)).toList();
-    var fault = new Active(++lastId, kind, ids(affected), ids(peers), kind.hasDelay() ? delay.toMillis() : 0,
-        kind.describe(names(affected), peers.isEmpty() ? null : names(peers), delay));
-    if (affected.stream().allMatch(each -> delays(each, List.of(fault)).equals(FaultFile.Delays.NONE))) {
+    var fault =
+        new Active(
+            ++lastId,
+            kind,
+            ids(affected),
+            ids(peers),
+            kind.hasDelay() ? delay.toMillis() : 0,
+            kind.describe(names(affected), peers.isEmpty() ? null : names(peers), delay));
+    if (affected.stream()
+        .allMatch(each -> delays(each, List.of(fault)).equals(FaultFile.Delays.NONE))) {
       throw kind.isDisk()
-          ? new CommandFailure("The target stores no data.", "Choose a storage node or a control plane member.")
+          ? new CommandFailure(
+              "The target stores no data.", "Choose a storage node or a control plane member.")
           : new CommandFailure("The link has no other end.", "Choose two different servers.");
     }
     active.add(fault);
@@ -97,7 +114,9 @@ public final class IoFaults {
         process.faultFile().write(delays(process, active));
       }
     } catch (IOException e) {
-      throw new CommandFailure("Cannot pass the fault to the servers: " + e.getMessage() + ".", "Check the cluster's directory.");
+      throw new CommandFailure(
+          "Cannot pass the fault to the servers: " + e.getMessage() + ".",
+          "Check the cluster's directory.");
     }
   }
 
@@ -122,7 +141,8 @@ public final class IoFaults {
   }
 
   /** Waits until the running servers have applied the faults. The others do so when they run. */
-  public void awaitApplied(Predicate<ServerProcess> isRunning, Duration timeout) throws InterruptedException {
+  public void awaitApplied(Predicate<ServerProcess> isRunning, Duration timeout)
+      throws InterruptedException {
     var poll = Poll.of(timeout, POLL_INTERVAL);
     for (var process : processes.get()) {
       if (!poll.until(() -> !isRunning.test(process) || hasApplied(process))) {

@@ -30,7 +30,8 @@ public final class Lab {
   record Status(
       String router,
       List<String> zones,
-      Topology topology, List<IoFaults.Active> ioFaults,
+      Topology topology,
+      List<IoFaults.Active> ioFaults,
       int addableNodes,
       boolean balancer,
       LoadRun.@Nullable Status load,
@@ -40,7 +41,7 @@ public final class Lab {
   private final EventLog events = new EventLog();
   private final LabProcesses processes;
   private final IoFaults ioFaults;
-private final ClusterWatcher watcher;
+  private final ClusterWatcher watcher;
   private final ClusterLoadTarget target;
   private volatile @Nullable LoadRun load;
   private volatile long activeUntilNanos = System.nanoTime();
@@ -49,7 +50,7 @@ private final ClusterWatcher watcher;
     this.cluster = cluster;
     this.processes = new LabProcesses(cluster::processes, events);
     this.ioFaults = new IoFaults(cluster::processes);
-this.watcher = new ClusterWatcher(cluster.admin(), processes::mayServe, events);
+    this.watcher = new ClusterWatcher(cluster.admin(), processes::mayServe, events);
     this.target = new ClusterLoadTarget(cluster, processes, limits);
   }
 
@@ -78,8 +79,8 @@ this.watcher = new ClusterWatcher(cluster.admin(), processes::mayServe, events);
       case "stop-load" -> stopLoad(request);
       case "control" -> processes.apply(request);
       case "start-io-fault" -> new IoFaultRequests(ioFaults, processes, events).start(request);
-case "end-io-fault" -> new IoFaultRequests(ioFaults, processes, events).end(request);
-case "add-node" -> addNode(request);
+      case "end-io-fault" -> new IoFaultRequests(ioFaults, processes, events).end(request);
+      case "add-node" -> addNode(request);
       default ->
           throw new LabException(
               404, "UnknownOperationException", "The lab has no such operation.");
@@ -93,7 +94,8 @@ case "add-node" -> addNode(request);
     return new Status(
         routerId,
         ThrowawayCluster.ZONES,
-        Topology.of(cluster, processes, watcher, run == null ? null : run.table()), ioFaults.active(),
+        Topology.of(cluster, processes, watcher, run == null ? null : run.table()),
+        ioFaults.active(),
         Math.max(0, ADDED_NODES_MAX - cluster.addedNodeCount()),
         BalancerSettings.ENABLED.get(image) && !BalancerSettings.PAUSED.get(image),
         run == null ? null : run.status(),
@@ -143,7 +145,7 @@ case "add-node" -> addNode(request);
     try {
       var node = cluster.defineStorageNode(zone);
       ioFaults.publish();
-processes.start(node);
+      processes.start(node);
       events.add(
           EventLog.Kind.RECOVERY,
           "add " + node.id(),

@@ -35,7 +35,7 @@ public final class LabControl implements AutoCloseable {
 
   private final Supplier<List<ServerProcess>> all;
   private final LabProcesses processes;
-private final IoFaults ioFaults;
+  private final IoFaults ioFaults;
   private final @Nullable ClusterWatcher watcher;
   private final Closing parts = new Closing();
 
@@ -48,7 +48,7 @@ private final IoFaults ioFaults;
     var events = new EventLog(event -> forward(event, listener));
     var states = new LabProcesses(all, events);
     this.all = all;
-this.ioFaults = new IoFaults(all);
+    this.ioFaults = new IoFaults(all);
     this.processes = states;
     this.watcher = admin == null ? null : new ClusterWatcher(admin, states::mayServe, events);
     var probe = parts.add(new ReadinessProbe(ClientSecurity.of(null)));
@@ -102,12 +102,12 @@ this.ioFaults = new IoFaults(all);
   /** Starts a process for the first time. */
   public void startNew(ServerProcess process) {
     ioFaults.publish();
-processes.start(process);
+    processes.start(process);
   }
 
-public IoFaults ioFaults() {
-return ioFaults;
-}
+  public IoFaults ioFaults() {
+    return ioFaults;
+  }
 
   /** Returns whether the process has become ready, and has not been stopped since. */
   public boolean isRunning(ServerProcess process) {

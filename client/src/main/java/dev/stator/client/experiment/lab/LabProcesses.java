@@ -141,7 +141,7 @@ final class LabProcesses {
   }
 
   /** Returns the process or the zone that a request names. */
-List<ServerProcess> targets(LabRequest request) {
+  List<ServerProcess> targets(LabRequest request) {
     if (request.has("process") == request.has("zone")) {
       throw LabException.invalid("Name either a process or a zone.");
     }
@@ -151,12 +151,12 @@ List<ServerProcess> targets(LabRequest request) {
       return all.stream().filter(process -> zone.equals(process.zone())).toList();
     }
     return named(request, "process");
-}
+  }
 
-/** Returns the one process whose ID is in a field. */
-List<ServerProcess> named(LabRequest request, String field) {
-var all = processes.get();
-String id = request.oneOf(field, all.stream().map(ServerProcess::id).toList());
+  /** Returns the one process whose ID is in a field. */
+  List<ServerProcess> named(LabRequest request, String field) {
+    var all = processes.get();
+    String id = request.oneOf(field, all.stream().map(ServerProcess::id).toList());
     return all.stream().filter(process -> process.id().equals(id)).toList();
   }
 

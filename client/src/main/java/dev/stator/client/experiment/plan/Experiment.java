@@ -1,11 +1,11 @@
 package dev.stator.client.experiment.plan;
 
-import java.util.Set;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +37,22 @@ public record Experiment(
       int routers,
       List<String> regions,
       Map<String, String> settings,
-      @Nullable Path init, Map<String, String> initParameters, boolean strict) {
-private Cluster withStrict() {
-  return new Cluster(singleNode, controlPlanes, nodes, routers, regions, settings, init, initParameters, /* strict= */ true);
-}
-}
+      @Nullable Path init,
+      Map<String, String> initParameters,
+      boolean strict) {
+    private Cluster withStrict() {
+      return new Cluster(
+          singleNode,
+          controlPlanes,
+          nodes,
+          routers,
+          regions,
+          settings,
+          init,
+          initParameters,
+          /* strict= */ true);
+    }
+  }
 
   /** The source of the requests. */
   public sealed interface Load {
@@ -65,7 +76,8 @@ private Cluster withStrict() {
       long lost,
       long stale,
       long duplicated,
-      @Nullable Long failed, Set<String> allowedErrors,
+      @Nullable Long failed,
+      Set<String> allowedErrors,
       @Nullable Duration longestGap,
       @Nullable Duration p99,
       int exitCode,
@@ -73,7 +85,7 @@ private Cluster withStrict() {
       @Nullable String check,
       Duration commandTimeout) {}
 
-public Experiment withStrict() {
-return new Experiment(name, directory, cluster.withStrict(), load, timeline, expected);
-}
+  public Experiment withStrict() {
+    return new Experiment(name, directory, cluster.withStrict(), load, timeline, expected);
+  }
 }

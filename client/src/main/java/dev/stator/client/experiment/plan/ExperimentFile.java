@@ -1,6 +1,5 @@
 package dev.stator.client.experiment.plan;
 
-import java.util.TreeSet;
 import dev.stator.client.PathArgument;
 import dev.stator.client.experiment.application.ShellCommand;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,16 @@ public final class ExperimentFile {
   private static final List<String> LAYOUT_KEYS =
       List.of("nodes", "routers", "control-planes", "regions");
   private static final List<String> CLUSTER_KEYS =
-      List.of("nodes", "routers", "control-planes", "regions", "single-node", "init", "init-parameters", "strict", "settings");
+      List.of(
+          "nodes",
+          "routers",
+          "control-planes",
+          "regions",
+          "single-node",
+          "init",
+          "init-parameters",
+          "strict",
+          "settings");
   private static final List<String> LOAD_KEYS = List.of("bench", "command", "timeout");
   private static final List<String> WRITE_CHECKS = List.of("lost", "stale", "duplicated");
   private static final List<String> EXPECT_KEYS =
@@ -42,7 +51,8 @@ public final class ExperimentFile {
           "lost",
           "stale",
           "duplicated",
-          "failed", "allowed-errors",
+          "failed",
+          "allowed-errors",
           "longest-gap",
           "p99",
           "exit-code",
@@ -124,9 +134,9 @@ public final class ExperimentFile {
           "cannot be used with two regions, which have one router each.");
     }
     if (!members.containsKey("init")) {
-forbid(members, List.of("init-parameters"), "needs 'init'.");
-}
-return new Cluster(
+      forbid(members, List.of("init-parameters"), "needs 'init'.");
+    }
+    return new Cluster(
         singleNode,
         value(members, "control-planes", ExperimentFile::controlPlanes, 1),
         value(members, "nodes", nodes -> (int) nodes.number(3, NODES_MAX), 3),
@@ -137,7 +147,9 @@ return new Cluster(
             regions.size() > 1 ? 1 : 2),
         regions,
         value(members, "settings", ExperimentFile::settings, Map.of()),
-        optional(members, "init", init -> initPath(init, directory)), value(members, "init-parameters", ExperimentFile::initParameters, Map.of()), value(members, "strict", YamlValue::flag, false));
+        optional(members, "init", init -> initPath(init, directory)),
+        value(members, "init-parameters", ExperimentFile::initParameters, Map.of()),
+        value(members, "strict", YamlValue::flag, false));
   }
 
   private static int controlPlanes(YamlValue value) {
@@ -177,12 +189,12 @@ return new Cluster(
   }
 
   private static Map<String, String> initParameters(YamlValue value) {
-var parameters = new TreeMap<String, String>();
-value.members(_ -> {}).forEach((name, parameter) -> parameters.put(name, parameter.text()));
-return parameters;
-}
+    var parameters = new TreeMap<String, String>();
+    value.members(_ -> {}).forEach((name, parameter) -> parameters.put(name, parameter.text()));
+    return parameters;
+  }
 
-private static Path initPath(YamlValue value, Path directory) {
+  private static Path initPath(YamlValue value, Path directory) {
     String text = value.text();
     Path init = value.locate(() -> directory.resolve(PathArgument.parse(text)).normalize());
     if (!Files.exists(init)) {
@@ -249,7 +261,8 @@ private static Path initPath(YamlValue value, Path directory) {
         value(members, "lost", YamlValue::count, 0L),
         value(members, "stale", YamlValue::count, 0L),
         value(members, "duplicated", YamlValue::count, 0L),
-        optional(members, "failed", YamlValue::count), value(members, "allowed-errors", ExperimentFile::errorCodes, Set.of()),
+        optional(members, "failed", YamlValue::count),
+        value(members, "allowed-errors", ExperimentFile::errorCodes, Set.of()),
         optional(members, "longest-gap", YamlValue::positiveDuration),
         optional(members, "p99", YamlValue::positiveDuration),
         value(members, "exit-code", code -> (int) code.number(0, 255), 0),
@@ -269,14 +282,16 @@ private static Path initPath(YamlValue value, Path directory) {
     return counts;
   }
 
-private static Set<String> errorCodes(YamlValue value) {
-var codes = new TreeSet<String>();
-for (var code : value.oneOrMore()) {
-  if (!code.text().matches("[A-Z][A-Za-z0-9]+")) {
-    throw code.error("'%s' is not an error code. Write a list such as [ResourceNotFoundException, TransactionConflict].".formatted(code.text()));
+  private static Set<String> errorCodes(YamlValue value) {
+    var codes = new TreeSet<String>();
+    for (var code : value.oneOrMore()) {
+      if (!code.text().matches("[A-Z][A-Za-z0-9]+")) {
+        throw code.error(
+            "'%s' is not an error code. Write a list such as [ResourceNotFoundException, TransactionConflict]."
+                .formatted(code.text()));
+      }
+      codes.add(code.text());
+    }
+    return codes;
   }
-  codes.add(code.text());
-}
-return codes;
-}
 }

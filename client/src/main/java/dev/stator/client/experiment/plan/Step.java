@@ -41,18 +41,19 @@ public record Step(
   }
 
   /**
- * A fault of disks or links.
- *
- * @param peer the other end of a link; null for all other servers, and for a disk
- */
-public record IoFault(IoFaultKind kind, Target target, @Nullable Target peer, Duration delay) implements Action {
-  @Override
-  public String text() {
-    return kind.describe(target.text(), peer == null ? null : peer.text(), delay);
+   * A fault of disks or links.
+   *
+   * @param peer the other end of a link; null for all other servers, and for a disk
+   */
+  public record IoFault(IoFaultKind kind, Target target, @Nullable Target peer, Duration delay)
+      implements Action {
+    @Override
+    public String text() {
+      return kind.describe(target.text(), peer == null ? null : peer.text(), delay);
+    }
   }
-}
 
-/** Splits the partition with the table's lowest keys. */
+  /** Splits the partition with the table's lowest keys. */
   public record Split(String table) implements Action {
     @Override
     public String text() {

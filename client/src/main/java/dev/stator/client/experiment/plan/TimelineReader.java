@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.plan;
 
-import dev.stator.client.experiment.fault.IoFaultKind;
 import dev.stator.client.experiment.bench.BenchWorkload;
+import dev.stator.client.experiment.fault.IoFaultKind;
 import dev.stator.client.experiment.plan.Experiment.Load;
 import dev.stator.client.support.cluster.ServerRole;
 import dev.stator.client.support.cluster.SingleNodeServer;
@@ -26,10 +26,24 @@ import org.jspecify.annotations.Nullable;
 final class TimelineReader {
   private static final int ADDED_NODES_MAX = 6;
   private static final List<String> ACTIONS =
-      List.of("kill", "pause", "restart", "split", "add-node", "disconnect", "fault", "slow-disk", "stall-disk", "slow-link", "cut-link");
-private static final List<String> FAULT_KEYS = List.of("table", "operations", "probability", "seed", "delay");
+      List.of(
+          "kill",
+          "pause",
+          "restart",
+          "split",
+          "add-node",
+          "disconnect",
+          "fault",
+          "slow-disk",
+          "stall-disk",
+          "slow-link",
+          "cut-link");
+  private static final List<String> FAULT_KEYS =
+      List.of("table", "operations", "probability", "seed", "delay");
   private static final List<String> KEYS =
-      Stream.of(List.of("at", "for", "region", "to"), ACTIONS, FAULT_KEYS).flatMap(List::stream).toList();
+      Stream.of(List.of("at", "for", "region", "to"), ACTIONS, FAULT_KEYS)
+          .flatMap(List::stream)
+          .toList();
 
   private final Experiment.Cluster cluster;
   private final @Nullable BenchWorkload workload;
@@ -121,61 +135,66 @@ private static final List<String> FAULT_KEYS = List.of("table", "operations", "p
   }
 
   private static boolean accepts(String action, String key) {
-return switch (key) {
-  case "at" -> true;
-  case "for" -> !List.of("restart", "split", "add-node").contains(action);
-  case "region" -> !action.equals("disconnect");
-  case "to" -> List.of("slow-link", "cut-link").contains(action);
-  case "delay" -> List.of("fault", "slow-disk", "slow-link").contains(action);
-  default -> action.equals("fault");
-};
-}
+    return switch (key) {
+      case "at" -> true;
+      case "for" -> !List.of("restart", "split", "add-node").contains(action);
+      case "region" -> !action.equals("disconnect");
+      case "to" -> List.of("slow-link", "cut-link").contains(action);
+      case "delay" -> List.of("fault", "slow-disk", "slow-link").contains(action);
+      default -> action.equals("fault");
+    };
+  }
 
-private Step.Action action(String key, Map<String, YamlValue> members, String region) {
+  private Step.Action action(String key, Map<String, YamlValue> members, String region) {
     var value = Objects.requireNonNull(members.get(key));
     return switch (key) {
       case "kill" -> new Step.Stop(Step.Signal.KILL, target(value, region));
       case "pause" -> new Step.Stop(Step.Signal.PAUSE, target(value, region));
       case "restart" -> new Step.Stop(Step.Signal.RESTART, target(value, region));
       case "slow-disk" -> ioFault(IoFaultKind.SLOW_DISK, value, members, region);
-case "stall-disk" -> ioFault(IoFaultKind.STALL_DISK, value, members, region);
-case "slow-link" -> ioFault(IoFaultKind.SLOW_LINK, inCluster(value), members, region);
-case "cut-link" -> ioFault(IoFaultKind.CUT_LINK, inCluster(value), members, region);
-case "split" -> new Step.Split(table(inCluster(value), value.text()));
+      case "stall-disk" -> ioFault(IoFaultKind.STALL_DISK, value, members, region);
+      case "slow-link" -> ioFault(IoFaultKind.SLOW_LINK, inCluster(value), members, region);
+      case "cut-link" -> ioFault(IoFaultKind.CUT_LINK, inCluster(value), members, region);
+      case "split" -> new Step.Split(table(inCluster(value), value.text()));
       case "add-node" -> addNode(inCluster(value), region);
       case "disconnect" -> disconnect(value);
       default -> new Step.Inject(fault(value, members));
     };
   }
 
-  private Step.Action ioFault(IoFaultKind kind, YamlValue value, Map<String, YamlValue> members, String region) {
-var target = targetWithinRegion(value, region);
-var to = members.get("to");
-var peer = to == null ? null : targetWithinRegion(to, region);
-boolean named = target.kind() == Target.Kind.PROCESS;
-if (kind.isDisk() && named && names(ServerRole.ROUTER, cluster.routers()).contains(target.name())) {
-  throw value.error("A router stores no data. Name a storage node or a control plane member.");
-}
-if (!kind.isDisk() && (peer == null ? target.kind() == Target.Kind.ALL : named && target.equals(peer))) {
-  throw value.error("The link has no other end. Name one with 'to'.");
-}
-var given = members.get("delay");
-var delay = given == null ? IoFaultKind.DELAY_DEFAULT : given.positiveDuration();
-if (given != null && delay.compareTo(IoFaultKind.DELAY_MAX) > 0) {
-  throw given.error("'delay' must be at most 1m.");
-}
-return new Step.IoFault(kind, target, peer, delay);
-}
+  private Step.Action ioFault(
+      IoFaultKind kind, YamlValue value, Map<String, YamlValue> members, String region) {
+    var target = targetWithinRegion(value, region);
+    var to = members.get("to");
+    var peer = to == null ? null : targetWithinRegion(to, region);
+    boolean named = target.kind() == Target.Kind.PROCESS;
+    if (kind.isDisk()
+        && named
+        && names(ServerRole.ROUTER, cluster.routers()).contains(target.name())) {
+      throw value.error("A router stores no data. Name a storage node or a control plane member.");
+    }
+    if (!kind.isDisk()
+        && (peer == null ? target.kind() == Target.Kind.ALL : named && target.equals(peer))) {
+      throw value.error("The link has no other end. Name one with 'to'.");
+    }
+    var given = members.get("delay");
+    var delay = given == null ? IoFaultKind.DELAY_DEFAULT : given.positiveDuration();
+    if (given != null && delay.compareTo(IoFaultKind.DELAY_MAX) > 0) {
+      throw given.error("'delay' must be at most 1m.");
+    }
+    return new Step.IoFault(kind, target, peer, delay);
+  }
 
-private Target targetWithinRegion(YamlValue value, String region) {
-var target = target(value, region);
-if (target.kind() == Target.Kind.REGION) {
-  throw value.error("This fault applies within a region. Use the key 'region', or 'disconnect: regions'.");
-}
-return target;
-}
+  private Target targetWithinRegion(YamlValue value, String region) {
+    var target = target(value, region);
+    if (target.kind() == Target.Kind.REGION) {
+      throw value.error(
+          "This fault applies within a region. Use the key 'region', or 'disconnect: regions'.");
+    }
+    return target;
+  }
 
-private YamlValue inCluster(YamlValue value) {
+  private YamlValue inCluster(YamlValue value) {
     if (cluster.singleNode()) {
       throw value.error(value.subject() + " cannot be used with 'single-node'.");
     }

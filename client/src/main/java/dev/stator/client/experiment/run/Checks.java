@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import dev.stator.client.experiment.traffic.ResultCount;
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.timeline.Check;
 import dev.stator.client.experiment.plan.Experiment;
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.ResultCount;
 import dev.stator.model.settings.Quantity;
 import dev.stator.runtime.text.Figures;
 import java.time.Duration;
@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares measurements with expectations. Without enough evidence, a check is not met. */
 final class Checks {
-  private static final List<ApiCall.Access> ITEM_ACCESS = List.of(ApiCall.Access.WRITE, ApiCall.Access.READ);
-private static final String NO_REQUESTS = "the load sent no request";
+  private static final List<ApiCall.Access> ITEM_ACCESS =
+      List.of(ApiCall.Access.WRITE, ApiCall.Access.READ);
+  private static final String NO_REQUESTS = "the load sent no request";
 
   private Checks() {}
 
@@ -26,13 +27,14 @@ private static final String NO_REQUESTS = "the load sent no request";
       String measured = sent ? "all failed" : NO_REQUESTS + " to the experiment's endpoint";
       checks.add(Check.of("requests", "at least 1 succeeds", measured, false));
     } else {
-for (var access : ITEM_ACCESS) {
-  var statuses = load.statuses(access);
-  if (statuses.contains(ResultCount.Status.FAILED) && !statuses.contains(ResultCount.Status.SUCCEEDED)) {
-    checks.add(Check.of(access.plural(), "at least 1 succeeds", "all failed", false));
-  }
-}
-}
+      for (var access : ITEM_ACCESS) {
+        var statuses = load.statuses(access);
+        if (statuses.contains(ResultCount.Status.FAILED)
+            && !statuses.contains(ResultCount.Status.SUCCEEDED)) {
+          checks.add(Check.of(access.plural(), "at least 1 succeeds", "all failed", false));
+        }
+      }
+    }
     var failed = expected.failed();
     if (failed != null) {
       checks.add(
@@ -41,7 +43,9 @@ for (var access : ITEM_ACCESS) {
                   "failed",
                   failed,
                   load.failed(),
-                  " of " + Figures.count(load.results().stream().mapToLong(ResultCount::count).sum(), "operation"))
+                  " of "
+                      + Figures.count(
+                          load.results().stream().mapToLong(ResultCount::count).sum(), "operation"))
               : Check.notMeasured("failed", atMost(failed), NO_REQUESTS));
     }
     var gap = expected.longestGap();
@@ -56,21 +60,23 @@ for (var access : ITEM_ACCESS) {
   }
 
   private static Check longestGap(Duration limit, LoadMeasurement load) {
-String name = "longest-gap";
-var millis = load.longestGapMillis();
-if (millis == null || load.operations() == 0) {
-  return Check.notMeasured(name, atMost(limit), "no operation succeeded");
-}
-boolean met = millis <= limit.toMillis();
-for (var access : ITEM_ACCESS) {
-  if (met && load.gapMillis().containsKey(access) && !load.statuses(access).contains(ResultCount.Status.SUCCEEDED)) {
-    return Check.notMeasured(name, atMost(limit), "no " + access.plural() + " succeeded");
+    String name = "longest-gap";
+    var millis = load.longestGapMillis();
+    if (millis == null || load.operations() == 0) {
+      return Check.notMeasured(name, atMost(limit), "no operation succeeded");
+    }
+    boolean met = millis <= limit.toMillis();
+    for (var access : ITEM_ACCESS) {
+      if (met
+          && load.gapMillis().containsKey(access)
+          && !load.statuses(access).contains(ResultCount.Status.SUCCEEDED)) {
+        return Check.notMeasured(name, atMost(limit), "no " + access.plural() + " succeeded");
+      }
+    }
+    return Check.of(name, atMost(limit), load.gapText(), met);
   }
-}
-return Check.of(name, atMost(limit), load.gapText(), met);
-}
 
-/** A failed operation counts as slower than any other, so that failures cannot improve it. */
+  /** A failed operation counts as slower than any other, so that failures cannot improve it. */
   private static Check p99(Duration limit, LoadMeasurement load) {
     if (load.operations() == 0) {
       return Check.notMeasured("p99", atMost(limit), "no operation succeeded");

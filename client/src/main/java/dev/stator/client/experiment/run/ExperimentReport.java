@@ -1,8 +1,5 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import dev.stator.runtime.text.Figures;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.client.Columns;
 import dev.stator.client.TerminalText;
@@ -11,10 +8,13 @@ import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.timeline.Check;
 import dev.stator.client.experiment.bench.timeline.HtmlReport;
 import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.proto.json.JsonText;
+import dev.stator.runtime.text.Figures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The results of an experiment, as text, JSON and HTML.
@@ -52,18 +52,24 @@ public record ExperimentReport(
   }
 
   private String loadText() {
-if (load.results().isEmpty()) {
-  return load.text();
-}
-var rows = new ArrayList<List<String>>();
-rows.add(List.of("COUNT", "OPERATION", "TABLE", "STATUS", "RESPONSE"));
-for (var row : load.results()) {
-  rows.add(List.of(Figures.count(row.count()), row.call().operation(), String.join(", ", row.call().tables()), row.status().id(), row.result().text()));
-}
-return load.text() + "\n" + String.join("\n", Columns.table("r", rows)) + "\n";
-}
+    if (load.results().isEmpty()) {
+      return load.text();
+    }
+    var rows = new ArrayList<List<String>>();
+    rows.add(List.of("COUNT", "OPERATION", "TABLE", "STATUS", "RESPONSE"));
+    for (var row : load.results()) {
+      rows.add(
+          List.of(
+              Figures.count(row.count()),
+              row.call().operation(),
+              String.join(", ", row.call().tables()),
+              row.status().id(),
+              row.result().text()));
+    }
+    return load.text() + "\n" + String.join("\n", Columns.table("r", rows)) + "\n";
+  }
 
-String html() {
+  String html() {
     return HtmlReport.render(
         title(), checks, loadText() + "\n" + String.join("\n", details), timeline);
   }
@@ -75,7 +81,7 @@ String html() {
       json.writeBooleanField("passed", passed());
       writeChecks(json);
       writeLoad(json);
-writeResults(json);
+      writeResults(json);
       BenchJson.texts(json, "details", details);
       BenchJson.events(json, timeline);
       writeFaults(json);
@@ -108,31 +114,32 @@ writeResults(json);
       BenchJson.latencies(json, load.latencies());
     }
     writeIfMeasured(json, "longestGapMillis", load.longestGapMillis());
-writeIfMeasured(json, "longestWriteGapMillis", load.gapMillis().get(ApiCall.Access.WRITE));
-writeIfMeasured(json, "longestReadGapMillis", load.gapMillis().get(ApiCall.Access.READ));
-json.writeEndObject();
-}
+    writeIfMeasured(json, "longestWriteGapMillis", load.gapMillis().get(ApiCall.Access.WRITE));
+    writeIfMeasured(json, "longestReadGapMillis", load.gapMillis().get(ApiCall.Access.READ));
+    json.writeEndObject();
+  }
 
-private static void writeIfMeasured(JsonGenerator json, String name, @Nullable Long value) throws IOException {
-if (value != null) {
-  json.writeNumberField(name, value);
-}
-}
+  private static void writeIfMeasured(JsonGenerator json, String name, @Nullable Long value)
+      throws IOException {
+    if (value != null) {
+      json.writeNumberField(name, value);
+    }
+  }
 
-private void writeResults(JsonGenerator json) throws IOException {
-json.writeArrayFieldStart("results");
-for (var row : load.results()) {
-  json.writeStartObject();
-  json.writeStringField("operation", row.call().operation());
-  BenchJson.texts(json, "tables", row.call().tables());
-  json.writeStringField("status", row.status().id());
-  json.writeStringField("code", row.result().code());
-  BenchJson.texts(json, "reasons", row.result().reasons());
-  json.writeNumberField("count", row.count());
-  json.writeEndObject();
-}
-json.writeEndArray();
-}
+  private void writeResults(JsonGenerator json) throws IOException {
+    json.writeArrayFieldStart("results");
+    for (var row : load.results()) {
+      json.writeStartObject();
+      json.writeStringField("operation", row.call().operation());
+      BenchJson.texts(json, "tables", row.call().tables());
+      json.writeStringField("status", row.status().id());
+      json.writeStringField("code", row.result().code());
+      BenchJson.texts(json, "reasons", row.result().reasons());
+      json.writeNumberField("count", row.count());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
 
   private void writeFaults(JsonGenerator json) throws IOException {
     json.writeArrayFieldStart("faults");

@@ -1,7 +1,5 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.traffic.TrafficLog;
-import org.jspecify.annotations.Nullable;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -10,6 +8,7 @@ import dev.stator.client.experiment.bench.timeline.Check;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.Experiment.Load;
+import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.client.support.discovery.Routers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of an experiment: starts the servers, runs the load and the timeline, ends the faults,
@@ -30,7 +30,7 @@ public final class ExperimentRun implements AutoCloseable {
   private final TimelineRecorder recorder = new TimelineRecorder();
   private final TemporaryDeployment deployment;
   private final TimelineRunner timeline;
-private final TrafficLog traffic;
+  private final TrafficLog traffic;
   private final List<Check> checks = new ArrayList<>();
   private final List<String> details = new ArrayList<>();
 
@@ -39,20 +39,21 @@ private final TrafficLog traffic;
    */
   public ExperimentRun(Experiment experiment, Consumer<String> progress) {
     this(experiment, null, progress);
-}
+  }
 
-/**
- * @param logs receives the servers' logs, also if they do not start; null for no copies
- */
-ExperimentRun(Experiment experiment, @Nullable Path logs, Consumer<String> progress) {
-this.experiment = experiment;
-this.traffic = new TrafficLog(experiment.expected().allowedErrors());
+  /**
+   * @param logs receives the servers' logs, also if they do not start; null for no copies
+   */
+  ExperimentRun(Experiment experiment, @Nullable Path logs, Consumer<String> progress) {
+    this.experiment = experiment;
+    this.traffic = new TrafficLog(experiment.expected().allowedErrors());
     this.progress = progress;
     this.deployment = new TemporaryDeployment(experiment.cluster(), logs, recorder, progress);
     this.timeline =
         new TimelineRunner(
             experiment.timeline(),
-            new StepActions(deployment, progress)::perform, traffic,
+            new StepActions(deployment, progress)::perform,
+            traffic,
             recorder,
             progress);
   }
@@ -129,8 +130,8 @@ this.traffic = new TrafficLog(experiment.expected().allowedErrors());
   private void recover(FinalChecks last) throws InterruptedException {
     timeline.endFaults();
     boolean recovered = last.awaitRecovery();
-timeline.endRecoveries();
-if (recovered) {
+    timeline.endRecoveries();
+    if (recovered) {
       timeline.confirm();
     }
   }
@@ -143,7 +144,7 @@ if (recovered) {
   }
 
   void copyLogs() {
-deployment.copyLogs();
+    deployment.copyLogs();
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ClusterSpec;
+import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.client.support.region.RegionClient;
 import dev.stator.client.support.region.RegionPairer;
@@ -41,10 +41,11 @@ public final class PairedRegions implements AutoCloseable {
   /** Starts a cluster that has one router. */
   public ThrowawayCluster start(String region, ClusterSpec layout) throws IOException {
     return start(region, layout, _ -> {});
-}
+  }
 
-ThrowawayCluster start(String region, ClusterSpec layout, Consumer<ServerProcess> onFailure) throws IOException {
-// A fixed port lets the link reach the router again after its restart.
+  ThrowawayCluster start(String region, ClusterSpec layout, Consumer<ServerProcess> onFailure)
+      throws IOException {
+    // A fixed port lets the link reach the router again after its restart.
     int regionPort = ListenPorts.choose(InetAddress.ofLiteral("127.0.0.1"));
     var spec =
         layout

@@ -59,8 +59,10 @@ final class RunCommand implements Callable<Integer> {
       description = "Print the report as JSON; progress goes to standard error.")
   private boolean json;
 
-@Option(names = "--strict", description = "Run the servers with --strict, like 'strict: true' under 'cluster'.")
-private boolean strict;
+  @Option(
+      names = "--strict",
+      description = "Run the servers with --strict, like 'strict: true' under 'cluster'.")
+  private boolean strict;
 
   /**
    * After Ctrl-C, the servers stop while this thread still runs. What it then sees is no result.

@@ -52,11 +52,12 @@ final class StepActions {
    * @param recovered whether the affected processes are ready again after {@code undo}
    * @param confirmation is called when the cluster has recovered
    */
-  record Effect(String label, @Nullable Runnable undo, BooleanSupplier recovered, Confirmation confirmation) {
-Effect(String label, @Nullable Runnable undo, Confirmation confirmation) {
-this(label, undo, () -> true, confirmation);
-}
-}
+  record Effect(
+      String label, @Nullable Runnable undo, BooleanSupplier recovered, Confirmation confirmation) {
+    Effect(String label, @Nullable Runnable undo, Confirmation confirmation) {
+      this(label, undo, () -> true, confirmation);
+    }
+  }
 
   private final TemporaryDeployment deployment;
   private final TargetLookup lookup;
@@ -75,7 +76,7 @@ this(label, undo, () -> true, confirmation);
     return switch (step.action()) {
       case Step.Stop stop -> stop(step, stop, region);
       case Step.IoFault fault -> ioFault(fault, region);
-case Step.Split(String table) -> split(table, region);
+      case Step.Split(String table) -> split(table, region);
       case Step.AddNode(String zone) -> addNode(zone, region);
       case Step.Disconnect _ -> disconnect();
       case Step.Inject(ApiFault fault) -> inject(fault, region);
@@ -103,7 +104,8 @@ case Step.Split(String table) -> split(table, region);
         region.name(), EventKind.FAULT, stop.text() + (named ? "" : ": " + names(stopped)));
     return new Effect(
         stopped.size() == 1 ? stop.signal().id() + " " + names(stopped) : stop.text(),
-        stop.signal() == Step.Signal.RESTART ? null : () -> recover(step, stopped, region), () -> stopped.stream().allMatch(lab::isRunning),
+        stop.signal() == Step.Signal.RESTART ? null : () -> recover(step, stopped, region),
+        () -> stopped.stream().allMatch(lab::isRunning),
         () -> {});
   }
 
@@ -124,30 +126,32 @@ case Step.Split(String table) -> split(table, region);
   }
 
   private Effect ioFault(Step.IoFault fault, Region region) throws InterruptedException {
-var resolver = new TargetResolver(region, lookup);
-var targets = resolver.processes(fault.target());
-var peer = fault.peer();
-var peers = peer == null ? List.<ServerProcess>of() : resolver.processes(peer);
-var lab = region.lab();
-if (targets.stream().noneMatch(ServerProcess::isAlive) || (peer != null && peers.stream().noneMatch(ServerProcess::isAlive))) {
-  throw new CommandFailure("The target is not running.", "Check the earlier steps.");
-}
-var active = lab.ioFaults().add(fault.kind(), targets, peers, fault.delay());
-try {
-  lab.ioFaults().awaitApplied(lab::isRunning, LOOKUP_TIMEOUT);
-} catch (CommandFailure e) {
-  lab.ioFaults().end(active);
-  throw e;
-}
-deployment.event(region.name(), EventKind.FAULT, active.text());
-Runnable end = () -> {
-  lab.ioFaults().end(active);
-  deployment.event(region.name(), EventKind.RECOVERY, "end of " + active.text());
-};
-return new Effect(fault.kind().id() + " " + String.join(", ", active.targets()), end, () -> {});
-}
+    var resolver = new TargetResolver(region, lookup);
+    var targets = resolver.processes(fault.target());
+    var peer = fault.peer();
+    var peers = peer == null ? List.<ServerProcess>of() : resolver.processes(peer);
+    var lab = region.lab();
+    if (targets.stream().noneMatch(ServerProcess::isAlive)
+        || (peer != null && peers.stream().noneMatch(ServerProcess::isAlive))) {
+      throw new CommandFailure("The target is not running.", "Check the earlier steps.");
+    }
+    var active = lab.ioFaults().add(fault.kind(), targets, peers, fault.delay());
+    try {
+      lab.ioFaults().awaitApplied(lab::isRunning, LOOKUP_TIMEOUT);
+    } catch (CommandFailure e) {
+      lab.ioFaults().end(active);
+      throw e;
+    }
+    deployment.event(region.name(), EventKind.FAULT, active.text());
+    Runnable end =
+        () -> {
+          lab.ioFaults().end(active);
+          deployment.event(region.name(), EventKind.RECOVERY, "end of " + active.text());
+        };
+    return new Effect(fault.kind().id() + " " + String.join(", ", active.targets()), end, () -> {});
+  }
 
-/** The job watcher records the split when it has finished. */
+  /** The job watcher records the split when it has finished. */
   private Effect split(String table, Region region) {
     var admin = region.requireCluster().admin();
     long id = new TargetResolver(region, lookup).partition(table).partitionId();

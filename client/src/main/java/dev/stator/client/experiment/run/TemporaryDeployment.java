@@ -32,14 +32,17 @@ final class TemporaryDeployment implements AutoCloseable {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final Experiment.Cluster layout;
   private final @Nullable Path logs;
-private final TimelineRecorder recorder;
+  private final TimelineRecorder recorder;
   private final Consumer<String> progress;
   private final PairedRegions pairing;
 
   TemporaryDeployment(
-      Experiment.Cluster layout, @Nullable Path logs, TimelineRecorder recorder, Consumer<String> progress) {
+      Experiment.Cluster layout,
+      @Nullable Path logs,
+      TimelineRecorder recorder,
+      Consumer<String> progress) {
     this.layout = layout;
-this.logs = logs;
+    this.logs = logs;
     this.recorder = recorder;
     this.progress = progress;
     this.pairing = parts.add(new PairedRegions(progress));
@@ -55,9 +58,9 @@ this.logs = logs;
         flags.add("--set=" + ClusterSettings.format(settings));
       }
       if (layout.strict()) {
-flags.add("--strict");
-}
-var server = parts.add(SingleNodeServer.start(flags, process -> copyLog(first, process)));
+        flags.add("--strict");
+      }
+      var server = parts.add(SingleNodeServer.start(flags, process -> copyLog(first, process)));
       add(first, null, () -> List.of(server.process()));
       return;
     }
@@ -65,13 +68,16 @@ var server = parts.add(SingleNodeServer.start(flags, process -> copyLog(first, p
         ClusterSpec.standard(layout.controlPlanes(), layout.nodes(), layout.routers(), null)
             .withSettings(settings)
             .withLab();
-if (layout.strict()) {
-spec = spec.withStrict();
-}
+    if (layout.strict()) {
+      spec = spec.withStrict();
+    }
     if (layout.regions().size() == 1) {
       var cluster =
           parts.add(
-              ThrowawayCluster.start(spec.withRouterFlags(List.of("--region=" + first)), progress, process -> copyLog(first, process)));
+              ThrowawayCluster.start(
+                  spec.withRouterFlags(List.of("--region=" + first)),
+                  progress,
+                  process -> copyLog(first, process)));
       add(first, cluster, cluster::processes);
       return;
     }
@@ -158,24 +164,24 @@ spec = spec.withStrict();
 
   /** Copies the servers' logs to a subdirectory for each region. */
   void copyLogs() {
-for (var region : regions) {
-  region.processes().get().forEach(process -> copyLog(region.name(), process));
-}
-}
+    for (var region : regions) {
+      region.processes().get().forEach(process -> copyLog(region.name(), process));
+    }
+  }
 
-private void copyLog(String region, ServerProcess process) {
-if (logs == null || !Files.exists(process.logFile())) {
-  return;
-}
-try {
-  Path copy = Files.createDirectories(logs.resolve(region)).resolve(process.id() + ".log");
-  Files.copy(process.logFile(), copy, StandardCopyOption.REPLACE_EXISTING);
-} catch (IOException e) {
-  progress.accept("warning: cannot copy the log of " + process.name() + ": " + e);
-}
-}
+  private void copyLog(String region, ServerProcess process) {
+    if (logs == null || !Files.exists(process.logFile())) {
+      return;
+    }
+    try {
+      Path copy = Files.createDirectories(logs.resolve(region)).resolve(process.id() + ".log");
+      Files.copy(process.logFile(), copy, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      progress.accept("warning: cannot copy the log of " + process.name() + ": " + e);
+    }
+  }
 
-@Override
+  @Override
   public void close() {
     parts.close();
   }

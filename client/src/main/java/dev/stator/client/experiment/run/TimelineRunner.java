@@ -1,12 +1,12 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.traffic.TrafficLog;
-import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.timeline.Check;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.plan.Step;
+import dev.stator.client.experiment.traffic.TrafficLog;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.text.Figures;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,19 +28,20 @@ import java.util.function.Consumer;
  */
 final class TimelineRunner implements FaultSchedule, AutoCloseable {
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
-private static final Duration RECOVERY_POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration RECOVERY_POLL_INTERVAL = Duration.ofMillis(50);
 
   /** Performs one step. */
   interface Performer {
     StepActions.Effect perform(Step step) throws IOException, InterruptedException;
   }
 
-  private record Lasting(Step step, long sinceNanos, StepActions.Effect effect, TrafficLog.Period period) {}
+  private record Lasting(
+      Step step, long sinceNanos, StepActions.Effect effect, TrafficLog.Period period) {}
 
   private final List<Step> steps;
   private final Performer performer;
   private final TrafficLog traffic;
-private final TimelineRecorder recorder;
+  private final TimelineRecorder recorder;
   private final Consumer<String> progress;
   private final ScheduledExecutorService starts = newScheduler();
   private final ScheduledExecutorService ends = newScheduler();
@@ -50,17 +51,22 @@ private final TimelineRecorder recorder;
   private final List<Lasting> lasting = new CopyOnWriteArrayList<>();
   private final Map<Step, TrafficLog.Period> periods = new ConcurrentHashMap<>();
 
-/** Faults that have ended, but whose processes are not ready yet. */
-private final List<Lasting> recovering = new CopyOnWriteArrayList<>();
+  /** Faults that have ended, but whose processes are not ready yet. */
+  private final List<Lasting> recovering = new CopyOnWriteArrayList<>();
 
-private final BackgroundLoop recoveries = BackgroundLoop.virtual("timeline-recoveries", this::pollRecoveries);
-private volatile boolean loadEnded;
+  private final BackgroundLoop recoveries =
+      BackgroundLoop.virtual("timeline-recoveries", this::pollRecoveries);
+  private volatile boolean loadEnded;
 
   TimelineRunner(
-      List<Step> steps, Performer performer, TrafficLog traffic, TimelineRecorder recorder, Consumer<String> progress) {
+      List<Step> steps,
+      Performer performer,
+      TrafficLog traffic,
+      TimelineRecorder recorder,
+      Consumer<String> progress) {
     this.steps = steps;
     this.performer = performer;
-this.traffic = traffic;
+    this.traffic = traffic;
     this.recorder = recorder;
     this.progress = progress;
   }
@@ -79,7 +85,7 @@ this.traffic = traffic;
 
   @Override
   public void start(long originNanos) {
-recoveries.start();
+    recoveries.start();
     steps.stream()
         .map(Step::at)
         .distinct()
@@ -108,21 +114,21 @@ recoveries.start();
       }
     }
     var filter = RequiredTraffic.of(step.action()).filter();
-if (step.action() instanceof Step.Inject) {
-  // It affects requests before the last router has confirmed it.
-  periods.put(step, traffic.watch(System.nanoTime(), filter));
-}
-var effect = performer.perform(step);
+    if (step.action() instanceof Step.Inject) {
+      // It affects requests before the last router has confirmed it.
+      periods.put(step, traffic.watch(System.nanoTime(), filter));
+    }
+    var effect = performer.perform(step);
     long now = System.nanoTime();
-var period = periods.computeIfAbsent(step, _ -> traffic.watch(now, filter));
+    var period = periods.computeIfAbsent(step, _ -> traffic.watch(now, filter));
     performed.put(step, effect);
     if (loadEnded) {
       fail(step, "It took effect only after the load had ended.");
     }
     var fault = new Lasting(step, now, effect, period);
-if (hasSignal(step, Step.Signal.RESTART)) {
-  recovering.add(fault);
-} else if (effect.undo() != null) {
+    if (hasSignal(step, Step.Signal.RESTART)) {
+      recovering.add(fault);
+    } else if (effect.undo() != null) {
       lasting.add(fault);
       var duration = step.duration();
       if (duration != null) {
@@ -134,30 +140,32 @@ if (hasSignal(step, Step.Signal.RESTART)) {
   private synchronized void end(Lasting fault) {
     if (lasting.remove(fault)) {
       if (!hasSignal(fault.step(), Step.Signal.KILL)) {
-  fault.period().end(System.nanoTime()); // Only a killed process stays unavailable.
-}
-attempt(fault.step(), Objects.requireNonNull(fault.effect().undo())::run);
-recovering.add(fault);
-pollRecoveries();
-}
-}
+        fault.period().end(System.nanoTime()); // Only a killed process stays unavailable.
+      }
+      attempt(fault.step(), Objects.requireNonNull(fault.effect().undo())::run);
+      recovering.add(fault);
+      pollRecoveries();
+    }
+  }
 
-private static boolean hasSignal(Step step, Step.Signal signal) {
-return step.action() instanceof Step.Stop stop && stop.signal() == signal;
-}
+  private static boolean hasSignal(Step step, Step.Signal signal) {
+    return step.action() instanceof Step.Stop stop && stop.signal() == signal;
+  }
 
-private Duration pollRecoveries() {
-recovering.stream().filter(fault -> fault.effect().recovered().getAsBoolean()).forEach(this::recordSpan);
-return RECOVERY_POLL_INTERVAL;
-}
+  private Duration pollRecoveries() {
+    recovering.stream()
+        .filter(fault -> fault.effect().recovered().getAsBoolean())
+        .forEach(this::recordSpan);
+    return RECOVERY_POLL_INTERVAL;
+  }
 
-private synchronized void recordSpan(Lasting fault) {
-if (recovering.remove(fault)) {
-  long now = System.nanoTime();
-  fault.period().end(now);
-  recorder.fault(fault.sinceNanos(), now, fault.effect().label());
-}
-}
+  private synchronized void recordSpan(Lasting fault) {
+    if (recovering.remove(fault)) {
+      long now = System.nanoTime();
+      fault.period().end(now);
+      recorder.fault(fault.sinceNanos(), now, fault.effect().label());
+    }
+  }
 
   private interface Task {
     void run() throws IOException, InterruptedException;
@@ -205,11 +213,11 @@ if (recovering.remove(fault)) {
   }
 
   /** Records the remaining faults, even if their processes never became ready. */
-synchronized void endRecoveries() {
-recovering.forEach(this::recordSpan);
-}
+  synchronized void endRecoveries() {
+    recovering.forEach(this::recordSpan);
+  }
 
-/** Waits for the steps that continue in the background. The cluster must have recovered. */
+  /** Waits for the steps that continue in the background. The cluster must have recovered. */
   void confirm() {
     for (var step : steps) {
       var effect = performed.get(step);
@@ -220,7 +228,8 @@ recovering.forEach(this::recordSpan);
   }
 
   /**
-   * Returns whether every step ran while the load sent requests. Otherwise the other checks prove too little.
+   * Returns whether every step ran while the load sent requests. Otherwise the other checks prove
+   * too little.
    */
   Check check() {
     var missed = new ArrayList<String>();
@@ -228,8 +237,8 @@ recovering.forEach(this::recordSpan);
       if (problems.containsKey(step) || !performed.containsKey(step)) {
         missed.add(describe(step, problems.getOrDefault(step, "The load ended before it.")));
       } else if (!Objects.requireNonNull(periods.get(step)).hadRequest()) {
-missed.add(describe(step, RequiredTraffic.of(step.action()).problem()));
-}
+        missed.add(describe(step, RequiredTraffic.of(step.action()).problem()));
+      }
     }
     return Check.of(
         "timeline",
@@ -242,7 +251,7 @@ missed.add(describe(step, RequiredTraffic.of(step.action()).problem()));
   public void close() {
     loadEnded();
     recoveries.close();
-starts.shutdownNow();
+    starts.shutdownNow();
     ends.shutdownNow();
   }
 }

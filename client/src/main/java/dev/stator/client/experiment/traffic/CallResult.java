@@ -35,27 +35,44 @@ public record CallResult(String code, List<String> reasons) {
     return new CallResult(code.isEmpty() ? defaultCode : code, reasonsIn(body));
   }
 
-  /** Reads a response of BatchExecuteStatement, which has status 200 even if every statement failed. */
+  /**
+   * Reads a response of BatchExecuteStatement, which has status 200 even if every statement failed.
+   */
   public static CallResult ofStatements(String body) {
     var reasons = reasonsIn(body);
     return reasons.isEmpty() ? OK : new CallResult("StatementError", reasons);
   }
 
   private static List<String> reasonsIn(String body) {
-    return REASON.matcher(body).results().map(match -> match.group(1)).filter(reason -> !reason.equals("None")).distinct().sorted().toList();
+    return REASON
+        .matcher(body)
+        .results()
+        .map(match -> match.group(1))
+        .filter(reason -> !reason.equals("None"))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** A failed condition is a success, because the database has evaluated the request. */
   public boolean succeeded() {
-    return equals(OK) || equals(PARTIAL) || code.equals(FAILED_CONDITION + "Exception") || reasons.equals(List.of(FAILED_CONDITION));
+    return equals(OK)
+        || equals(PARTIAL)
+        || code.equals(FAILED_CONDITION + "Exception")
+        || reasons.equals(List.of(FAILED_CONDITION));
   }
 
   boolean isAllowedBy(Set<String> codes) {
-    return codes.contains(code) || (!reasons.isEmpty() && reasons.stream().allMatch(reason -> reason.equals(FAILED_CONDITION) || codes.contains(reason)));
+    return codes.contains(code)
+        || (!reasons.isEmpty()
+            && reasons.stream()
+                .allMatch(reason -> reason.equals(FAILED_CONDITION) || codes.contains(reason)));
   }
 
   public boolean hasThrottledPart() {
-    return !Collections.disjoint(reasons, List.of("ThrottlingError", "ProvisionedThroughputExceeded", "RequestLimitExceeded"));
+    return !Collections.disjoint(
+        reasons,
+        List.of("ThrottlingError", "ProvisionedThroughputExceeded", "RequestLimitExceeded"));
   }
 
   /** Whether another transaction had locked an item. */

@@ -60,7 +60,10 @@ public final class TrafficLog {
   /** Reports when a request was in flight, whatever its result. */
   public void requestEnded(ApiCall call, long startNanos, long endNanos) {
     for (var period : periods) {
-      if (!period.hadRequest && startNanos <= period.toNanos && endNanos >= period.fromNanos && period.filter.test(call)) {
+      if (!period.hadRequest
+          && startNanos <= period.toNanos
+          && endNanos >= period.fromNanos
+          && period.filter.test(call)) {
         period.hadRequest = true;
       }
     }
@@ -79,17 +82,23 @@ public final class TrafficLog {
     if (result.succeeded()) {
       return ResultCount.Status.SUCCEEDED;
     }
-    return result.isAllowedBy(allowedErrors) ? ResultCount.Status.ALLOWED : ResultCount.Status.FAILED;
+    return result.isAllowedBy(allowedErrors)
+        ? ResultCount.Status.ALLOWED
+        : ResultCount.Status.FAILED;
   }
 
   /** Returns the counts, with the failures first. */
   public List<ResultCount> results() {
     var results = new ArrayList<ResultCount>();
-    counts.forEach((row, count) -> results.add(new ResultCount(row.call(), row.result(), statusOf(row.result()), count.sum())));
-    results.sort(Comparator.comparing(ResultCount::status).reversed()
-        .thenComparing(each -> each.call().operation())
-        .thenComparing(each -> each.call().tables().toString())
-        .thenComparing(each -> each.result().text()));
+    counts.forEach((row, count) ->
+        results.add(
+            new ResultCount(row.call(), row.result(), statusOf(row.result()), count.sum())));
+    results.sort(
+        Comparator.comparing(ResultCount::status)
+            .reversed()
+            .thenComparing(each -> each.call().operation())
+            .thenComparing(each -> each.call().tables().toString())
+            .thenComparing(each -> each.result().text()));
     return results;
   }
 }

@@ -143,7 +143,10 @@ final class StartCommand implements Callable<Integer> {
               + " Also allows API faults.")
   private boolean lab;
 
-  @Option(names = "--strict", description = "Be as strict as DynamoDB: retries apply again, reads lag and expired items stay.")
+  @Option(
+      names = "--strict",
+      description =
+          "Be as strict as DynamoDB: retries apply again, reads lag and expired items stay.")
   private boolean strict;
 
   @Spec private CommandSpec command;

@@ -1,11 +1,11 @@
 package dev.stator.client.support.cluster;
 
-import dev.stator.model.fault.StrictMode;
 import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.client.support.sizing.Machine;
 import dev.stator.client.support.sizing.MemorySetting;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.settings.BalancerSettings;
 import dev.stator.runtime.pki.SecurityChoice;
 import java.nio.file.Path;

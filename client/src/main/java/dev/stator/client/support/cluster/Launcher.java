@@ -1,7 +1,7 @@
 package dev.stator.client.support.cluster;
 
-import dev.stator.runtime.lab.FaultFile;
 import dev.stator.client.CommandFailure;
+import dev.stator.runtime.lab.FaultFile;
 import dev.stator.runtime.net.LabAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ final class Launcher {
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("STATOR_NO_BUILD", "1");
     environment.remove(LabAccess.VARIABLE);
-environment.remove(FaultFile.VARIABLE);
+    environment.remove(FaultFile.VARIABLE);
   }
 
   private static @Nullable Path fromProperty() {

@@ -1,14 +1,14 @@
 package dev.stator.client.support.cluster;
 
-import dev.stator.runtime.lab.FaultFile;
-import java.util.HashMap;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.health.LoggedExceptions;
+import dev.stator.runtime.lab.FaultFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,22 +88,24 @@ public final class ServerProcess {
   /** Sets environment variables for later starts. Other users cannot read them, unlike flags. */
   synchronized void setVariables(Map<String, String> newVariables) {
     variables.putAll(newVariables);
-}
-
-/** Returns the file with its simulated disk and link faults. Only the servers of a lab read it. */
-public FaultFile faultFile() {
-  return new FaultFile(data.resolveSibling(name + ".faults").toAbsolutePath());
-}
-
-/** Makes later starts read the {@link #faultFile}, and removes the faults of an earlier run. */
-void enableFaultFile() {
-  try {
-    faultFile().delete();
-  } catch (IOException e) {
-    throw new UncheckedIOException("cannot delete " + faultFile().path(), e);
   }
-  setVariables(Map.of(FaultFile.VARIABLE, faultFile().path().toString()));
-}
+
+  /**
+   * Returns the file with its simulated disk and link faults. Only the servers of a lab read it.
+   */
+  public FaultFile faultFile() {
+    return new FaultFile(data.resolveSibling(name + ".faults").toAbsolutePath());
+  }
+
+  /** Makes later starts read the {@link #faultFile}, and removes the faults of an earlier run. */
+  void enableFaultFile() {
+    try {
+      faultFile().delete();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete " + faultFile().path(), e);
+    }
+    setVariables(Map.of(FaultFile.VARIABLE, faultFile().path().toString()));
+  }
 
   /** The node id in the data directory; empty for other roles and until the node has registered. */
   public Optional<String> nodeId() {

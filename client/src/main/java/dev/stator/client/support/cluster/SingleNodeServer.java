@@ -1,6 +1,5 @@
 package dev.stator.client.support.cluster;
 
-import java.util.function.Consumer;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.client.support.sizing.ClusterMemory;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * {@code stator local --single-node --lab} as a child process with temporary data. Like the servers
@@ -57,14 +57,14 @@ public final class SingleNodeServer implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(server.closeAtExit);
     try {
       server.process.enableFaultFile();
-server.process.start();
+      server.process.start();
       server.awaitReady();
       return server;
     } catch (RuntimeException | InterruptedException e) {
       try (server) {
-onFailure.accept(server.process);
-}
-throw e;
+        onFailure.accept(server.process);
+      }
+      throw e;
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.client.support.cluster;
 
-import dev.stator.model.fault.LabMode;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.upgrade.Finalization;
@@ -10,6 +9,7 @@ import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.model.cluster.NodeRecord;
+import dev.stator.model.fault.LabMode;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.rpc.health.ClusterSnapshot;
 import dev.stator.runtime.lifecycle.Closing;
@@ -51,7 +51,7 @@ public final class ThrowawayCluster implements AutoCloseable {
   private final AdminClient admin;
   private final Thread closeAtExit = new Thread(this::close, "cluster-close");
   private final boolean lab;
-private boolean keepFolder;
+  private boolean keepFolder;
   private boolean closed;
 
   private ThrowawayCluster(
@@ -61,7 +61,7 @@ private boolean keepFolder;
       ClusterFolder folder,
       Path launcher) {
     this.folder = folder;
-this.lab = spec.settings().containsKey(LabMode.NAME);
+    this.lab = spec.settings().containsKey(LabMode.NAME);
     this.keepFolder = spec.folder() != null;
     try {
       this.layout = new Layout(spec, initialNodes, memory, folder, launcher, guard);
@@ -89,11 +89,12 @@ this.lab = spec.settings().containsKey(LabMode.NAME);
   }
 
   /** The same, but passes each process to {@code onFailure} if the cluster does not start. */
-public static ThrowawayCluster start(ClusterSpec spec, Consumer<String> progress, Consumer<ServerProcess> onFailure) {
-  return start(spec, spec.storageNodes(), _ -> Map.of(), START_TIMEOUT, progress, onFailure);
-}
+  public static ThrowawayCluster start(
+      ClusterSpec spec, Consumer<String> progress, Consumer<ServerProcess> onFailure) {
+    return start(spec, spec.storageNodes(), _ -> Map.of(), START_TIMEOUT, progress, onFailure);
+  }
 
-/** The same with only the first storage nodes. {@link #addStorageNode} starts the others. */
+  /** The same with only the first storage nodes. {@link #addStorageNode} starts the others. */
   public static ThrowawayCluster start(
       ClusterSpec spec, int initialNodes, Consumer<String> progress) {
     return start(spec, initialNodes, _ -> Map.of(), START_TIMEOUT, progress);
@@ -111,10 +112,16 @@ public static ThrowawayCluster start(ClusterSpec spec, Consumer<String> progress
       Duration timeout,
       Consumer<String> progress) {
     return start(spec, initialNodes, routerVariables, timeout, progress, _ -> {});
-}
+  }
 
-private static ThrowawayCluster start(ClusterSpec spec, int initialNodes, Function<String, Map<String, String>> routerVariables, Duration timeout, Consumer<String> progress, Consumer<ServerProcess> onFailure) {
-var memory = spec.divideMemory();
+  private static ThrowawayCluster start(
+      ClusterSpec spec,
+      int initialNodes,
+      Function<String, Map<String, String>> routerVariables,
+      Duration timeout,
+      Consumer<String> progress,
+      Consumer<ServerProcess> onFailure) {
+    var memory = spec.divideMemory();
     var cluster =
         new ThrowawayCluster(
             spec, initialNodes, memory, ClusterFolder.prepare(spec), Launcher.find());
@@ -122,9 +129,9 @@ var memory = spec.divideMemory();
     spec.security().keepValid(cluster.securityDirectory(), cluster.renewals);
     try {
       if (cluster.lab) {
-cluster.processes.forEach(ServerProcess::enableFaultFile);
-}
-for (var router : cluster.processes(ServerRole.ROUTER)) {
+        cluster.processes.forEach(ServerProcess::enableFaultFile);
+      }
+      for (var router : cluster.processes(ServerRole.ROUTER)) {
         router.setVariables(routerVariables.apply(router.id()));
       }
       cluster.startProcesses(
@@ -149,7 +156,7 @@ for (var router : cluster.processes(ServerRole.ROUTER)) {
     } catch (RuntimeException e) {
       cluster.keepFolder = true;
       cluster.close();
-cluster.processes.forEach(onFailure);
+      cluster.processes.forEach(onFailure);
       throw e;
     }
   }
@@ -186,9 +193,9 @@ cluster.processes.forEach(onFailure);
    */
   public ServerProcess defineStorageNode(String zone) throws IOException {
     var node = layout.addStorageNode(zone);
-if (lab) {
-node.enableFaultFile();
-}
+    if (lab) {
+      node.enableFaultFile();
+    }
     processes.add(processes.size() - processes(ServerRole.ROUTER).size(), node);
     return node;
   }

@@ -1,10 +1,9 @@
 package dev.stator.client.support.http;
 
-import dev.stator.model.fault.NamespaceAccounts;
-import java.util.regex.Pattern;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.PathArgument;
+import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.SecurityFiles;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -35,7 +35,7 @@ import software.amazon.awssdk.utils.Lazy;
  */
 public final class ClientSecurity {
   private static final Pattern NAMESPACE = Pattern.compile("[\\w.-]{1,128}");
-private static final String REMEDY =
+  private static final String REMEDY =
       "Set AWS_PROFILE or AWS_ACCESS_KEY_ID, or give --security-dir with the output of 'stator init'.";
 
   private final @Nullable Path directory;
@@ -142,7 +142,9 @@ private static final String REMEDY =
       return NamespaceAccounts.DEFAULT_KEY;
     }
     if (!NAMESPACE.matcher(key).matches()) {
-      throw CommandFailure.usage("STATOR_NAMESPACE is not an access key.", "Use up to 128 letters, digits, underscores, dots and hyphens, or the namespace's account.");
+      throw CommandFailure.usage(
+          "STATOR_NAMESPACE is not an access key.",
+          "Use up to 128 letters, digits, underscores, dots and hyphens, or the namespace's account.");
     }
     return key;
   }

@@ -58,7 +58,9 @@ public final class RequestHead {
     headers.put("X-Amz-Date", date);
     headers.put(
         "Authorization",
-        "AWS4-HMAC-SHA256 Credential=" + ClientSecurity.openAccessKey() + "/"
+        "AWS4-HMAC-SHA256 Credential="
+            + ClientSecurity.openAccessKey()
+            + "/"
             + date.substring(0, 8)
             + "/us-east-1/dynamodb/aws4_request, SignedHeaders=content-type;host;x-amz-date;x-amz-target,"
             + " Signature="

@@ -32,7 +32,7 @@ public final class ResponseParser {
   private boolean chunked;
   private boolean keepAlive = true;
   private int status;
-private boolean request;
+  private boolean request;
 
   /** The response is not valid HTTP. */
   public static final class MalformedResponseException extends RuntimeException {
@@ -44,13 +44,13 @@ private boolean request;
   }
 
   /** Returns a parser for a request, which differs only in its first line and has no status. */
-public static ResponseParser forRequest() {
-  var parser = new ResponseParser();
-  parser.request = true;
-  return parser;
-}
+  public static ResponseParser forRequest() {
+    var parser = new ResponseParser();
+    parser.request = true;
+    return parser;
+  }
 
-/** Prepares for the next response. */
+  /** Prepares for the next response. */
   public void reset() {
     state = State.STATUS_LINE;
     lineLength = 0;
@@ -132,10 +132,10 @@ public static ResponseParser forRequest() {
   }
 
   private void statusLine() {
-if (request) {
-state = State.HEADERS;
-return;
-}
+    if (request) {
+      state = State.HEADERS;
+      return;
+    }
     if (lineLength < 12 || line[0] != 'H' || line[4] != '/' || line[8] != ' ') {
       throw new MalformedResponseException("not an HTTP status line: " + text());
     }

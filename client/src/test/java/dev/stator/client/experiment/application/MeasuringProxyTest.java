@@ -1,18 +1,18 @@
 package dev.stator.client.experiment.application;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import dev.stator.client.experiment.traffic.TrafficLog;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.stator.client.HostPort;
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.client.support.http.DynamoClient;
 import dev.stator.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +48,8 @@ class MeasuringProxyTest {
 
     var load = meter.finish(1);
     assertEquals(List.of(2L, 2L, 0L), List.of(load.operations(), load.retries(), load.failed()));
-assertEquals(new ApiCall("PutItem", List.of("Orders"), ApiCall.Access.WRITE), load.results().getLast().call());
+    assertEquals(
+        new ApiCall("PutItem", List.of("Orders"), ApiCall.Access.WRITE),
+        load.results().getLast().call());
   }
 }

@@ -1,6 +1,5 @@
 package dev.stator.client.experiment.plan;
 
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,15 @@ class ExperimentFileTest {
 
     assertEquals(
         new Experiment.Cluster(
-            false, 3, 4, 2, List.of("us-east-1"), Map.of("balancer.enabled", "false"), null, Map.of(), false),
+            false,
+            3,
+            4,
+            2,
+            List.of("us-east-1"),
+            Map.of("balancer.enabled", "false"),
+            null,
+            Map.of(),
+            false),
         experiment.cluster());
     assertEquals(
         List.of(
@@ -113,15 +121,15 @@ class ExperimentFileTest {
             "line 3"),
         mistake(COMMAND + "timeline:\n- {at: 1s, kill: leader}", 3, "Name the table"),
         mistake(BENCH + "timeline:\n- {at: 1s, stall-disk: r1}", 3, "stores no data"),
-mistake(BENCH + "timeline:\n- {at: 1s, stall-disk: n1, delay: 1s}", 3, "'delay' cannot"),
-mistake(BENCH + "timeline:\n- {at: 1s, slow-disk: n1, to: n2}", 3, "'to' cannot"),
-mistake(BENCH + "timeline:\n- {at: 1s, slow-disk: n1, delay: 2m}", 3, "at most 1m"),
-mistake(BENCH + "timeline:\n- {at: 1s, cut-link: all}", 3, "no other end"),
-mistake(BENCH + "timeline:\n- {at: 1s, cut-link: n1, to: n1}", 3, "no other end"),
-mistake(BENCH + "timeline:\n- {at: 1s, cut-link: region us-east-1}", 3, "within a region"),
-mistake(BENCH + "expect: {allowed-errors: [400]}", 2, "not an error code"),
-mistake(BENCH + "cluster: {init-parameters: {a: b}}", 2, "needs 'init'"),
-mistake(COMMAND + "expect: {lost: 0}", 2, "cannot be measured"),
+        mistake(BENCH + "timeline:\n- {at: 1s, stall-disk: n1, delay: 1s}", 3, "'delay' cannot"),
+        mistake(BENCH + "timeline:\n- {at: 1s, slow-disk: n1, to: n2}", 3, "'to' cannot"),
+        mistake(BENCH + "timeline:\n- {at: 1s, slow-disk: n1, delay: 2m}", 3, "at most 1m"),
+        mistake(BENCH + "timeline:\n- {at: 1s, cut-link: all}", 3, "no other end"),
+        mistake(BENCH + "timeline:\n- {at: 1s, cut-link: n1, to: n1}", 3, "no other end"),
+        mistake(BENCH + "timeline:\n- {at: 1s, cut-link: region us-east-1}", 3, "within a region"),
+        mistake(BENCH + "expect: {allowed-errors: [400]}", 2, "not an error code"),
+        mistake(BENCH + "cluster: {init-parameters: {a: b}}", 2, "needs 'init'"),
+        mistake(COMMAND + "expect: {lost: 0}", 2, "cannot be measured"),
         mistake(BENCH + "expect: {exit-code: 0}", 2, "'command'"),
         mistake(BENCH + "expect: {stale: 0}", 2, "cannot be measured"),
         mistake(BENCH + "expect:\n  p99:", 3, "no value"),
@@ -171,22 +179,30 @@ mistake(COMMAND + "expect: {lost: 0}", 2, "cannot be measured"),
     try (var files = Files.list(Checkout.ROOT.resolve("deploy/examples/experiments"))) {
       var examples =
           files.filter(file -> file.toString().endsWith(".yaml")).map(ExperimentFile::read);
-      assertEquals(List.of(false), examples.map(example -> example.timeline().isEmpty()).distinct().toList());
+      assertEquals(
+          List.of(false),
+          examples.map(example -> example.timeline().isEmpty()).distinct().toList());
     }
   }
 
-@Test
-void readsStrictModeAllowedErrorsAndIoFaults() {
-var experiment = ExperimentFile.parse("x", BENCH + """
+  @Test
+  void readsStrictModeAllowedErrorsAndIoFaults() {
+    var experiment =
+        ExperimentFile.parse(
+            "x",
+            BENCH
+                + """
                 cluster: {strict: true, init: ., init-parameters: {Stack/Table: orders}}
                 timeline:
                   - {at: 1s, slow-disk: leader}
                   - {at: 2s, slow-link: zone A, to: r2, delay: 50ms, for: 1s}
                 expect: {allowed-errors: TransactionConflict}
                 """);
-assertTrue(experiment.cluster().strict());
-assertEquals(Map.of("Stack/Table", "orders"), experiment.cluster().initParameters());
-assertEquals(Set.of("TransactionConflict"), experiment.expected().allowedErrors());
-assertEquals(List.of("slow disk (200ms) on leader of Bench", "slow link (50ms) between zone A and r2"), experiment.timeline().stream().map(step -> step.action().text()).toList());
-}
+    assertTrue(experiment.cluster().strict());
+    assertEquals(Map.of("Stack/Table", "orders"), experiment.cluster().initParameters());
+    assertEquals(Set.of("TransactionConflict"), experiment.expected().allowedErrors());
+    assertEquals(
+        List.of("slow disk (200ms) on leader of Bench", "slow link (50ms) between zone A and r2"),
+        experiment.timeline().stream().map(step -> step.action().text()).toList());
+  }
 }

@@ -1,10 +1,5 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import dev.stator.client.experiment.traffic.CallResult;
-import dev.stator.client.experiment.traffic.ResultCount;
-import java.util.Map;
-import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,15 +10,21 @@ import dev.stator.client.experiment.bench.timeline.Check;
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.CallResult;
+import dev.stator.client.experiment.traffic.ResultCount;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ChecksTest {
-private static final ApiCall PUT = new ApiCall("PutItem", List.of("Orders"), ApiCall.Access.WRITE);
+  private static final ApiCall PUT =
+      new ApiCall("PutItem", List.of("Orders"), ApiCall.Access.WRITE);
   private static final Experiment.Expected EXPECTED =
       ExperimentFile.parse(
               "x", "load: {bench: put}\nexpect: {failed: 20, longest-gap: 1s, p99: 10ms}")
@@ -33,13 +34,29 @@ private static final ApiCall PUT = new ApiCall("PutItem", List.of("Orders"), Api
     var latencies = LoadDriverPool.newHistogram();
     LongStream.range(0, fast + slow)
         .forEach(i -> latencies.recordValue(i < fast ? 1_000 : 500_000));
-    var results = Stream.of(row(PUT, ResultCount.Status.SUCCEEDED, fast + slow), row(PUT, ResultCount.Status.FAILED, failed)).filter(row -> row.count() > 0).toList();
-return new LoadMeasurement(1, latencies, results, List.of(), 0, 0, gapMillis == null ? Map.of() : Map.of(ApiCall.Access.WRITE, gapMillis));
-}
+    var results =
+        Stream.of(
+                row(PUT, ResultCount.Status.SUCCEEDED, fast + slow),
+                row(PUT, ResultCount.Status.FAILED, failed))
+            .filter(row -> row.count() > 0)
+            .toList();
+    return new LoadMeasurement(
+        1,
+        latencies,
+        results,
+        List.of(),
+        0,
+        0,
+        gapMillis == null ? Map.of() : Map.of(ApiCall.Access.WRITE, gapMillis));
+  }
 
-private static ResultCount row(ApiCall call, ResultCount.Status status, long count) {
-return new ResultCount(call, status == ResultCount.Status.SUCCEEDED ? CallResult.OK : CallResult.NO_RESPONSE, status, count);
-}
+  private static ResultCount row(ApiCall call, ResultCount.Status status, long count) {
+    return new ResultCount(
+        call,
+        status == ResultCount.Status.SUCCEEDED ? CallResult.OK : CallResult.NO_RESPONSE,
+        status,
+        count);
+  }
 
   private static String statuses(List<Check> checks) {
     return checks.stream()
@@ -107,22 +124,39 @@ return new ResultCount(call, status == ResultCount.Status.SUCCEEDED ? CallResult
     assertTrue(report.html().contains("<td class='not-measured'>NOT MEASURED</td>"), report.html());
   }
 
-@Test
-void successfulReadsDoNotHideThatEveryWriteFailed() {
-var get = new ApiCall("GetItem", List.of("Orders"), ApiCall.Access.READ);
-var results = List.of(row(PUT, ResultCount.Status.FAILED, 1), row(get, ResultCount.Status.SUCCEEDED, 500));
-var load = new LoadMeasurement(1, load(500, 0, 0, 1L).latencies(), results, List.of(), 0, 0, Map.of(ApiCall.Access.WRITE, 1L));
-assertEquals("writes missed, failed met, longest-gap not-measured, p99 met", statuses(Checks.ofLoad(EXPECTED, load)));
-}
+  @Test
+  void successfulReadsDoNotHideThatEveryWriteFailed() {
+    var get = new ApiCall("GetItem", List.of("Orders"), ApiCall.Access.READ);
+    var results =
+        List.of(
+            row(PUT, ResultCount.Status.FAILED, 1), row(get, ResultCount.Status.SUCCEEDED, 500));
+    var load =
+        new LoadMeasurement(
+            1,
+            load(500, 0, 0, 1L).latencies(),
+            results,
+            List.of(),
+            0,
+            0,
+            Map.of(ApiCall.Access.WRITE, 1L));
+    assertEquals(
+        "writes missed, failed met, longest-gap not-measured, p99 met",
+        statuses(Checks.ofLoad(EXPECTED, load)));
+  }
 
-@Test
-void everyFormatListsTheResults() {
-var report = new ExperimentReport("x", List.of(), load(1, 0, 7, 5L), List.of(), new Timeline(List.of(), List.of()));
-for (String text : List.of(report.text(), report.html())) {
-assertTrue(text.matches("(?s).* 7 +PutItem +Orders +failed +NoResponse\n.*"), text);
-}
-String json = report.json().replaceAll("[\\s\"]", "");
-assertTrue(json.contains("longestWriteGapMillis:5},results:["), json);
-assertTrue(json.contains("{operation:PutItem,tables:[Orders],status:failed,code:NoResponse,reasons:[],count:7}"), json);
-}
+  @Test
+  void everyFormatListsTheResults() {
+    var report =
+        new ExperimentReport(
+            "x", List.of(), load(1, 0, 7, 5L), List.of(), new Timeline(List.of(), List.of()));
+    for (String text : List.of(report.text(), report.html())) {
+      assertTrue(text.matches("(?s).* 7 +PutItem +Orders +failed +NoResponse\n.*"), text);
+    }
+    String json = report.json().replaceAll("[\\s\"]", "");
+    assertTrue(json.contains("longestWriteGapMillis:5},results:["), json);
+    assertTrue(
+        json.contains(
+            "{operation:PutItem,tables:[Orders],status:failed,code:NoResponse,reasons:[],count:7}"),
+        json);
+  }
 }

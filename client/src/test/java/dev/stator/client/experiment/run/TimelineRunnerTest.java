@@ -1,29 +1,29 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import dev.stator.client.experiment.traffic.TrafficLog;
-import java.util.Set;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.plan.Step;
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.testing.Await;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TimelineRunnerTest {
   private final List<String> log = new CopyOnWriteArrayList<>();
   private final TimelineRecorder recorder = new TimelineRecorder();
-private final TrafficLog traffic = new TrafficLog(Set.of());
-private volatile boolean ready = true;
+  private final TrafficLog traffic = new TrafficLog(Set.of());
+  private volatile boolean ready = true;
 
   private TimelineRunner runner(String steps) {
     var timeline =
@@ -47,14 +47,16 @@ private volatile boolean ready = true;
   @Test
   void aWaitingStepDoesNotDelayTheEndOfAFault() throws InterruptedException {
     long startNanos = System.nanoTime();
-try (var runner = runner("- {at: 0s, kill: n1, for: 20ms}\n- {at: 1ms, kill: n3}")) {
+    try (var runner = runner("- {at: 0s, kill: n1, for: 20ms}\n- {at: 1ms, kill: n3}")) {
       runner.runInitialSteps();
       assertEquals("kill n1", log.getFirst());
       runner.start(System.nanoTime());
-      Await.until("the second step", () -> {
-request("GetItem", ApiCall.Access.READ, startNanos);
-return runner.check().met();
-});
+      Await.until(
+          "the second step",
+          () -> {
+            request("GetItem", ApiCall.Access.READ, startNanos);
+            return runner.check().met();
+          });
       runner.finish();
       runner.endFaults();
 
@@ -69,7 +71,7 @@ return runner.check().met();
       runner.runInitialSteps();
       runner.start(System.nanoTime());
       request("GetItem", ApiCall.Access.READ, System.nanoTime());
-runner.finish();
+      runner.finish();
 
       assertFalse(runner.check().met());
       assertEquals(
@@ -79,45 +81,56 @@ runner.finish();
     }
   }
 
-private void request(String operation, ApiCall.Access access, long startNanos) {
-traffic.requestEnded(new ApiCall(operation, List.of("Orders"), access), startNanos, System.nanoTime());
-}
+  private void request(String operation, ApiCall.Access access, long startNanos) {
+    traffic.requestEnded(
+        new ApiCall(operation, List.of("Orders"), access), startNanos, System.nanoTime());
+  }
 
-@Test
-void aFaultThatEndsBeforeTheFirstRequestIsMissed() {
-try (var runner = runner("- {at: 0s, pause: n1}")) {
-runner.runInitialSteps();
-runner.endFaults();
-request("PutItem", ApiCall.Access.WRITE, System.nanoTime() + 1);
-assertEquals("line 3, pause n1: The load sent no request during it. Change 'at' or 'for'.", runner.check().measured());
-}
-}
+  @Test
+  void aFaultThatEndsBeforeTheFirstRequestIsMissed() {
+    try (var runner = runner("- {at: 0s, pause: n1}")) {
+      runner.runInitialSteps();
+      runner.endFaults();
+      request("PutItem", ApiCall.Access.WRITE, System.nanoTime() + 1);
+      assertEquals(
+          "line 3, pause n1: The load sent no request during it. Change 'at' or 'for'.",
+          runner.check().measured());
+    }
+  }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', value = {"stall-disk: n1 | true", "fault: throttle, operations: PutItem | true", "fault: throttle, table: Typo | false", "fault: index-delay, delay: 1s, table: Orders | true", "fault: index-delay, delay: 1s, table: Typo | false"})
-void aFaultNeedsARequestThatItCanAffect(String action, boolean affectsWrite) {
-try (var runner = runner("- {at: 0s, " + action + "}")) {
-runner.runInitialSteps();
-request("GetItem", ApiCall.Access.READ, System.nanoTime());
-assertFalse(runner.check().met());
-request("PutItem", ApiCall.Access.WRITE, System.nanoTime());
-assertEquals(affectsWrite, runner.check().met());
-}
-}
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "stall-disk: n1 | true",
+        "fault: throttle, operations: PutItem | true",
+        "fault: throttle, table: Typo | false",
+        "fault: index-delay, delay: 1s, table: Orders | true",
+        "fault: index-delay, delay: 1s, table: Typo | false"
+      })
+  void aFaultNeedsARequestThatItCanAffect(String action, boolean affectsWrite) {
+    try (var runner = runner("- {at: 0s, " + action + "}")) {
+      runner.runInitialSteps();
+      request("GetItem", ApiCall.Access.READ, System.nanoTime());
+      assertFalse(runner.check().met());
+      request("PutItem", ApiCall.Access.WRITE, System.nanoTime());
+      assertEquals(affectsWrite, runner.check().met());
+    }
+  }
 
-@ParameterizedTest
-@ValueSource(strings = {"kill", "restart"})
-void aFaultLastsUntilItsProcessIsReady(String action) {
-ready = false;
-try (var runner = runner("- {at: 0s, " + action + ": n1}")) {
-runner.runInitialSteps();
-runner.start(System.nanoTime());
-runner.endFaults();
-request("PutItem", ApiCall.Access.WRITE, System.nanoTime());
-assertTrue(runner.check().met());
-assertEquals(List.of(), recorder.timeline().faults());
-ready = true;
-Await.until("the fault is recorded", () -> recorder.timeline().faults().size() == 1);
-}
-}
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "restart"})
+  void aFaultLastsUntilItsProcessIsReady(String action) {
+    ready = false;
+    try (var runner = runner("- {at: 0s, " + action + ": n1}")) {
+      runner.runInitialSteps();
+      runner.start(System.nanoTime());
+      runner.endFaults();
+      request("PutItem", ApiCall.Access.WRITE, System.nanoTime());
+      assertTrue(runner.check().met());
+      assertEquals(List.of(), recorder.timeline().faults());
+      ready = true;
+      Await.until("the fault is recorded", () -> recorder.timeline().faults().size() == 1);
+    }
+  }
 }

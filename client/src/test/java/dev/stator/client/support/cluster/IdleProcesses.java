@@ -23,7 +23,8 @@ public final class IdleProcesses implements AutoCloseable {
             id,
             zone,
             "127.0.0.1",
-            new Ports(role == ServerRole.ROUTER ? 0 : 101 + all.size(), 1 + all.size(), 201 + all.size()),
+            new Ports(
+                role == ServerRole.ROUTER ? 0 : 101 + all.size(), 1 + all.size(), 201 + all.size()),
             folder.resolve(id),
             folder.resolve(id + ".log"),
             List.of("sleep", "120"),

@@ -14,7 +14,12 @@ final class AmplifyTables {
 
   /** The properties of Gen 2 that only control a deployment. */
   static final Set<String> DEPLOYMENT_PROPERTIES =
-      Set.of("ServiceToken", "ServiceTimeout", "allowDestructiveGraphqlSchemaUpdates", "replaceTableUponGsiUpdate", "isImported");
+      Set.of(
+          "ServiceToken",
+          "ServiceTimeout",
+          "allowDestructiveGraphqlSchemaUpdates",
+          "replaceTableUponGsiUpdate",
+          "isImported");
 
   private AmplifyTables() {}
 
@@ -28,7 +33,9 @@ final class AmplifyTables {
     if (name.matches("GetAttGraphQLAPIApiId|referenceto.*GraphQLAPI\\p{XDigit}{8}ApiId")) {
       return Node.of(place, API_ID);
     }
-    return name.startsWith("referencetotransformerrootstackenv") ? Node.of(place, "NONE") : Node.absent(place);
+    return name.startsWith("referencetotransformerrootstackenv")
+        ? Node.of(place, "NONE")
+        : Node.absent(place);
   }
 
   static String cloudFormationName(String name) {
@@ -44,7 +51,10 @@ final class AmplifyTables {
       return value;
     }
     var fields = new LinkedHashMap<String, Node>();
-    value.fields().forEach((name, field) -> Documents.put(fields, cloudFormationName(name), withCloudFormationNames(field)));
+    value
+        .fields()
+        .forEach((name, field) ->
+            Documents.put(fields, cloudFormationName(name), withCloudFormationNames(field)));
     return Node.of(value.place(), fields);
   }
 }

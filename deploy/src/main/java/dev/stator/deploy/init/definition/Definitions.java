@@ -64,7 +64,9 @@ public final class Definitions {
       for (var table : document.get("DataModel").list()) {
         addTable(label, WorkbenchTables.convert(table, notes));
       }
-    } else if (document.has("Table") || document.has("TableDescription") || document.has("TableStatus")) {
+    } else if (document.has("Table")
+        || document.has("TableDescription")
+        || document.has("TableStatus")) {
       addTable(label, DescribedTables.convert(document, notes));
     } else if (document.has("TableName") || document.has("KeySchema")) {
       addTable(label, document);
@@ -77,7 +79,12 @@ public final class Definitions {
   private void addTable(String label, Node members) {
     var name = members.require("TableName");
     var aliases = UserParameters.qualified(label, List.of(name.text()));
-    Runnable step = () -> put(members.with("TableName", parameters.tableName(aliases, name.place()).or(name)), null, aliases);
+    Runnable step =
+        () ->
+            put(
+                members.with("TableName", parameters.tableName(aliases, name.place()).or(name)),
+                null,
+                aliases);
     pending.add(new Pending(members.place().file(), step));
   }
 
@@ -91,15 +98,21 @@ public final class Definitions {
       throw stack.template().error("The stack contains itself, or there are too many stacks");
     }
     parameters.declare(stack);
-    var template = new Template(stack, inherited, deployment, parameters, id -> unnamed.getOrDefault(id, 0) > 1);
+    var template =
+        new Template(
+            stack, inherited, deployment, parameters, id -> unnamed.getOrDefault(id, 0) > 1);
     pending.add(new Pending(stack.template().place().file(), () -> putTables(template)));
     int count = 0;
     for (var entry : template.section("Resources").fields().entrySet()) {
       var resource = entry.getValue();
       if (Template.isTable(resource) && template.creates(resource)) {
         count++;
-        unnamed.merge(entry.getKey(), template.isNoValue(template.nameProperty(resource)) ? 1 : 0, Integer::sum);
-      } else if (Template.hasType(resource, "AWS::CloudFormation::Stack") || Template.hasType(resource, "AWS::Serverless::Application")) {
+        unnamed.merge(
+            entry.getKey(),
+            template.isNoValue(template.nameProperty(resource)) ? 1 : 0,
+            Integer::sum);
+      } else if (Template.hasType(resource, "AWS::CloudFormation::Stack")
+          || Template.hasType(resource, "AWS::Serverless::Application")) {
         count += addNested(template, entry.getKey(), resource, depth);
       }
     }
@@ -110,19 +123,32 @@ public final class Definitions {
     var outer = parent.source();
     var document = outer.nestedTemplates().apply(resource);
     if (!document.isPresent()) {
-      notes.accept(resource.place().note(
-          "The nested stack %s and its parameters are ignored. If it has tables, put its template into the directory.".formatted(id)));
+      notes.accept(
+          resource
+              .place()
+              .note(
+                  "The nested stack %s and its parameters are ignored. If it has tables, put its template into the directory."
+                      .formatted(id)));
       return 0;
     }
     if (!parent.creates(resource)) {
       return 0;
     }
-    var arguments = resource.get("Properties").get("Parameters")
-        .mapFields(value -> Node.deferred(value.place(), () -> parent.evaluate(value)));
+    var arguments =
+        resource
+            .get("Properties")
+            .get("Parameters")
+            .mapFields(value -> Node.deferred(value.place(), () -> parent.evaluate(value)));
     var inherited = new HashSet<>(arguments.fields().keySet());
     inherited.retainAll(parent.section("Parameters").fields().keySet());
     String name = id.replaceFirst("(?<=.)NestedStack.*NestedStackResource\\p{XDigit}{8}$", "");
-    var stack = new StackSource(outer.label() + "/" + name, StackSource.suffixed(outer.name(), name), document, arguments, outer.nestedTemplates());
+    var stack =
+        new StackSource(
+            outer.label() + "/" + name,
+            StackSource.suffixed(outer.name(), name),
+            document,
+            arguments,
+            outer.nestedTemplates());
     return addStack(stack, inherited, depth + 1);
   }
 
@@ -149,13 +175,16 @@ public final class Definitions {
     if (earlier == null) {
       return;
     }
-    String conflict = "The table %s is already defined at %s.".formatted(table.name(), earlier.place());
+    String conflict =
+        "The table %s is already defined at %s.".formatted(table.name(), earlier.place());
     // An app that is deployed to several accounts has the same resource in the stack of each.
     if (!table.isSameResource(earlier)) {
       throw members.error(
-          "%s Remove one of them, or rename this one with --init-parameters %s=NAME".formatted(conflict, aliases.getFirst()));
+          "%s Remove one of them, or rename this one with --init-parameters %s=NAME"
+              .formatted(conflict, aliases.getFirst()));
     }
-    notes.accept(members.place().note(conflict + " The definitions are equal, so it is created once."));
+    notes.accept(
+        members.place().note(conflict + " The definitions are equal, so it is created once."));
   }
 
   /** Returns the tables in the order of their definitions. */

@@ -10,7 +10,11 @@ import java.util.Map;
  * @param parameters the user's values for the references of templates
  * @param environment the environment variables that a serverless.yml can refer to
  */
-public record Deployment(String account, List<String> regions, Map<String, String> parameters, Map<String, String> environment) {
+public record Deployment(
+    String account,
+    List<String> regions,
+    Map<String, String> parameters,
+    Map<String, String> environment) {
   public Deployment(String account, List<String> regions, Map<String, String> parameters) {
     this(account, regions, parameters, System.getenv());
   }

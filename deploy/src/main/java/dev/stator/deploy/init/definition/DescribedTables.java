@@ -17,7 +17,8 @@ final class DescribedTables {
       OnDemandThroughput ProvisionedThroughput Replicas ResponseMetadata RestoreSummary
       SSEDescription StreamSpecification TableArn TableClassSummary TableId TableSizeBytes
       TableStatus TimeToLiveDescription VectorIndexes WarmThroughput
-      """.split("\\s+");
+      """
+          .split("\\s+");
 
   private DescribedTables() {}
 
@@ -25,10 +26,21 @@ final class DescribedTables {
   static Node convert(Node document, Consumer<String> notes) {
     var inner = document.get("Table").or(document.get("TableDescription")).or(document);
     var described = document.without("Table", "TableDescription").withAll(inner).at(inner.place());
-    var table = definition(described)
-        .with("TimeToLiveSpecification", timeToLive(described.get("TimeToLiveDescription")))
-        .withAll(described.only("TimeToLiveSpecification", "Tags", "SSESpecification", "TableClass", "ResourcePolicy"));
-    IgnoredContent.noteFields(described.without(DESCRIPTION_MEMBERS).without(table.fields().keySet().toArray(String[]::new)), notes);
+    var table =
+        definition(described)
+            .with("TimeToLiveSpecification", timeToLive(described.get("TimeToLiveDescription")))
+            .withAll(
+                described.only(
+                    "TimeToLiveSpecification",
+                    "Tags",
+                    "SSESpecification",
+                    "TableClass",
+                    "ResourcePolicy"));
+    IgnoredContent.noteFields(
+        described
+            .without(DESCRIPTION_MEMBERS)
+            .without(table.fields().keySet().toArray(String[]::new)),
+        notes);
     return table;
   }
 
@@ -39,7 +51,8 @@ final class DescribedTables {
   }
 
   private static Node definition(Node described) {
-    var mode = described.get("BillingMode").or(described.get("BillingModeSummary").get("BillingMode"));
+    var mode =
+        described.get("BillingMode").or(described.get("BillingModeSummary").get("BillingMode"));
     var reads = described.get(PROVISIONED).get("ReadCapacityUnits");
     boolean onDemand =
         mode.isPresent() ? mode.is("PAY_PER_REQUEST") : !reads.isPresent() || reads.number() == 0;
@@ -63,7 +76,9 @@ final class DescribedTables {
                 "Replicas",
                 described.get("Replicas").mapElements(each -> each.require("RegionName")));
     var stream = described.get("StreamSpecification");
-    if (stream.has("StreamEnabled") ? stream.get("StreamEnabled").flag() : stream.has("StreamViewType")) {
+    if (stream.has("StreamEnabled")
+        ? stream.get("StreamEnabled").flag()
+        : stream.has("StreamViewType")) {
       table = table.with("StreamSpecification", stream.with("StreamEnabled", "true"));
     }
     if (described.get("SSEDescription").has("SSEType")) {

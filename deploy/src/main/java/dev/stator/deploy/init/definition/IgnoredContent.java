@@ -12,44 +12,75 @@ import java.util.function.Predicate;
 /** Writes a note for each part of a definition that may concern a table, but has no effect. */
 final class IgnoredContent {
   private static final Set<String> SECTIONS =
-      Set.of("Conditions", "Description", "Globals", "Mappings", "Metadata", "Outputs", "Parameters", "Resources", "Rules", "extensions");
+      Set.of(
+          "Conditions",
+          "Description",
+          "Globals",
+          "Mappings",
+          "Metadata",
+          "Outputs",
+          "Parameters",
+          "Resources",
+          "Rules",
+          "extensions");
 
   private IgnoredContent() {}
 
   /** Notes each field of a map. */
   static void noteFields(Node unread, Consumer<String> notes) {
-    unread.fields().forEach((name, value) -> notes.accept(value.place().note(quote(name) + " is ignored here.")));
+    unread
+        .fields()
+        .forEach(
+            (name, value) -> notes.accept(value.place().note(quote(name) + " is ignored here.")));
   }
 
   /** Notes tables with the wrong indentation or type, and custom resources that use a table. */
   static void noteResources(Node template, Consumer<String> notes) {
-    template.fields().forEach((name, section) -> {
-      if (!SECTIONS.contains(name) && contains(section, Template::isTable)) {
-        notes.accept(section.place().note("A table outside Resources is ignored."));
-      }
-    });
+    template
+        .fields()
+        .forEach((name, section) -> {
+          if (!SECTIONS.contains(name) && contains(section, Template::isTable)) {
+            notes.accept(section.place().note("A table outside Resources is ignored."));
+          }
+        });
     var resources = template.get("Resources");
-    resources.fields().forEach((id, resource) -> {
-      if (Template.isTable(resource)) {
-        return;
-      }
-      if (contains(resource, value -> Template.isTable(value) || value.has("KeySchema"))) {
-        notes.accept(resource.place().note("The table in " + id + " is ignored. Check its Type and indentation."));
-      } else if (isCustom(resource) && contains(resource, value -> usesTable(value, resources))) {
-        notes.accept(resource.place().note("The custom resource " + id + " is not run. If it writes items, put them into a file."));
-      }
-    });
+    resources
+        .fields()
+        .forEach((id, resource) -> {
+          if (Template.isTable(resource)) {
+            return;
+          }
+          if (contains(resource, value -> Template.isTable(value) || value.has("KeySchema"))) {
+            notes.accept(
+                resource
+                    .place()
+                    .note("The table in " + id + " is ignored. Check its Type and indentation."));
+          } else if (isCustom(resource)
+              && contains(resource, value -> usesTable(value, resources))) {
+            notes.accept(
+                resource
+                    .place()
+                    .note(
+                        "The custom resource "
+                            + id
+                            + " is not run. If it writes items, put them into a file."));
+          }
+        });
   }
 
   private static boolean isCustom(Node resource) {
     return resource.has("Type")
         && resource.get("Type").isText()
-        && resource.get("Type").text().matches("Custom::(?!DynamoDBReplica$).*|AWS::CloudFormation::CustomResource");
+        && resource
+            .get("Type")
+            .text()
+            .matches("Custom::(?!DynamoDBReplica$).*|AWS::CloudFormation::CustomResource");
   }
 
   private static boolean usesTable(Node value, Node resources) {
     return value.isText()
-        && (Template.isTable(resources.get(value.text())) || value.text().toLowerCase(Locale.ROOT).contains("dynamodb\""));
+        && (Template.isTable(resources.get(value.text()))
+            || value.text().toLowerCase(Locale.ROOT).contains("dynamodb\""));
   }
 
   /** Whether the value, or any value within it, passes the test. */
@@ -57,7 +88,8 @@ final class IgnoredContent {
     try {
       return test.test(value)
           || (!value.isText()
-              && (value.isMap() ? value.fields().values() : value.list()).stream().anyMatch(each -> contains(each, test)));
+              && (value.isMap() ? value.fields().values() : value.list())
+                  .stream().anyMatch(each -> contains(each, test)));
     } catch (InitException _) {
       return false; // The variables of other resources need not be resolvable.
     }

@@ -26,6 +26,10 @@ public record StackSource(
   /** A template that belongs to no project. */
   static StackSource of(String label, Node template) {
     return new StackSource(
-        label, defaultName(template), template, template.newMap(), resource -> Node.absent(resource.place()));
+        label,
+        defaultName(template),
+        template,
+        template.newMap(),
+        resource -> Node.absent(resource.place()));
   }
 }

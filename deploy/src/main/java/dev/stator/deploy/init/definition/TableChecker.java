@@ -72,12 +72,17 @@ final class TableChecker {
   /** Any text is a valid attribute name, so DynamoDB's rules would accept a variable as one. */
   private static void rejectVariables(Node value) {
     if (value.isMap()) {
-      value.without("ResourcePolicy", "KMSMasterKeyId").fields().values().forEach(TableChecker::rejectVariables);
+      value
+          .without("ResourcePolicy", "KMSMasterKeyId")
+          .fields()
+          .values()
+          .forEach(TableChecker::rejectVariables);
     } else if (value.isList()) {
       value.list().forEach(TableChecker::rejectVariables);
     } else if (value.isText() && VARIABLE.matcher(value.text()).find()) {
       throw value.error(
-          quote(value.text()) + " has an unresolved variable. Use Fn::Sub or a literal value, or give --init the serverless.yml that includes this file");
+          quote(value.text())
+              + " has an unresolved variable. Use Fn::Sub or a literal value, or give --init the serverless.yml that includes this file");
     }
   }
 

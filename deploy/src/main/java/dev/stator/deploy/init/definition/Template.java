@@ -31,7 +31,12 @@ final class Template {
           "AWS::AccountId");
 
   static final Set<String> TABLE_TYPES =
-      Set.of("AWS::DynamoDB::Table", "AWS::DynamoDB::GlobalTable", "AWS::Serverless::SimpleTable", "Custom::AmplifyDynamoDBTable", "Custom::ImportedAmplifyDynamoDBTable");
+      Set.of(
+          "AWS::DynamoDB::Table",
+          "AWS::DynamoDB::GlobalTable",
+          "AWS::Serverless::SimpleTable",
+          "Custom::AmplifyDynamoDBTable",
+          "Custom::ImportedAmplifyDynamoDBTable");
 
   private static final int TEXT_CHARS_MAX = 1 << 16;
   private static final int REFERENCE_DEPTH_MAX = 50;
@@ -54,7 +59,12 @@ final class Template {
    *     user sets for all stacks reaches them through the parent
    * @param isSharedId whether several stacks have a table without a name under this logical ID
    */
-  Template(StackSource source, Set<String> inherited, Deployment deployment, UserParameters parameters, Predicate<String> isSharedId) {
+  Template(
+      StackSource source,
+      Set<String> inherited,
+      Deployment deployment,
+      UserParameters parameters,
+      Predicate<String> isSharedId) {
     this.source = source;
     this.root = source.template();
     this.inherited = inherited;
@@ -89,7 +99,10 @@ final class Template {
 
   Node nameProperty(Node resource) {
     var properties = branch(resource.get("Properties"));
-    return properties.get(AmplifyTables.isCustomTable(resource) && properties.has("tableName") ? "tableName" : "TableName");
+    return properties.get(
+        AmplifyTables.isCustomTable(resource) && properties.has("tableName")
+            ? "tableName"
+            : "TableName");
   }
 
   /** Whether a value is known to be absent or AWS::NoValue. It evaluates only conditions. */
@@ -108,12 +121,20 @@ final class Template {
     return parameters.tableName(aliases(logicalId), place).or(declaredName(logicalId));
   }
 
-  /** Returns a table's logical ID, CDK construct ID and declared name, with and without the stack. */
+  /**
+   * Returns a table's logical ID, CDK construct ID and declared name, with and without the stack.
+   */
   List<String> aliases(String logicalId) {
-    var names = new LinkedHashSet<>(List.of(logicalId, logicalId.replaceFirst("(?<=.)[0-9A-F]{8}$", "")));
+    var names =
+        new LinkedHashSet<>(List.of(logicalId, logicalId.replaceFirst("(?<=.)[0-9A-F]{8}$", "")));
     var metadata = root.get("Resources").get(logicalId).get("Metadata");
     if (metadata.has("aws:cdk:path")) {
-      names.add(metadata.get("aws:cdk:path").text().replaceAll("/(Resource|Default)(?=/|$)", "").replaceFirst(".*/", ""));
+      names.add(
+          metadata
+              .get("aws:cdk:path")
+              .text()
+              .replaceAll("/(Resource|Default)(?=/|$)", "")
+              .replaceFirst(".*/", ""));
     }
     try {
       names.add(declaredName(logicalId).text());
@@ -128,14 +149,18 @@ final class Template {
     var known = tableNames.get(logicalId);
     if (known == null) {
       var resource = root.get("Resources").get(logicalId);
-      String prefix = isSharedId.test(logicalId) ? source.label().replaceAll("[^\\w.-]", "-") + "-" : "";
+      String prefix =
+          isSharedId.test(logicalId) ? source.label().replaceAll("[^\\w.-]", "-") + "-" : "";
       enter("Resource " + logicalId, resource);
       try {
         known = evaluate(nameProperty(resource)).or(Node.of(resource.place(), prefix + logicalId));
       } catch (InitException e) {
-        known = Node.deferred(resource.place(), () -> {
-          throw e;
-        });
+        known =
+            Node.deferred(
+                resource.place(),
+                () -> {
+                  throw e;
+                });
       } finally {
         evaluating.remove("Resource " + logicalId);
       }
@@ -270,15 +295,28 @@ final class Template {
     var declared = root.get("Parameters").get(name);
     String type = declared.has("Type") ? declared.get("Type").text() : "String";
     boolean stored = type.startsWith("AWS::SSM::Parameter::Value");
-    String given = inherited.contains(name) && !stored ? parameters.get(source.label() + "/" + name) : parameters.get(source.label(), name);
+    String given =
+        inherited.contains(name) && !stored
+            ? parameters.get(source.label() + "/" + name)
+            : parameters.get(source.label(), name);
     if (given == null && stored) {
       throw UserParameters.unresolved(name, "its value is in the SSM Parameter Store", use);
     }
-    var value = given != null
-        ? Node.of(declared.place(), given)
-        : source.arguments().get(name).or(declared.get("Default")).or(AmplifyTables.defaultArgument(name, declared.place()));
+    var value =
+        given != null
+            ? Node.of(declared.place(), given)
+            : source
+                .arguments()
+                .get(name)
+                .or(declared.get("Default"))
+                .or(AmplifyTables.defaultArgument(name, declared.place()));
     if (!value.isPresent() || value.isMap()) {
-      throw UserParameters.unresolved(name, value.isMap() ? "its value is computed during a deployment" : "the parameter has no default", use);
+      throw UserParameters.unresolved(
+          name,
+          value.isMap()
+              ? "its value is computed during a deployment"
+              : "the parameter has no default",
+          use);
     }
     boolean list = type.contains("List");
     if (list && value.isText()) {

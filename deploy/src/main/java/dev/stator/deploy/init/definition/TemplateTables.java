@@ -98,21 +98,37 @@ final class TemplateTables {
 
   private Node convert(String id, Node resource) {
     IgnoredContent.noteFields(
-        resource.without("Type", "Properties", "Condition", "Connectors", "DeletionPolicy", "DependsOn", "Description", "IgnoreGlobals", "Metadata", "UpdateReplacePolicy"), notes);
+        resource.without(
+            "Type",
+            "Properties",
+            "Condition",
+            "Connectors",
+            "DeletionPolicy",
+            "DependsOn",
+            "Description",
+            "IgnoreGlobals",
+            "Metadata",
+            "UpdateReplacePolicy"),
+        notes);
     boolean amplify = AmplifyTables.isCustomTable(resource);
     var ignored = new ArrayList<String>();
-    var evaluated = template.evaluate(resource.get("Properties"), field -> {
-      String name = amplify ? AmplifyTables.cloudFormationName(field.getKey()) : field.getKey();
-      if (IGNORED.contains(name) && !template.isNoValue(field.getValue())) {
-        ignored.add(name);
-      }
-      return IGNORED.contains(name)
-          || field.getValue().equals(template.nameProperty(resource))
-          || (amplify && AmplifyTables.DEPLOYMENT_PROPERTIES.contains(field.getKey()));
-    });
-    var properties = (amplify ? AmplifyTables.withCloudFormationNames(evaluated) : evaluated)
-        .at(resource.place())
-        .with("TableName", template.tableName(id));
+    var evaluated =
+        template.evaluate(
+            resource.get("Properties"),
+            field -> {
+              String name =
+                  amplify ? AmplifyTables.cloudFormationName(field.getKey()) : field.getKey();
+              if (IGNORED.contains(name) && !template.isNoValue(field.getValue())) {
+                ignored.add(name);
+              }
+              return IGNORED.contains(name)
+                  || field.getValue().equals(template.nameProperty(resource))
+                  || (amplify && AmplifyTables.DEPLOYMENT_PROPERTIES.contains(field.getKey()));
+            });
+    var properties =
+        (amplify ? AmplifyTables.withCloudFormationNames(evaluated) : evaluated)
+            .at(resource.place())
+            .with("TableName", template.tableName(id));
     if (!ignored.isEmpty()) {
       String names = String.join(", ", ignored.stream().distinct().toList());
       notes.accept(resource.place().note("Ignored in " + id + ": " + names + "."));
@@ -128,12 +144,14 @@ final class TemplateTables {
 
   /** CDK's replicationRegions adds a custom resource for each region. */
   private Node withCdkReplicas(String id, Node table) {
-    var regions = template.section("Resources").fields().values().stream()
-        .filter(resource -> Template.hasType(resource, "Custom::DynamoDBReplica"))
-        .map(resource -> resource.get("Properties"))
-        .filter(replica -> replica.get("TableName").has("Ref") && replica.get("TableName").get("Ref").is(id))
-        .map(replica -> template.evaluate(replica.require("Region")))
-        .toList();
+    var regions =
+        template.section("Resources").fields().values().stream()
+            .filter(resource -> Template.hasType(resource, "Custom::DynamoDBReplica"))
+            .map(resource -> resource.get("Properties"))
+            .filter(replica ->
+                replica.get("TableName").has("Ref") && replica.get("TableName").get("Ref").is(id))
+            .map(replica -> template.evaluate(replica.require("Region")))
+            .toList();
     return regions.isEmpty() ? table : table.with("Replicas", Node.of(table.place(), regions));
   }
 
@@ -169,7 +187,8 @@ final class TemplateTables {
   }
 
   private Node simpleTable(Node properties) {
-    IgnoredContent.noteFields(properties.only("AttributeDefinitions", "KeySchema", "BillingMode"), notes);
+    IgnoredContent.noteFields(
+        properties.only("AttributeDefinitions", "KeySchema", "BillingMode"), notes);
     var key =
         properties
             .get("PrimaryKey")

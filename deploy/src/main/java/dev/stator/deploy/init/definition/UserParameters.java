@@ -44,7 +44,8 @@ public final class UserParameters {
   }
 
   void declare(StackSource stack) {
-    parameters.addAll(qualified(stack.label(), stack.template().get("Parameters").fields().keySet()));
+    parameters.addAll(
+        qualified(stack.label(), stack.template().get("Parameters").fields().keySet()));
     resources.addAll(qualified(stack.label(), stack.template().get("Resources").fields().keySet()));
   }
 

@@ -17,7 +17,17 @@ final class WorkbenchTables {
 
   static Node convert(Node model, Consumer<String> notes) {
     IgnoredContent.noteFields(
-        model.without("TableName", "KeyAttributes", "NonKeyAttributes", "GlobalSecondaryIndexes", "LocalSecondaryIndexes", "BillingMode", "ProvisionedCapacitySettings", "DataAccess", "SampleDataFormats"), notes);
+        model.without(
+            "TableName",
+            "KeyAttributes",
+            "NonKeyAttributes",
+            "GlobalSecondaryIndexes",
+            "LocalSecondaryIndexes",
+            "BillingMode",
+            "ProvisionedCapacitySettings",
+            "DataAccess",
+            "SampleDataFormats"),
+        notes);
     return new WorkbenchTables().table(model);
   }
 

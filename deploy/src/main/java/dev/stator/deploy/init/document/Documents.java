@@ -54,14 +54,23 @@ public final class Documents {
     return text.toString();
   }
 
-  /** Adds a field. If its name is repeated, reading a part in which the values differ is an error. */
+  /**
+   * Adds a field. If its name is repeated, reading a part in which the values differ is an error.
+   */
   public static void put(Map<String, Node> fields, String name, Node value) {
-    fields.merge(name, value, (earlier, _) -> {
-      var conflict = Node.deferred(value.place(), () -> {
-        throw value.error(quote(name) + " is already set on line " + earlier.place().line());
-      });
-      return common(earlier, value, conflict);
-    });
+    fields.merge(
+        name,
+        value,
+        (earlier, _) -> {
+          var conflict =
+              Node.deferred(
+                  value.place(),
+                  () -> {
+                    throw value.error(
+                        quote(name) + " is already set on line " + earlier.place().line());
+                  });
+          return common(earlier, value, conflict);
+        });
   }
 
   private static Node common(Node first, Node second, Node conflict) {
@@ -73,9 +82,12 @@ public final class Documents {
       }
       if (first.isList() && second.isList() && first.list().size() == second.list().size()) {
         var others = second.list().iterator();
-        return Node.of(second.place(), first.list().stream().map(each -> common(each, others.next(), conflict)).toList());
+        return Node.of(
+            second.place(),
+            first.list().stream().map(each -> common(each, others.next(), conflict)).toList());
       }
-      boolean equal = first.isText() ? second.is(first.text()) : !first.isPresent() && !second.isPresent();
+      boolean equal =
+          first.isText() ? second.is(first.text()) : !first.isPresent() && !second.isPresent();
       return equal ? second : conflict;
     } catch (InitException _) {
       return conflict; // An earlier repetition already differs.

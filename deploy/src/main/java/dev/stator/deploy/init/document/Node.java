@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * as in CloudFormation, and null is absent. A method that needs another kind of value throws an
  * {@link InitException} with the value's place.
  *
- * <p>A {@linkplain #deferred deferred} value is computed when its content is first read, so a mistake
- * in a value that nothing reads is not an error. Not thread-safe.
+ * <p>A {@linkplain #deferred deferred} value is computed when its content is first read, so a
+ * mistake in a value that nothing reads is not an error. Not thread-safe.
  */
 public final class Node {
-  private record Content(@Nullable String text, @Nullable List<Node> list, @Nullable Map<String, Node> map) {}
+  private record Content(
+      @Nullable String text, @Nullable List<Node> list, @Nullable Map<String, Node> map) {}
 
   private final Place place;
   private @Nullable Supplier<Node> source;
@@ -203,8 +204,7 @@ public final class Node {
   }
 
   private InitException expected(String kind) {
-    String found =
-        isText() ? quote(text()) : isList() ? "a list" : isMap() ? "a map" : "no value";
+    String found = isText() ? quote(text()) : isList() ? "a list" : isMap() ? "a map" : "no value";
     return error("Expected " + kind + ", but found " + found);
   }
 }

@@ -51,7 +51,9 @@ final class CloudAssembly {
    */
   static List<StackSource> stacks(Path directory, String command) {
     if (!Files.isRegularFile(directory.resolve(MANIFEST))) {
-      throw new InitException("%s: There is no such file. Run `%s` first.".formatted(directory.resolve(MANIFEST), command));
+      throw new InitException(
+          "%s: There is no such file. Run `%s` first."
+              .formatted(directory.resolve(MANIFEST), command));
     }
     return new CloudAssembly(directory).stacks(0);
   }
@@ -64,8 +66,17 @@ final class CloudAssembly {
       if (artifact.require("type").is("aws:cloudformation:stack")) {
         var name = properties.get("stackName").or(Node.of(artifact.place(), entry.getKey()));
         // The display name is the construct path, and then the stack's name if that differs.
-        String label = artifact.has("displayName") ? artifact.get("displayName").text().replaceFirst(" \\(.*\\)$", "") : entry.getKey();
-        stacks.add(new StackSource(label, name, template(properties.require("templateFile")), properties.get("parameters"), this::nestedTemplate));
+        String label =
+            artifact.has("displayName")
+                ? artifact.get("displayName").text().replaceFirst(" \\(.*\\)$", "")
+                : entry.getKey();
+        stacks.add(
+            new StackSource(
+                label,
+                name,
+                template(properties.require("templateFile")),
+                properties.get("parameters"),
+                this::nestedTemplate));
       } else if (artifact.get("type").is("cdk:cloud-assembly")) {
         if (depth == DEPTH_MAX) {
           throw artifact.error("The assembly contains itself. Build the project again");
@@ -88,8 +99,14 @@ final class CloudAssembly {
     String hash = ProjectFiles.templateName(resource).replaceFirst("\\..*", "");
     for (var entry : artifacts) {
       if (!path.isPresent() && entry.getValue().get("type").is("cdk:asset-manifest")) {
-        var assets = ProjectFiles.existing(directory, entry.getValue().get("properties").require("file"));
-        path = ProjectFiles.read(assets, "destinations").get("files").get(hash).get("source").get("path");
+        var assets =
+            ProjectFiles.existing(directory, entry.getValue().get("properties").require("file"));
+        path =
+            ProjectFiles.read(assets, "destinations")
+                .get("files")
+                .get(hash)
+                .get("source")
+                .get("path");
       }
     }
     return path.isPresent() ? template(path) : path;

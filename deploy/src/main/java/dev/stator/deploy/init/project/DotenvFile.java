@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /** Reads a .env file. Errors never quote it, because it can hold secrets. */
 final class DotenvFile {
   private static final Pattern ASSIGNMENT =
-      Pattern.compile("(?m)^\\h*+(?:export\\h+)?([\\w.-]++)\\h*+[=:]\\h*+(?:(['\"`])((?s:.*?))\\2|([^#\\v]*))");
+      Pattern.compile(
+          "(?m)^\\h*+(?:export\\h+)?([\\w.-]++)\\h*+[=:]\\h*+(?:(['\"`])((?s:.*?))\\2|([^#\\v]*))");
   private static final Pattern EXPANSION = Pattern.compile("\\$[{\\w]|\\\\");
 
   private DotenvFile() {}
@@ -28,12 +29,17 @@ final class DotenvFile {
     for (var match = ASSIGNMENT.matcher(text(file)); match.find(); ) {
       String name = match.group(1);
       var value = Node.of(place, match.group(2) == null ? match.group(4).strip() : match.group(3));
-      variables.put(name, Node.deferred(place, () -> {
-        if (EXPANSION.matcher(value.text()).find()) {
-          throw UserParameters.unresolved("env:" + name, "its value has a variable or an escape", value);
-        }
-        return value;
-      }));
+      variables.put(
+          name,
+          Node.deferred(
+              place,
+              () -> {
+                if (EXPANSION.matcher(value.text()).find()) {
+                  throw UserParameters.unresolved(
+                      "env:" + name, "its value has a variable or an escape", value);
+                }
+                return value;
+              }));
     }
     return Node.of(place, variables);
   }

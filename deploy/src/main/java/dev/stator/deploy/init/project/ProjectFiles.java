@@ -40,7 +40,8 @@ final class ProjectFiles {
   static Path existing(Path directory, Node path) {
     var file = resolve(directory, path);
     if (!Files.isRegularFile(file)) {
-      throw path.error("There is no file " + file + ". Correct the path, or build the project again");
+      throw path.error(
+          "There is no file " + file + ". Correct the path, or build the project again");
     }
     return file;
   }
@@ -72,7 +73,10 @@ final class ProjectFiles {
       return absent;
     }
     try {
-      var documents = name(file).endsWith(".json") ? JsonDocument.read(file, Set.of(skipped)) : YamlDocument.read(file);
+      var documents =
+          name(file).endsWith(".json")
+              ? JsonDocument.read(file, Set.of(skipped))
+              : YamlDocument.read(file);
       if (documents.size() > 1) {
         throw documents.get(1).error("The file has a second document. Remove it");
       }
@@ -100,8 +104,10 @@ final class ProjectFiles {
   }
 
   static InitException unreadable(Path path, IOException cause) {
-    return new InitException(path + (cause instanceof AccessDeniedException
-        ? ": Permission denied. The user of the server must be able to read it."
-        : ": Cannot read it: " + cause.getMessage()));
+    return new InitException(
+        path
+            + (cause instanceof AccessDeniedException
+                ? ": Permission denied. The user of the server must be able to read it."
+                : ": Cannot read it: " + cause.getMessage()));
   }
 }

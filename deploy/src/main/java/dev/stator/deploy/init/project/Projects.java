@@ -23,7 +23,11 @@ public final class Projects {
   private final Consumer<SeedFile> seeds;
   private final Consumer<String> notes;
 
-  public Projects(Deployment deployment, Definitions definitions, Consumer<SeedFile> seeds, Consumer<String> notes) {
+  public Projects(
+      Deployment deployment,
+      Definitions definitions,
+      Consumer<SeedFile> seeds,
+      Consumer<String> notes) {
     this.deployment = deployment;
     this.definitions = definitions;
     this.seeds = seeds;
@@ -41,7 +45,9 @@ public final class Projects {
     add(directory, stacks);
     String known = "\\..*|" + (assembly ? CloudAssembly.GENERATED : SERVICE);
     if (!ProjectFiles.list(directory, "(?!(?:" + known + ")$).*").isEmpty()) {
-      note(directory, "Only the files that this project refers to are read. Put other tables and items beside its directory.");
+      note(
+          directory,
+          "Only the files that this project refers to are read. Put other tables and items beside its directory.");
     }
     return true;
   }
@@ -86,8 +92,10 @@ public final class Projects {
         return AmplifyBackend.stacks(directory.resolve(backend), notes);
       }
     }
-    var root = ProjectFiles.name(directory).matches("\\.?amplify") ? directory.resolve("..") : directory;
-    if (Files.exists(root.resolve(AMPLIFY_OUTPUT)) || Files.exists(root.resolve("amplify/backend.ts"))) {
+    var root =
+        ProjectFiles.name(directory).matches("\\.?amplify") ? directory.resolve("..") : directory;
+    if (Files.exists(root.resolve(AMPLIFY_OUTPUT))
+        || Files.exists(root.resolve("amplify/backend.ts"))) {
       return CloudAssembly.stacks(root.resolve(AMPLIFY_OUTPUT), "npx ampx sandbox --once");
     }
     return AmplifyBackend.resourceStacks(directory);
@@ -105,10 +113,14 @@ public final class Projects {
   private static void rejectUnsupported(Path file) {
     String name = ProjectFiles.name(file);
     if (name.startsWith("serverless-compose.")) {
-      throw new InitException(file + ": Serverless Compose is not supported. Use a directory with a link to each service.");
+      throw new InitException(
+          file
+              + ": Serverless Compose is not supported. Use a directory with a link to each service.");
     }
     if (name.startsWith("serverless.") && ProjectFiles.isCode(file)) {
-      throw new InitException(file + ": Stator does not run code. Run `serverless print > resolved.yml` there, and use that file.");
+      throw new InitException(
+          file
+              + ": Stator does not run code. Run `serverless print > resolved.yml` there, and use that file.");
     }
   }
 

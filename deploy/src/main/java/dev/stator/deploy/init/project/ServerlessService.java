@@ -22,7 +22,8 @@ final class ServerlessService {
   private final Consumer<String> notes;
   private final String name;
 
-  ServerlessService(Node document, Deployment deployment, UserParameters parameters, Consumer<String> notes) {
+  ServerlessService(
+      Node document, Deployment deployment, UserParameters parameters, Consumer<String> notes) {
     this.directory = ProjectFiles.directoryOf(document.place().file());
     this.variables = new ServerlessVariables(document, deployment, parameters, notes);
     this.config = variables.config();
@@ -38,12 +39,33 @@ final class ServerlessService {
     for (var parameter : provider.get("stackParameters").list()) {
       arguments.put(parameter.require("ParameterKey").text(), parameter.get("ParameterValue"));
     }
-    var stackName = Node.deferred(provider.place(), () -> provider.has("stackName")
-        ? provider.get("stackName") : Node.of(provider.place(), name + "-" + variables.stage()));
+    var stackName =
+        Node.deferred(
+            provider.place(),
+            () ->
+                provider.has("stackName")
+                    ? provider.get("stackName")
+                    : Node.of(provider.place(), name + "-" + variables.stage()));
     var stacks = new ArrayList<StackSource>();
-    stacks.add(new StackSource(name, stackName, template(config.get("resources")), Node.of(provider.place(), arguments), this::nestedTemplate));
-    config.get("custom").get("additionalStacks").fields().forEach((id, stack) ->
-        stacks.add(new StackSource(name + "/" + id, StackSource.suffixed(stackName, id), template(stack), stack.newMap(), this::nestedTemplate)));
+    stacks.add(
+        new StackSource(
+            name,
+            stackName,
+            template(config.get("resources")),
+            Node.of(provider.place(), arguments),
+            this::nestedTemplate));
+    config
+        .get("custom")
+        .get("additionalStacks")
+        .fields()
+        .forEach((id, stack) ->
+            stacks.add(
+                new StackSource(
+                    name + "/" + id,
+                    StackSource.suffixed(stackName, id),
+                    template(stack),
+                    stack.newMap(),
+                    this::nestedTemplate)));
     noteIgnored(provider, "stackTags", "Tables get only their own tags.");
     noteIgnored(config, "constructs", "Plugins are not run.");
     noteIgnored(config, "Resources", "Move it below resources.");
@@ -69,7 +91,9 @@ final class ServerlessService {
       var extension = entry.getValue();
       if (original.isPresent()) {
         var properties = original.get("Properties").withAll(extension.get("Properties"));
-        resources = resources.with(entry.getKey(), original.withAll(extension).with("Properties", properties));
+        resources =
+            resources.with(
+                entry.getKey(), original.withAll(extension).with("Properties", properties));
       }
     }
     return template.with("Resources", resources);
@@ -91,7 +115,10 @@ final class ServerlessService {
   private static Node merge(Node earlier, Node later) {
     if (later.isMap() && earlier.isMap()) {
       var fields = new LinkedHashMap<>(earlier.fields());
-      later.fields().forEach((key, value) -> fields.merge(key, value, (a, b) -> Node.deferred(b.place(), () -> merge(a, b))));
+      later
+          .fields()
+          .forEach((key, value) ->
+              fields.merge(key, value, (a, b) -> Node.deferred(b.place(), () -> merge(a, b))));
       return Node.of(earlier.place(), fields);
     }
     if (later.isList() && earlier.isList()) {
@@ -124,22 +151,32 @@ final class ServerlessService {
         var table = source.require("table");
         var reference = table.has("Ref") ? table.get("Ref") : table;
         source.get("sources").list().forEach(path -> files.add(seedFile(reference, path, "json")));
-        source.get("rawsources").list().forEach(path -> files.add(seedFile(reference, path, "dynamodb-json")));
+        source
+            .get("rawsources")
+            .list()
+            .forEach(path -> files.add(seedFile(reference, path, "dynamodb-json")));
       }
     }
     return files;
   }
 
   private static void requireOnly(Node map, String... known) {
-    map.without(known).fields().forEach((field, value) -> {
-      throw value.error("Unknown property %s. Expected one of: %s".formatted(quote(field), String.join(", ", known)));
-    });
+    map.without(known)
+        .fields()
+        .forEach((field, value) -> {
+          throw value.error(
+              "Unknown property %s. Expected one of: %s"
+                  .formatted(quote(field), String.join(", ", known)));
+        });
   }
 
   /** Chooses as {@code serverless dynamodb seed} does: all categories, unless some are named. */
   private List<Node> seedCategories() {
     String given = parameters.get(name, "opt:seed");
-    if ("false".equals(given) || !plugin().has("seed") || plugin().get("seed").is("true") || plugin().get("seed").is("false")) {
+    if ("false".equals(given)
+        || !plugin().has("seed")
+        || plugin().get("seed").is("true")
+        || plugin().get("seed").is("false")) {
       return List.of();
     }
     var all = plugin().get("seed");
@@ -150,19 +187,28 @@ final class ServerlessService {
     String[] names = choice.text().strip().split("\\s*,\\s*", -1);
     for (String category : names) {
       if (!all.has(category)) {
-        throw choice.error("There is no seed category %s. Expected one of: %s".formatted(quote(category), String.join(", ", all.fields().keySet())));
+        throw choice.error(
+            "There is no seed category %s. Expected one of: %s"
+                .formatted(quote(category), String.join(", ", all.fields().keySet())));
       }
     }
-    all.without(names).fields().forEach((category, value) ->
-        notes.accept(value.place().note("The seed category " + category + " is not selected.")));
+    all.without(names)
+        .fields()
+        .forEach((category, value) ->
+            notes.accept(
+                value.place().note("The seed category " + category + " is not selected.")));
     return Stream.of(names).map(all::get).toList();
   }
 
   private SeedFile seedFile(Node table, Node path, String format) {
     // The plugin appends the path to the service's directory, even if it starts with a slash.
-    var file = ProjectFiles.existing(directory, Node.of(path.place(), path.text().replaceFirst("^/+", "")));
+    var file =
+        ProjectFiles.existing(
+            directory, Node.of(path.place(), path.text().replaceFirst("^/+", "")));
     if (ProjectFiles.isCode(file)) {
-      throw path.error("Stator does not run code. Save the items of %s as JSON, or add --init-parameters opt:seed=false".formatted(path.text()));
+      throw path.error(
+          "Stator does not run code. Save the items of %s as JSON, or add --init-parameters opt:seed=false"
+              .formatted(path.text()));
     }
     return new SeedFile(name, table, file, format);
   }

@@ -20,16 +20,18 @@ import java.util.regex.Pattern;
  * Resolves the variables of a serverless.yml. A value is resolved when it is first read, so the
  * parts of a service that no table needs may refer to secrets, AWS or code.
  *
- * <p>Each reference reads the document anew, one level deeper. The limit on the depth therefore ends
- * cycles, and the limit on the total size ends references that multiply.
+ * <p>Each reference reads the document anew, one level deeper. The limit on the depth therefore
+ * ends cycles, and the limit on the total size ends references that multiply.
  */
 final class ServerlessVariables {
   private static final int DEPTH_MAX = 120;
   private static final long SIZE_MAX = 32 << 20;
   private static final int SIZE_OF_VALUE = 16;
   private static final String DEFAULT_STAGE = "dev";
-  private static final Pattern SOURCE = Pattern.compile("(?s)([a-zA-Z][\\w.-]*)(?=[(:])(?:\\((.*?)\\))?(?::(.*))?");
-  private static final Pattern LOCAL_SOURCE = Pattern.compile("(?s)(self|opt|env|param|file)[:(].*");
+  private static final Pattern SOURCE =
+      Pattern.compile("(?s)([a-zA-Z][\\w.-]*)(?=[(:])(?:\\((.*?)\\))?(?::(.*))?");
+  private static final Pattern LOCAL_SOURCE =
+      Pattern.compile("(?s)(self|opt|env|param|file)[:(].*");
 
   private final Node document;
   private final Path directory;
@@ -41,7 +43,8 @@ final class ServerlessVariables {
   private boolean resolvingStage;
   private long size;
 
-  ServerlessVariables(Node document, Deployment deployment, UserParameters parameters, Consumer<String> notes) {
+  ServerlessVariables(
+      Node document, Deployment deployment, UserParameters parameters, Consumer<String> notes) {
     this.document = document;
     this.directory = ProjectFiles.directoryOf(document.place().file());
     this.deployment = deployment;
@@ -71,7 +74,9 @@ final class ServerlessVariables {
 
   private String providerOption(String name, String fallback, int depth) {
     var given = given("opt:" + name, document);
-    return given.isPresent() ? given.text() : self("provider." + name, depth).or(Node.of(document.place(), fallback)).text();
+    return given.isPresent()
+        ? given.text()
+        : self("provider." + name, depth).or(Node.of(document.place(), fallback)).text();
   }
 
   private Node given(String name, Node use) {
@@ -82,21 +87,25 @@ final class ServerlessVariables {
 
   private Node resolved(Node value, int depth) {
     count(SIZE_OF_VALUE, value);
-    return Node.deferred(value.place(), () -> {
-      if (depth > DEPTH_MAX) {
-        throw value.error("A variable refers to itself, or through too many others");
-      }
-      if (value.has("$ref")) {
-        throw value.error("Cannot resolve $ref. Use ${file(PATH)} instead");
-      }
-      if (value.isMap()) {
-        return value.mapFields(field -> resolved(field, depth + 1));
-      }
-      if (value.isList()) {
-        return Node.of(value.place(), value.list().stream().map(each -> resolved(each, depth + 1)).toList());
-      }
-      return value.isText() ? substitute(value, depth + 1) : value;
-    });
+    return Node.deferred(
+        value.place(),
+        () -> {
+          if (depth > DEPTH_MAX) {
+            throw value.error("A variable refers to itself, or through too many others");
+          }
+          if (value.has("$ref")) {
+            throw value.error("Cannot resolve $ref. Use ${file(PATH)} instead");
+          }
+          if (value.isMap()) {
+            return value.mapFields(field -> resolved(field, depth + 1));
+          }
+          if (value.isList()) {
+            return Node.of(
+                value.place(),
+                value.list().stream().map(each -> resolved(each, depth + 1)).toList());
+          }
+          return value.isText() ? substitute(value, depth + 1) : value;
+        });
   }
 
   private void count(int amount, Node use) {
@@ -111,7 +120,9 @@ final class ServerlessVariables {
     String text = value.text();
     var result = new StringBuilder();
     int end = 0;
-    for (var variable = VariableSyntax.next(value, 0); variable != null; variable = VariableSyntax.next(value, end)) {
+    for (var variable = VariableSyntax.next(value, 0);
+        variable != null;
+        variable = VariableSyntax.next(value, end)) {
       var found = firstPresent(variable.alternatives(), value, depth);
       if (variable.start() == 0 && variable.end() == text.length()) {
         return found;
@@ -121,7 +132,9 @@ final class ServerlessVariables {
       result.append(text, end, variable.start()).append(part);
       end = variable.end();
     }
-    return end == 0 ? value : Node.of(value.place(), result.append(text, end, text.length()).toString());
+    return end == 0
+        ? value
+        : Node.of(value.place(), result.append(text, end, text.length()).toString());
   }
 
   private Node firstPresent(List<String> alternatives, Node use, int depth) {
@@ -135,7 +148,8 @@ final class ServerlessVariables {
         if (!value.isPresent()) {
           continue;
         }
-      } else if (!VariableSyntax.isQuoted(alternative) && !alternative.matches("true|false|-?[\\d.]+")) {
+      } else if (!VariableSyntax.isQuoted(alternative)
+          && !alternative.matches("true|false|-?[\\d.]+")) {
         String name = value.text();
         value = source(name, use, depth);
         if (!value.isPresent()) {
@@ -152,7 +166,11 @@ final class ServerlessVariables {
   /** A deployment may have a value that is not available here. */
   private void noteDefault(String name, Node use) {
     if (!name.startsWith("self:") && !name.startsWith("opt:") && noted.add(name)) {
-      notes.accept(use.place().note("%s has no value, so its default is used. To set it, add --init-parameters %s=VALUE.".formatted(name, name)));
+      notes.accept(
+          use.place()
+              .note(
+                  "%s has no value, so its default is used. To set it, add --init-parameters %s=VALUE."
+                      .formatted(name, name)));
     }
   }
 
@@ -164,8 +182,10 @@ final class ServerlessVariables {
       return source("aws:region", use, depth);
     }
     String name = missing.getFirst();
-    String reason = LOCAL_SOURCE.matcher(name).matches() ? "it has no value" : "it needs AWS or a plugin";
-    throw UserParameters.unresolved(name, name.startsWith("file(") ? "the file or its value is missing" : reason, use);
+    String reason =
+        LOCAL_SOURCE.matcher(name).matches() ? "it has no value" : "it needs AWS or a plugin";
+    throw UserParameters.unresolved(
+        name, name.startsWith("file(") ? "the file or its value is missing" : reason, use);
   }
 
   private Node source(String name, Node use, int depth) {
@@ -178,7 +198,8 @@ final class ServerlessVariables {
       throw use.error(quote(name) + " is not a variable. Put a default value in quotes");
     }
     var place = use.place();
-    var argument = Node.of(place, VariableSyntax.unquoted(Objects.toString(source.group(2), "").strip()));
+    var argument =
+        Node.of(place, VariableSyntax.unquoted(Objects.toString(source.group(2), "").strip()));
     String address = VariableSyntax.unquoted(Objects.toString(source.group(3), "").strip());
     return switch (source.group(1)) {
       case "self" -> self(address, depth);
@@ -186,13 +207,17 @@ final class ServerlessVariables {
       case "env" -> environment(address, use, depth);
       case "param" -> parameter(address, depth);
       case "file" -> select(resolved(file(name, argument), depth), address);
-      case "strToBool" -> Node.of(place, String.valueOf(argument.is("1") || (!argument.is("0") && argument.flag())));
-      default -> switch (source.group(1) + ":" + address) {
-        case "sls:stage" -> Node.of(place, stage(depth));
-        case "aws:region" -> Node.of(place, providerOption("region", deployment.region(), depth));
-        case "aws:accountId" -> Node.of(place, deployment.account());
-        default -> Node.absent(place);
-      };
+      case "strToBool" ->
+          Node.of(
+              place, String.valueOf(argument.is("1") || (!argument.is("0") && argument.flag())));
+      default ->
+          switch (source.group(1) + ":" + address) {
+            case "sls:stage" -> Node.of(place, stage(depth));
+            case "aws:region" ->
+                Node.of(place, providerOption("region", deployment.region(), depth));
+            case "aws:accountId" -> Node.of(place, deployment.account());
+            default -> Node.absent(place);
+          };
     };
   }
 
@@ -207,7 +232,9 @@ final class ServerlessVariables {
   private static Node select(Node root, String address) {
     var value = root;
     for (String key : address.isEmpty() ? new String[0] : address.split("\\.", -1)) {
-      if (value.isList() && key.matches("\\d{1,9}") && Integer.parseInt(key) < value.list().size()) {
+      if (value.isList()
+          && key.matches("\\d{1,9}")
+          && Integer.parseInt(key) < value.list().size()) {
         value = value.list().get(Integer.parseInt(key));
       } else {
         value = value.isMap() ? value.get(key) : Node.absent(value.place());
@@ -219,7 +246,13 @@ final class ServerlessVariables {
   private Node parameter(String name, int depth) {
     var config = resolved(document, depth);
     for (String stage : List.of(stage(depth), "default")) {
-      var value = config.get("stages").get(stage).get("params").get(name).or(config.get("params").get(stage).get(name));
+      var value =
+          config
+              .get("stages")
+              .get(stage)
+              .get("params")
+              .get(name)
+              .or(config.get("params").get(stage).get(name));
       if (value.isPresent()) {
         return value;
       }
@@ -231,7 +264,8 @@ final class ServerlessVariables {
   private Node file(String name, Node path) {
     var file = ProjectFiles.resolve(directory, path);
     if (!ProjectFiles.name(file).matches(".*\\.(json|ya?ml)")) {
-      throw UserParameters.unresolved(name, "Stator reads only JSON and YAML, and does not run code", path);
+      throw UserParameters.unresolved(
+          name, "Stator reads only JSON and YAML, and does not run code", path);
     }
     return files.computeIfAbsent(file, ProjectFiles::read);
   }
@@ -247,8 +281,10 @@ final class ServerlessVariables {
     }
     var version = document.get("frameworkVersion");
     var plugins = document.get("plugins");
-    boolean readsBoth = !(version.isText() && version.text().matches("[\\^~=\\s]*[123]\\b[^|]*|.*<\\s*[234]\\b.*"))
-        || (plugins.isList() && plugins.list().stream().anyMatch(each -> each.is("serverless-dotenv-plugin")));
+    boolean readsBoth =
+        !(version.isText() && version.text().matches("[\\^~=\\s]*[123]\\b[^|]*|.*<\\s*[234]\\b.*"))
+            || (plugins.isList()
+                && plugins.list().stream().anyMatch(each -> each.is("serverless-dotenv-plugin")));
     if (document.get("useDotenv").is("false") || !(readsBoth || document.has("useDotenv"))) {
       return Node.absent(use.place());
     }
@@ -258,6 +294,7 @@ final class ServerlessVariables {
   }
 
   private Node dotenv(String name, Node use) {
-    return files.computeIfAbsent(ProjectFiles.resolve(directory, Node.of(use.place(), name)), DotenvFile::read);
+    return files.computeIfAbsent(
+        ProjectFiles.resolve(directory, Node.of(use.place(), name)), DotenvFile::read);
   }
 }

@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the variables of the Serverless Framework in a text: {@code ${source:address, default}}. */
+/**
+ * Finds the variables of the Serverless Framework in a text: {@code ${source:address, default}}.
+ */
 final class VariableSyntax {
   /** References such as ${AWS::Region} and ${Stage} belong to Fn::Sub. */
-  private static final Pattern START = Pattern.compile("(?<!\\\\)\\$\\{\\s*+[a-zA-Z][\\w.-]*+(?:\\(|:(?!:))");
+  private static final Pattern START =
+      Pattern.compile("(?<!\\\\)\\$\\{\\s*+[a-zA-Z][\\w.-]*+(?:\\(|:(?!:))");
 
   /**
    * @param end the index after the closing brace

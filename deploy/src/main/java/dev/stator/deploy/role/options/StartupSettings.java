@@ -1,10 +1,10 @@
 package dev.stator.deploy.role.options;
 
-import dev.stator.model.fault.StrictMode;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.Values;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.settings.BalancerSettings;
 import dev.stator.model.settings.CapacitySettings;
 import dev.stator.model.settings.ClusterSettings;
@@ -44,7 +44,9 @@ public final class StartupSettings {
           LabMode.NAME, "Allow 'stator fault' to inject API faults. Only for test clusters.");
 
   public static final Setting<Boolean> STRICT =
-      Setting.ofSwitch(StrictMode.NAME, "Be as strict as DynamoDB: retries apply again, reads lag and expired items stay. Only for tests.");
+      Setting.ofSwitch(
+          StrictMode.NAME,
+          "Be as strict as DynamoDB: retries apply again, reads lag and expired items stay. Only for tests.");
 
   private StartupSettings() {}
 

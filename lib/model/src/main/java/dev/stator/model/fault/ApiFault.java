@@ -1,9 +1,9 @@
 package dev.stator.model.fault;
 
-import java.util.ArrayList;
 import dev.stator.model.settings.Quantity;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -29,14 +29,25 @@ public record ApiFault(
     double probability,
     long seed,
     Duration delay,
-    Duration duration, String accessKeyId, long count) {
+    Duration duration,
+    String accessKeyId,
+    long count) {
   public static final Duration DELAY_MAX = Duration.ofMinutes(1);
   public static final Duration DURATION_DEFAULT = Duration.ofMinutes(5);
   public static final Duration DURATION_MAX = Duration.ofHours(24);
 
   /** The names that {@link #parse} accepts. */
   public static final List<String> FIELDS =
-      List.of("kind", "table", "operations", "probability", "seed", "delay", "duration", "access-key", "count");
+      List.of(
+          "kind",
+          "table",
+          "operations",
+          "probability",
+          "seed",
+          "delay",
+          "duration",
+          "access-key",
+          "count");
 
   private static final Pattern TABLE_NAME = Pattern.compile("[a-zA-Z0-9_.-]{3,255}");
   private static final Pattern ACCESS_KEY = Pattern.compile("[!-~&&[^/]]{0,128}");
@@ -60,13 +71,24 @@ public record ApiFault(
         kind.hasDelay() ? isWithin(delay, DELAY_MAX) : delay.isZero(),
         kind.id() + (kind.hasDelay() ? " needs a delay from 1ms to 1m." : " takes no delay."));
     require(isWithin(duration, DURATION_MAX), "The duration must be from 1ms to 24h.");
-    require(ACCESS_KEY.matcher(accessKeyId).matches(), "An access key has up to 128 ASCII characters, without spaces or slashes.");
+    require(
+        ACCESS_KEY.matcher(accessKeyId).matches(),
+        "An access key has up to 128 ASCII characters, without spaces or slashes.");
     require(count >= 0, "The count must not be negative.");
-    require(kind != FaultKind.INDEX_DELAY || count == 0, "index-delay affects every write, so it takes no count.");
+    require(
+        kind != FaultKind.INDEX_DELAY || count == 0,
+        "index-delay affects every write, so it takes no count.");
   }
 
   /** Creates a fault for all callers and any number of requests. */
-  public ApiFault(FaultKind kind, String table, List<String> operations, double probability, long seed, Duration delay, Duration duration) {
+  public ApiFault(
+      FaultKind kind,
+      String table,
+      List<String> operations,
+      double probability,
+      long seed,
+      Duration delay,
+      Duration duration) {
     this(kind, table, operations, probability, seed, delay, duration, "", 0);
   }
 
@@ -82,7 +104,7 @@ public record ApiFault(
               .formatted(name, String.join(", ", FIELDS)));
     }
     require(!"".equals(fields.get("access-key")), "The access key must not be empty.");
-String operations = fields.getOrDefault("operations", "");
+    String operations = fields.getOrDefault("operations", "");
     return new ApiFault(
         FaultKind.of(fields.getOrDefault("kind", "")),
         fields.getOrDefault("table", ""),
@@ -92,12 +114,21 @@ String operations = fields.getOrDefault("operations", "");
         parseProbability(fields.getOrDefault("probability", "1")),
         parseSeed(fields.getOrDefault("seed", "0")),
         parseTime(fields, "delay", Duration.ZERO),
-        parseTime(fields, "duration", DURATION_DEFAULT), fields.getOrDefault("access-key", ""), fields.containsKey("count") ? parseCount(fields.get("count")) : 0);
+        parseTime(fields, "duration", DURATION_DEFAULT),
+        fields.getOrDefault("access-key", ""),
+        fields.containsKey("count") ? parseCount(fields.get("count")) : 0);
   }
 
-  /** Identifies the kind, table, operations and caller. A fault replaces another with the same ID. */
+  /**
+   * Identifies the kind, table, operations and caller. A fault replaces another with the same ID.
+   */
   public String id() {
-    return kind.id() + ":" + table + ":" + String.join(",", operations) + (accessKeyId.isEmpty() ? "" : ":" + accessKeyId);
+    return kind.id()
+        + ":"
+        + table
+        + ":"
+        + String.join(",", operations)
+        + (accessKeyId.isEmpty() ? "" : ":" + accessKeyId);
   }
 
   /** Whether it is limited to a caller or to a number of requests. */
@@ -141,7 +172,9 @@ String operations = fields.getOrDefault("operations", "");
   }
 
   private static long parseCount(String text) {
-    require(text.strip().matches("0*[1-9][0-9]{0,17}"), "The count must be a whole number above 0, not '" + text + "'.");
+    require(
+        text.strip().matches("0*[1-9][0-9]{0,17}"),
+        "The count must be a whole number above 0, not '" + text + "'.");
     return Long.parseLong(text.strip());
   }
 

@@ -1,6 +1,7 @@
 package dev.stator.model.fault;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -9,7 +10,9 @@ import java.util.regex.Pattern;
 
 /** Maps access keys to accounts on a server that runs with {@code --namespaces}. */
 public final class NamespaceAccounts {
-  /** The key of the server's own account. Stator's commands use it unless they are given another. */
+  /**
+   * The key of the server's own account. Stator's commands use it unless they are given another.
+   */
   public static final String DEFAULT_KEY = "stator";
 
   private static final Pattern ACCOUNT = Pattern.compile("[0-9]{12}");
@@ -17,7 +20,9 @@ public final class NamespaceAccounts {
 
   private NamespaceAccounts() {}
 
-  /** A key of twelve digits is its own account. Any other is hashed, the same way in each release. */
+  /**
+   * A key of twelve digits is its own account. Any other is hashed, the same way in each release.
+   */
   public static String of(String accessKeyId) {
     if (ACCOUNT.matcher(accessKeyId).matches()) {
       return accessKeyId;

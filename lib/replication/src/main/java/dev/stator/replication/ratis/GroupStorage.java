@@ -1,10 +1,10 @@
 package dev.stator.replication.ratis;
 
-import dev.stator.runtime.file.SimulatedDisk;
 import dev.stator.replication.ratis.disk.FsyncMark;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.LogRepair;
 import dev.stator.replication.replica.FaultHandler;
+import dev.stator.runtime.file.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -112,7 +112,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
   /** Called on the log's thread before it fsyncs. Prevents that unless the log is durable. */
   void beforeFsync() throws IOException {
     log.timer().fsyncStarted();
-SimulatedDisk.PROCESS.beforeFsync();
+    SimulatedDisk.PROCESS.beforeFsync();
     if (!state.fsync()) {
       FlushBridge.writeWithoutFsync(log.division().getRaftLog());
     }

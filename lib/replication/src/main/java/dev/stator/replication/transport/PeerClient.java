@@ -1,9 +1,9 @@
 package dev.stator.replication.transport;
 
-import dev.stator.runtime.net.SimulatedNetwork;
 import dev.stator.runtime.lifecycle.PeriodicTask;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
+import dev.stator.runtime.net.SimulatedNetwork;
 import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.TlsFailures;
 import java.io.IOException;

@@ -82,7 +82,7 @@ final class FileProbe implements BackgroundLoop.Task {
         file = open;
         open.write(block.clear(), 0);
         SimulatedDisk.PROCESS.beforeFsync();
-open.force(false);
+        open.force(false);
         writes.stop();
       }
       reads.start();

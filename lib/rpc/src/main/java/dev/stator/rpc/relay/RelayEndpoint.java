@@ -1,12 +1,12 @@
 package dev.stator.rpc.relay;
 
-import dev.stator.runtime.net.SimulatedNetwork;
 import com.google.protobuf.ByteString;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.wire.PingMessage;
 import dev.stator.proto.wire.TunnelChunk;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.net.HostResolver;
+import dev.stator.runtime.net.SimulatedNetwork;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Context;
@@ -128,7 +128,8 @@ public final class RelayEndpoint implements BindableService {
       }
       try {
         socket.setTcpNoDelay(true);
-        SimulatedNetwork.PROCESS.connect(socket, HostResolver.SYSTEM.resolve(target), (int) CONNECT_TIMEOUT.toMillis());
+        SimulatedNetwork.PROCESS.connect(
+            socket, HostResolver.SYSTEM.resolve(target), (int) CONNECT_TIMEOUT.toMillis());
       } catch (IOException e) {
         return Status.UNAVAILABLE.withDescription(e.getMessage());
       }

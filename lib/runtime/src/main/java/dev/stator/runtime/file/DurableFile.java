@@ -119,7 +119,7 @@ public final class DurableFile {
   public static void fsync(FileChannel channel, Path path) throws IOException {
     if (!TemporaryDirectory.contains(path)) {
       SimulatedDisk.PROCESS.beforeFsync();
-channel.force(true);
+      channel.force(true);
     }
   }
 

@@ -14,7 +14,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -160,7 +159,7 @@ public final class GrpcChannels implements AutoCloseable {
   public void disconnect(String address) {
     addressBySocket.forEach((socket, target) -> {
       if (target.equals(address)) {
-socket.abort();
+        socket.abort();
       }
     });
   }

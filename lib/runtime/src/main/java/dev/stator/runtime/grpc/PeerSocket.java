@@ -1,15 +1,16 @@
 package dev.stator.runtime.grpc;
 
 import dev.stator.runtime.net.SimulatedNetwork;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import io.netty.channel.socket.nio.NioSocketChannel;
 
 /** The socket of a gRPC channel to another server. The lab's link faults apply to it. */
 final class PeerSocket extends NioSocketChannel {
   @Override
   protected boolean doConnect(SocketAddress remote, SocketAddress local) throws Exception {
-    var address = SimulatedNetwork.PROCESS.route((InetSocketAddress) remote, this::isOpen, this::abort);
+    var address =
+        SimulatedNetwork.PROCESS.route((InetSocketAddress) remote, this::isOpen, this::abort);
     // False means that the attempt is in progress, so Netty's connect timeout ends it.
     return address != null && super.doConnect(address, local);
   }

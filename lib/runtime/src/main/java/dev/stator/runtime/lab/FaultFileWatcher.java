@@ -6,8 +6,8 @@ import dev.stator.runtime.net.SimulatedNetwork;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies the changes of a {@link FaultFile} in a server. */
 public final class FaultFileWatcher implements AutoCloseable {

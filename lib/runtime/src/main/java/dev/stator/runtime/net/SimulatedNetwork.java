@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the lab's link faults to the connections that a server opens to other servers. All servers
- * of a lab are on one host, so a port identifies the peer. Thread-safe.
+ * Applies the lab's link faults to the connections that a server opens to other servers. All
+ * servers of a lab are on one host, so a port identifies the peer. Thread-safe.
  *
  * <p>Connections are direct while their link has no fault, so that a lab is as fast as any cluster.
  * A new fault therefore closes them. Their replacements pass through a {@link SimulatedLink} if the
@@ -62,7 +62,8 @@ public final class SimulatedNetwork implements AutoCloseable {
   }
 
   /** Replaces {@link Socket#connect(java.net.SocketAddress, int)}. */
-  public void connect(Socket socket, InetSocketAddress target, int timeoutMillis) throws IOException {
+  public void connect(Socket socket, InetSocketAddress target, int timeoutMillis)
+      throws IOException {
     var address = route(target, () -> !socket.isClosed(), socket);
     if (address == null) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
@@ -71,12 +72,16 @@ public final class SimulatedNetwork implements AutoCloseable {
     socket.connect(address, timeoutMillis);
   }
 
-  /** Returns the address that a new socket must connect to, or null if the attempt must time out. */
-  public @Nullable InetSocketAddress route(InetSocketAddress target, BooleanSupplier isOpen, Closeable socket) throws IOException {
+  /**
+   * Returns the address that a new socket must connect to, or null if the attempt must time out.
+   */
+  public @Nullable InetSocketAddress route(
+      InetSocketAddress target, BooleanSupplier isOpen, Closeable socket) throws IOException {
     return enabled ? route(target, new DirectConnection(target.getPort(), isOpen, socket)) : target;
   }
 
-  private synchronized @Nullable InetSocketAddress route(InetSocketAddress target, DirectConnection connection) throws IOException {
+  private synchronized @Nullable InetSocketAddress route(
+      InetSocketAddress target, DirectConnection connection) throws IOException {
     int port = target.getPort();
     var millis = delayMillis.get(port);
     if (millis == null) {

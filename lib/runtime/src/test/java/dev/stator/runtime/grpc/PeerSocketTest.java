@@ -14,22 +14,24 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
 class PeerSocketTest {
-@Test
-void aCutLinkDisconnectsAChannelUntilItIsOnlySlow() throws IOException {
-int port = TestPorts.reserve();
-BindableService service = () -> ServerServiceDefinition.builder("test").build();
-try (var network = SimulatedNetwork.PROCESS; var _ = GrpcServer.start("127.0.0.1", port, service); var channels = new GrpcChannels()) {
-network.setDelays(Map.of());
-var channel = channels.to("127.0.0.1:" + port);
-awaitState(channel, ConnectivityState.READY);
-network.setDelays(Map.of(port, SimulatedNetwork.CUT));
-awaitState(channel, ConnectivityState.TRANSIENT_FAILURE);
-network.setDelays(Map.of(port, 2L));
-awaitState(channel, ConnectivityState.READY);
-}
-}
+  @Test
+  void aCutLinkDisconnectsAChannelUntilItIsOnlySlow() throws IOException {
+    int port = TestPorts.reserve();
+    BindableService service = () -> ServerServiceDefinition.builder("test").build();
+    try (var network = SimulatedNetwork.PROCESS;
+        var _ = GrpcServer.start("127.0.0.1", port, service);
+        var channels = new GrpcChannels()) {
+      network.setDelays(Map.of());
+      var channel = channels.to("127.0.0.1:" + port);
+      awaitState(channel, ConnectivityState.READY);
+      network.setDelays(Map.of(port, SimulatedNetwork.CUT));
+      awaitState(channel, ConnectivityState.TRANSIENT_FAILURE);
+      network.setDelays(Map.of(port, 2L));
+      awaitState(channel, ConnectivityState.READY);
+    }
+  }
 
-private static void awaitState(ManagedChannel channel, ConnectivityState state) {
-Await.until(state.name(), () -> channel.getState(/* requestConnection= */ true) == state);
-}
+  private static void awaitState(ManagedChannel channel, ConnectivityState state) {
+    Await.until(state.name(), () -> channel.getState(/* requestConnection= */ true) == state);
+  }
 }

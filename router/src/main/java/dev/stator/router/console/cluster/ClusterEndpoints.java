@@ -107,7 +107,8 @@ public final class ClusterEndpoints {
   }
 
   private RangeText rangeText(ConsoleCall call) {
-    return new RangeText(keyspace(), call.principal().account(), services.region(), KeyAccess.of(call));
+    return new RangeText(
+        keyspace(), call.principal().account(), services.region(), KeyAccess.of(call));
   }
 
   private synchronized KeyspaceIndex keyspace() {

@@ -49,9 +49,21 @@ public final class LabEndpoints {
                 "partitionLimits", Type.FLAG)),
         lab.change("stop-load", Map.of("skipReadBack", Type.FLAG)),
         lab.change("control", Map.of("action", Type.TEXT, "process", Type.TEXT, "zone", Type.TEXT)),
-        lab.change("start-io-fault", Map.of("kind", Type.TEXT, "process", Type.TEXT, "zone", Type.TEXT, "peer", Type.TEXT, "delayMillis", Type.NUMBER)),
-lab.change("end-io-fault", Map.of("id", Type.NUMBER)),
-lab.change("add-node", Map.of("zone", Type.TEXT)));
+        lab.change(
+            "start-io-fault",
+            Map.of(
+                "kind",
+                Type.TEXT,
+                "process",
+                Type.TEXT,
+                "zone",
+                Type.TEXT,
+                "peer",
+                Type.TEXT,
+                "delayMillis",
+                Type.NUMBER)),
+        lab.change("end-io-fault", Map.of("id", Type.NUMBER)),
+        lab.change("add-node", Map.of("zone", Type.TEXT)));
   }
 
   private ConsoleEndpoint change(String operation, Map<String, Type> fields) {

@@ -37,7 +37,10 @@ public final class ReplicaEndpoints {
     var endpoints = new ReplicaEndpoints(services);
     return List.of(
         ConsoleEndpoint.read(
-            "replicas/list", call -> ConsoleJson.of(endpoints.list(call.principal().account(), call.body().text("table")))));
+            "replicas/list",
+            call ->
+                ConsoleJson.of(
+                    endpoints.list(call.principal().account(), call.body().text("table")))));
   }
 
   private ReplicaList list(String account, String name) {

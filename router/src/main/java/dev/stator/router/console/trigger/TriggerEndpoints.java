@@ -95,7 +95,8 @@ public final class TriggerEndpoints {
           long id = call.body().number("trigger");
           call.audit("table", table);
           call.audit("trigger", "t" + id); // also recorded if the outcome is unknown
-          if (triggersOf(call, table).stream().noneMatch(shown -> shown.trigger().triggerId() == id)) {
+          if (triggersOf(call, table).stream()
+              .noneMatch(shown -> shown.trigger().triggerId() == id)) {
             throw ConsoleException.notFound("Table " + table + " has no trigger t" + id + ".");
           }
           return reply(call, change.apply(client(), id));

@@ -1,6 +1,5 @@
 package dev.stator.router.request.dispatch;
 
-import dev.stator.router.request.operation.strict.DeleteExpiredItems;
 import dev.stator.router.request.operation.AccessRule;
 import dev.stator.router.request.operation.AccessRule.OnPlans;
 import dev.stator.router.request.operation.AuthorizedHandler;
@@ -58,6 +57,7 @@ import dev.stator.router.request.operation.stream.GetRecords;
 import dev.stator.router.request.operation.stream.GetShardIterator;
 import dev.stator.router.request.operation.stream.ListStreams;
 import dev.stator.router.request.operation.stream.StreamAccess;
+import dev.stator.router.request.operation.strict.DeleteExpiredItems;
 import dev.stator.router.request.operation.table.CreateTable;
 import dev.stator.router.request.operation.table.DeleteTable;
 import dev.stator.router.request.operation.table.DescribeEndpoints;
@@ -242,7 +242,8 @@ public final class Catalogue {
       FaultOperations.all()
           .forEach((name, handler) -> add(new Entry(name, api, stator.input(name), handler)));
     }
-    var expire = new AuthorizedHandler("stator:UseLab", AccessRule.ANY_RESOURCE, new DeleteExpiredItems());
+    var expire =
+        new AuthorizedHandler("stator:UseLab", AccessRule.ANY_RESOURCE, new DeleteExpiredItems());
     add(new Entry("DeleteExpiredItems", Api.STATOR, stator.input("DeleteExpiredItems"), expire));
     var replace = authorized("ReplaceItem", OnPlans.ITEMS, new ReplaceItem());
     add(new Entry("ReplaceItem", Api.CONSOLE, stator.input("ReplaceItem"), replace));

@@ -1,9 +1,9 @@
 package dev.stator.router.request.dispatch;
 
-import dev.stator.model.fault.StrictMode;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.write.SdkAttempt;
 import dev.stator.router.request.fault.FaultInjector;
 import dev.stator.router.request.fault.RequestFaults;
@@ -329,7 +329,10 @@ public final class OperationRunner {
           new RequestContext(
               caller,
               request.memory(),
-              () -> strict ? RequestIds.ofAttempt(request::header) : RequestIds.of(caller, request::header, body, body.length));
+              () ->
+                  strict
+                      ? RequestIds.ofAttempt(request::header)
+                      : RequestIds.of(caller, request::header, body, body.length));
       context = created;
       created.setStrict(strict);
       created.setAbandonmentCheck(() -> abandoned.check(request));

@@ -33,7 +33,9 @@ final class RequestIds {
   /** Returns an ID that no other attempt has, so that an SDK's retry is applied again. */
   static WriteId ofAttempt(Function<String, @Nullable String> headers) {
     var id = WriteId.random();
-    return SdkHeaders.invocationId(headers) == null ? id : new WriteId(id.requestId(), SdkHeaders.attempt(headers), true);
+    return SdkHeaders.invocationId(headers) == null
+        ? id
+        : new WriteId(id.requestId(), SdkHeaders.attempt(headers), true);
   }
 
   /** An SDK can renew temporary credentials between two attempts, which changes the access key. */

@@ -1,15 +1,15 @@
 package dev.stator.router.request.fault;
 
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.ActiveFault;
+import dev.stator.proto.fault.StoredFaults;
 import dev.stator.router.support.property.PropertyStore;
 import dev.stator.router.support.property.PropertyStore.Edit;
-import dev.stator.proto.fault.StoredFaults;
-import dev.stator.model.fault.ActiveFault;
-import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.error.RequestException;
-import dev.stator.model.error.ErrorCode;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -44,7 +44,9 @@ final class FaultCounts {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new RequestException(ErrorCode.SERVICE_UNAVAILABLE, "The control plane did not count an API fault in time. Try again.");
+    throw new RequestException(
+        ErrorCode.SERVICE_UNAVAILABLE,
+        "The control plane did not count an API fault in time. Try again.");
   }
 
   private Edit<Boolean> decrement(ClusterImage image, ActiveFault fault) {

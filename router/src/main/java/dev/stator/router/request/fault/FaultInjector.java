@@ -1,10 +1,10 @@
 package dev.stator.router.request.fault;
 
-import dev.stator.router.support.property.PropertyStore;
-import dev.stator.router.security.auth.Principal;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.fault.ActiveFault;
 import dev.stator.proto.fault.StoredFaults;
+import dev.stator.router.security.auth.Principal;
+import dev.stator.router.support.property.PropertyStore;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import java.time.InstantSource;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 public final class FaultInjector {
   private final InstantSource clock;
   private final Counter injected;
-private final FaultCounts counts;
+  private final FaultCounts counts;
 
   /** Null if there are none. */
   private volatile @Nullable List<SeededFault> faults;
 
   public FaultInjector(PropertyStore properties, InstantSource clock, CollectorRegistry registry) {
     this.clock = clock;
-this.counts = new FaultCounts(properties, clock);
+    this.counts = new FaultCounts(properties, clock);
     this.injected =
         Counter.build("stator_router_injected_faults", "API faults that the lab has injected")
             .labelNames("kind")
@@ -68,7 +68,10 @@ this.counts = new FaultCounts(properties, clock);
       removeExpired(nowMillis);
     }
     var selected =
-        current().stream().filter(each -> each.fault().appliesToOperation(operation)).filter(each -> each.active().appliesToCaller(caller.account(), caller.accessKeyId())).toList();
+        current().stream()
+            .filter(each -> each.fault().appliesToOperation(operation))
+            .filter(each -> each.active().appliesToCaller(caller.account(), caller.accessKeyId()))
+            .toList();
     return selected.isEmpty() ? null : new RequestFaults(selected, this::isActive);
   }
 

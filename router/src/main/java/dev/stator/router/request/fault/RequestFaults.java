@@ -90,9 +90,12 @@ public final class RequestFaults {
         .filter(hit -> hit.kind() == FaultKind.LATENCY)
         .map(Hit::source)
         .sorted(Comparator.comparing(source -> source.fault().delay().negated()))
-.filter(SeededFault::tryInject).findFirst().ifPresent(this::delay);
+        .filter(SeededFault::tryInject)
+        .findFirst()
+        .ifPresent(this::delay);
     for (var hit : hits) {
-      if ((hit.kind() == FaultKind.ERROR_BEFORE || hit.kind() == FaultKind.DROP_BEFORE) && hit.source.tryInject()) {
+      if ((hit.kind() == FaultKind.ERROR_BEFORE || hit.kind() == FaultKind.DROP_BEFORE)
+          && hit.source.tryInject()) {
         dropsConnection = hit.kind() == FaultKind.DROP_BEFORE;
         throw new RequestException(ErrorCode.INTERNAL_SERVER_ERROR, INTERNAL_ERROR);
       }
@@ -183,7 +186,10 @@ public final class RequestFaults {
     }
   }
 
-  /** The wait ends early if the fault is cleared or expires. A fault with a count always waits in full, because it is removed when its last request starts. */
+  /**
+   * The wait ends early if the fault is cleared or expires. A fault with a count always waits in
+   * full, because it is removed when its last request starts.
+   */
   private void delay(SeededFault source) {
     var delay = source.fault().delay();
     long endNanos = System.nanoTime() + delay.toNanos();

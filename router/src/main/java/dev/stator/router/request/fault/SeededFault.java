@@ -13,13 +13,13 @@ import java.util.random.RandomGenerator;
  */
 final class SeededFault {
   private final ActiveFault active;
-private final FaultCounts counts;
+  private final FaultCounts counts;
   private final Counter.Child injected;
   private final AtomicLong nextSeed;
 
   SeededFault(ActiveFault active, FaultCounts counts, Counter.Child injected) {
     this.active = active;
-this.counts = counts;
+    this.counts = counts;
     this.injected = injected;
     // With the ID, two faults that have the same seed affect different requests.
     long seed = active.fault().seed() ^ ((long) active.fault().id().hashCode() << Integer.SIZE);

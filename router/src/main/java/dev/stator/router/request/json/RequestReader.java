@@ -17,7 +17,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a request's body into the members of its shape, in one pass; unknown members are skipped, unless the shape refuses them.
+ * Reads a request's body into the members of its shape, in one pass; unknown members are skipped,
+ * unless the shape refuses them.
  */
 public final class RequestReader {
 
@@ -93,9 +94,9 @@ public final class RequestReader {
     while ((name = parser.nextFieldName()) != null) {
       var token = parser.nextToken();
       var member = shape.member(name);
-if (member == null && !shape.ignores(name)) {
-throw unknownMember(name, shape);
-}
+      if (member == null && !shape.ignores(name)) {
+        throw unknownMember(name, shape);
+      }
       if (member == null || token == JsonToken.VALUE_NULL) {
         parser.skipChildren();
       } else if (members.get(member) != null) {
@@ -110,7 +111,8 @@ throw unknownMember(name, shape);
   private static RequestException unknownMember(String name, Shape.Structure shape) {
     var known = shape.members().stream().map(Shape.Member::name).toList();
     return RequestException.validation(
-        "Unknown member '%.100s'. This operation takes %s.".formatted(name, known.isEmpty() ? "no members" : String.join(", ", known)));
+        "Unknown member '%.100s'. This operation takes %s."
+            .formatted(name, known.isEmpty() ? "no members" : String.join(", ", known)));
   }
 
   private Object value(JsonParser parser, Shape shape, boolean element) throws IOException {

@@ -10,10 +10,11 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The states that items had before this router's recent writes. Each is visible until one second
- * after its write has ended. Beyond the memory limit the oldest are dropped, which only shortens the
- * lag. Thread-safe.
+ * after its write has ended. Beyond the memory limit the oldest are dropped, which only shortens
+ * the lag. Thread-safe.
  */
 public final class ItemHistory {
   public static final long LAG_MILLIS = 1_000;
@@ -85,7 +86,10 @@ public final class ItemHistory {
   /** Returns the state that a lagging read sees, or null if that is the current one. */
   public synchronized @Nullable Entry find(TableRecord table, Bytes rowKey) {
     long nowMillis = clock.millis();
-    return entries(table, rowKey).filter(entry -> entry.isVisible(nowMillis)).findFirst().orElse(null);
+    return entries(table, rowKey)
+        .filter(entry -> entry.isVisible(nowMillis))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Returns the same for all lagging items of a table, by row key. */
@@ -107,7 +111,8 @@ public final class ItemHistory {
   }
 
   private void trim(long nowMillis) {
-    while (!oldestFirst.isEmpty() && (bytes.get() > BYTES_MAX || !oldestFirst.getFirst().isVisible(nowMillis))) {
+    while (!oldestFirst.isEmpty()
+        && (bytes.get() > BYTES_MAX || !oldestFirst.getFirst().isVisible(nowMillis))) {
       var oldest = oldestFirst.removeFirst();
       var ofItem = Objects.requireNonNull(byItem.get(oldest.id));
       ofItem.removeFirst();

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Reads one page of a table or index as it was before some writes. It merges the stored rows of
  * unchanged items with the earlier rows of changed ones. Limits, filters and projections must see
@@ -47,7 +48,11 @@ public final class LaggingRangeRead {
   /**
    * @param changed the earlier states by the row keys of their items
    */
-  public LaggingRangeRead(ItemOrder order, RangeRead read, Map<Bytes, ItemHistory.Entry> changed, RequestMemory memory) {
+  public LaggingRangeRead(
+      ItemOrder order,
+      RangeRead read,
+      Map<Bytes, ItemHistory.Entry> changed,
+      RequestMemory memory) {
     this.order = order;
     this.read = read;
     this.changed = changed;
@@ -81,7 +86,8 @@ public final class LaggingRangeRead {
       rest = end == null ? null : ItemCollection.behind(end, rest, read.backwards());
     }
     var lastKey = lastItem == null ? null : keyOf(lastItem);
-    return new RangePage(items, count, scanned, scannedBytes, fetchedBytes, weight, lastKey, null, isFull());
+    return new RangePage(
+        items, count, scanned, scannedBytes, fetchedBytes, weight, lastKey, null, isFull());
   }
 
   /** Returns the earlier items in the range, by row key in the read's direction. */
@@ -98,9 +104,20 @@ public final class LaggingRangeRead {
   }
 
   private RangeRead unfiltered(KeyRange range) {
-    int itemsMax = Math.clamp((long) read.itemsMax() - scanned + changed.size(), 1, Integer.MAX_VALUE);
-    return new RangeRead(read.tableId(), range, read.backwards(), itemsMax, read.bytesMax(), read.consistent(),
-        /* filter= */ null, /* projection= */ null, /* countOnly= */ false, read.index(), read.fetches());
+    int itemsMax =
+        Math.clamp((long) read.itemsMax() - scanned + changed.size(), 1, Integer.MAX_VALUE);
+    return new RangeRead(
+        read.tableId(),
+        range,
+        read.backwards(),
+        itemsMax,
+        read.bytesMax(),
+        read.consistent(),
+        /* filter= */ null,
+        /* projection= */ null,
+        /* countOnly= */ false,
+        read.index(),
+        read.fetches());
   }
 
   /** Returns null if the item is not in the index. */
@@ -123,7 +140,10 @@ public final class LaggingRangeRead {
     }
     count++;
     if (!read.countOnly()) {
-      var returned = read.projection() == null ? Bytes.wrap(visible.toArray()) : ProjectionEvaluator.project(read.projection(), visible);
+      var returned =
+          read.projection() == null
+              ? Bytes.wrap(visible.toArray())
+              : ProjectionEvaluator.project(read.projection(), visible);
       memory.use(returned.length());
       items.add(returned);
     }
@@ -136,7 +156,8 @@ public final class LaggingRangeRead {
   private Bytes keyOf(Bytes item) {
     var key = new ItemWriter().beginItem();
     for (var attribute : order.position()) {
-      key.name(attribute.name()).value(Objects.requireNonNull(Items.attribute(item, attribute.name())));
+      key.name(attribute.name())
+          .value(Objects.requireNonNull(Items.attribute(item, attribute.name())));
     }
     return key.endItem().take();
   }

@@ -1,4 +1,7 @@
-/** Simulates replication lag in strict mode. {@link dev.stator.router.request.lag.ItemHistory} keeps the earlier states of items, which reads return instead of the current ones. */
+/**
+ * Simulates replication lag in strict mode. {@link dev.stator.router.request.lag.ItemHistory} keeps
+ * the earlier states of items, which reads return instead of the current ones.
+ */
 @NullMarked
 package dev.stator.router.request.lag;
 

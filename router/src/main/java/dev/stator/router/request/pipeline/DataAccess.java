@@ -1,14 +1,12 @@
 package dev.stator.router.request.pipeline;
 
-import dev.stator.model.error.RequestException;
-import dev.stator.router.request.lag.ItemHistory;
-import dev.stator.router.support.memory.RequestMemory;
-import java.util.ArrayList;
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.router.request.cache.ReadCache;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.capacity.Reservation;
+import dev.stator.router.request.lag.ItemHistory;
 import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.plan.DataPlan;
 import dev.stator.router.request.plan.DataResult;
@@ -18,6 +16,8 @@ import dev.stator.router.request.plan.TransactPlan;
 import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.plan.WriteResult;
 import dev.stator.router.request.routing.StorageClient;
+import dev.stator.router.support.memory.RequestMemory;
+import java.util.ArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,8 @@ final class DataAccess {
   private final ReadCache cache;
   private final ItemHistory history;
 
-  DataAccess(StorageClient storage, CapacityLimiter capacity, ReadCache cache, ItemHistory history) {
+  DataAccess(
+      StorageClient storage, CapacityLimiter capacity, ReadCache cache, ItemHistory history) {
     this.storage = storage;
     this.leaders = storage.readingFromLeaders();
     this.capacity = capacity;
@@ -73,7 +74,10 @@ final class DataAccess {
     var earlier = new ArrayList<ItemHistory.Entry>(0);
     try {
       for (var part : plan.parts()) {
-        var entry = plan instanceof TransactPlan.Write && part instanceof WritePlan write ? beginLag(write, request) : null;
+        var entry =
+            plan instanceof TransactPlan.Write && part instanceof WritePlan write
+                ? beginLag(write, request)
+                : null;
         if (entry != null) {
           earlier.add(entry);
         }
@@ -98,9 +102,11 @@ final class DataAccess {
       return null;
     }
     try {
-// The history has its own memory limit.
-    var current = storage.read(plan.table().schema().tableId(), plan.rowKey(), true, RequestMemory.unlimited());
-    return history.beginWrite(plan.table(), plan.rowKey(), current.item());
+      // The history has its own memory limit.
+      var current =
+          storage.read(
+              plan.table().schema().tableId(), plan.rowKey(), true, RequestMemory.unlimited());
+      return history.beginWrite(plan.table(), plan.rowKey(), current.item());
     } catch (RequestException e) {
       if (!e.code().isThrottling()) {
         throw e;
@@ -180,10 +186,11 @@ final class DataAccess {
     DataResult result =
         switch (plan) {
           case GetPlan get -> reads(client, get.consistent(), request).get(get, memory);
-          case RangePlan.Query query -> reads(client, query.read().consistent(), request).query(query, memory);
-          case RangePlan.Scan scan -> reads(client, scan.read().consistent(), request).scan(scan, memory);
-          case WritePlan write ->
-              sendWrite(client, write, request, position);
+          case RangePlan.Query query ->
+              reads(client, query.read().consistent(), request).query(query, memory);
+          case RangePlan.Scan scan ->
+              reads(client, scan.read().consistent(), request).scan(scan, memory);
+          case WritePlan write -> sendWrite(client, write, request, position);
         };
     return (R) result;
   }
@@ -192,7 +199,8 @@ final class DataAccess {
     return new ItemReads(client, request.isStrict() && !consistent ? history : null);
   }
 
-  private WriteResult sendWrite(StorageClient client, WritePlan plan, RequestContext request, int position) {
+  private WriteResult sendWrite(
+      StorageClient client, WritePlan plan, RequestContext request, int position) {
     var earlier = beginLag(plan, request);
     try {
       return new ItemWrites(client).write(plan, request.writeId(position), request);

@@ -19,10 +19,11 @@ import dev.stator.router.support.memory.RequestMemory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+
 /**
- * Deletes expired items on request. It scans the table, so it does not depend on the backfill of the
- * expiry index. It sends the same command as the TTL sweeper, which spares an item whose expiry time
- * has changed since the scan. Blocks; thread-safe.
+ * Deletes expired items on request. It scans the table, so it does not depend on the backfill of
+ * the expiry index. It sends the same command as the TTL sweeper, which spares an item whose expiry
+ * time has changed since the scan. Blocks; thread-safe.
  */
 final class ExpiredItems {
   private static final int PAGE_ITEMS = 256;
@@ -50,7 +51,8 @@ final class ExpiredItems {
       while (!items.isEmpty() && !memory.isAbandoned()) {
         for (var item : items) {
           long seconds = Expiry.seconds(schema, item);
-          if (Expiry.isDue(seconds, atMillis + Expiry.CLOCKS_APART_MILLIS) && deleteItem(table, Keyspace.baseRow(schema, item), seconds)) {
+          if (Expiry.isDue(seconds, atMillis + Expiry.CLOCKS_APART_MILLIS)
+              && deleteItem(table, Keyspace.baseRow(schema, item), seconds)) {
             deleted++;
           }
         }
@@ -62,8 +64,17 @@ final class ExpiredItems {
   }
 
   private List<Bytes> readPage(TableSchema schema, KeyRange range) {
-    var read = new RangeRead(schema.tableId(), range, /* backwards= */ false, PAGE_ITEMS, Limits.PAGE_BYTES_MAX,
-        /* consistent= */ true, /* filter= */ null, /* projection= */ null, /* countOnly= */ false);
+    var read =
+        new RangeRead(
+            schema.tableId(),
+            range,
+            /* backwards= */ false,
+            PAGE_ITEMS,
+            Limits.PAGE_BYTES_MAX,
+            /* consistent= */ true,
+            /* filter= */ null,
+            /* projection= */ null,
+            /* countOnly= */ false);
     return storage.range(schema, read, RequestMemory.unlimited()).items();
   }
 
@@ -88,7 +99,9 @@ final class ExpiredItems {
       }
       LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
     } while (System.nanoTime() - deadlineNanos < 0);
-    throw new RequestException(ErrorCode.SERVICE_UNAVAILABLE,
-        "An expired item of %s could not be deleted. A transaction may have locked it. Try again.".formatted(table.name()));
+    throw new RequestException(
+        ErrorCode.SERVICE_UNAVAILABLE,
+        "An expired item of %s could not be deleted. A transaction may have locked it. Try again."
+            .formatted(table.name()));
   }
 }

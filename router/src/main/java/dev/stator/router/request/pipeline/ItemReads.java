@@ -1,23 +1,23 @@
 package dev.stator.router.request.pipeline;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.item.Items;
-import dev.stator.router.request.lag.ItemHistory;
-import dev.stator.router.request.lag.LaggingRangeRead;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.ProjectionEvaluator;
+import dev.stator.model.item.Items;
 import dev.stator.model.key.ItemCollection;
 import dev.stator.proto.item.MessageSizes;
 import dev.stator.proto.item.RangePage;
 import dev.stator.proto.item.RangeRead;
+import dev.stator.router.request.lag.ItemHistory;
+import dev.stator.router.request.lag.LaggingRangeRead;
 import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.plan.GetPlan;
 import dev.stator.router.request.plan.RangePlan;
 import dev.stator.router.request.routing.StorageClient;
 import dev.stator.router.support.memory.RequestMemory;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Executes gets, queries and scans, and computes their capacity units. */
 final class ItemReads {
@@ -50,7 +50,8 @@ final class ItemReads {
     var projection = plan.projection();
     return new GetPlan.Result(
         item == null || projection == null ? item : ProjectionEvaluator.project(projection, item),
-        size, ConsumedUnits.of(CapacityUnits.read(size, plan.consistent())));
+        size,
+        ConsumedUnits.of(CapacityUnits.read(size, plan.consistent())));
   }
 
   RangePlan.Result query(RangePlan.Query plan, RequestMemory memory) {
@@ -90,9 +91,12 @@ final class ItemReads {
           "The expressions must not take more than 14 MB with their names and values filled in");
     }
     var schema = plan.table().schema();
-    Map<Bytes, ItemHistory.Entry> changed = history == null ? Map.of() : history.findAll(plan.table());
-    return changed.isEmpty() ? storage.range(schema, read, memory)
-        : new LaggingRangeRead(plan.order(), read, changed, memory).run(part -> storage.range(schema, part, memory));
+    Map<Bytes, ItemHistory.Entry> changed =
+        history == null ? Map.of() : history.findAll(plan.table());
+    return changed.isEmpty()
+        ? storage.range(schema, read, memory)
+        : new LaggingRangeRead(plan.order(), read, changed, memory)
+            .run(part -> storage.range(schema, part, memory));
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.stator.router.request.pipeline;
 
-import dev.stator.router.request.lag.ItemHistory;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
@@ -11,6 +10,7 @@ import dev.stator.router.request.cache.ReadCache;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.history.RequestKind;
 import dev.stator.router.request.history.TrafficRecorder;
+import dev.stator.router.request.lag.ItemHistory;
 import dev.stator.router.request.plan.BatchPlan;
 import dev.stator.router.request.plan.DataPlan;
 import dev.stator.router.request.plan.DataResult;
@@ -197,7 +197,9 @@ public final class Pipeline {
           case TransactPlan.Get get -> transactions.read(get, request);
           case TransactPlan.Write write ->
               data.transact(
-                  write, request, () -> transactions.write(write, request, read -> execute(read, request)));
+                  write,
+                  request,
+                  () -> transactions.write(write, request, read -> execute(read, request)));
           case TransactPlan.Invalid<?> invalid ->
               data.transact(invalid, request, () -> transactions.cancel(invalid, request));
           case IndependentBatchPlan batch -> executeIndependently(batch, deniedParts, request);
@@ -271,7 +273,9 @@ public final class Pipeline {
       request.markThrottleCounted();
       throw faults.throttled(plan);
     }
-    var result = vectors.search(plan, request.isStrict() ? history.findAll(plan.table()) : Map.of(), request.memory());
+    var result =
+        vectors.search(
+            plan, request.isStrict() ? history.findAll(plan.table()) : Map.of(), request.memory());
     costs.observe(plan, result);
     var usage = request.usage(plan.table());
     usage.returned(result.items().size());

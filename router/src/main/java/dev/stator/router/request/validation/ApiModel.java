@@ -149,9 +149,9 @@ public final class ApiModel {
                     shape((String) shape),
                     required.contains(member))));
     structure.members(members);
-if (source.containsKey("ignoresOnly")) {
-structure.ignoreOnly(strings(source, "ignoresOnly"));
-}
+    if (source.containsKey("ignoresOnly")) {
+      structure.ignoreOnly(strings(source, "ignoresOnly"));
+    }
     return structure;
   }
 

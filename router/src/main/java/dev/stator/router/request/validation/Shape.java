@@ -62,7 +62,7 @@ public sealed interface Shape {
     private final String name;
     private List<Member> members = List.of();
     private final Map<String, Member> byName = new HashMap<>();
-private @Nullable List<String> ignored;
+    private @Nullable List<String> ignored;
 
     Structure(String name) {
       this.name = name;

@@ -1,7 +1,7 @@
 package dev.stator.router.security.auth;
 
-import dev.stator.model.error.RequestException;
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 

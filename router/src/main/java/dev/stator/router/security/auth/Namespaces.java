@@ -28,20 +28,32 @@ public final class Namespaces {
   }
 
   public String accountOf(String accessKeyId) {
-    return accessKeyId.equals(NamespaceAccounts.DEFAULT_KEY) ? defaultAccount : NamespaceAccounts.of(accessKeyId);
+    return accessKeyId.equals(NamespaceAccounts.DEFAULT_KEY)
+        ? defaultAccount
+        : NamespaceAccounts.of(accessKeyId);
   }
 
   /** Returns the caller with this key, after its namespace has the initial tables. */
   public Principal caller(String accessKeyId, String region, String signingRegion) {
     var namespace = byAccount.computeIfAbsent(accountOf(accessKeyId), this::create);
     namespace.awaitReady();
-    return new Principal(namespace.account(), accessKeyId, region, signingRegion, null, RequestOrigin.UNKNOWN, RequestAudit.NONE, namespace);
+    return new Principal(
+        namespace.account(),
+        accessKeyId,
+        region,
+        signingRegion,
+        null,
+        RequestOrigin.UNKNOWN,
+        RequestAudit.NONE,
+        namespace);
   }
 
   private Namespace create(String account) {
     if (byAccount.size() >= NAMESPACES_MAX) {
       throw RequestException.validation(
-          "A server has at most " + NAMESPACES_MAX + " namespaces. Reuse access keys and reset their namespaces, or restart the server.");
+          "A server has at most "
+              + NAMESPACES_MAX
+              + " namespaces. Reuse access keys and reset their namespaces, or restart the server.");
     }
     return new Namespace(this, account, contentsOf.apply(account), account.equals(defaultAccount));
   }

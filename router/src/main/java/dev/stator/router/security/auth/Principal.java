@@ -22,13 +22,20 @@ public record Principal(
     String signingRegion,
     @Nullable Identity identity,
     RequestOrigin origin,
-    RequestAudit audit, @Nullable Namespace namespace) {
+    RequestAudit audit,
+    @Nullable Namespace namespace) {
 
   /** Creates a caller on a server without namespaces. */
-  public Principal(String account, String accessKeyId, String region, String signingRegion, @Nullable Identity identity, RequestOrigin origin, RequestAudit audit) {
+  public Principal(
+      String account,
+      String accessKeyId,
+      String region,
+      String signingRegion,
+      @Nullable Identity identity,
+      RequestOrigin origin,
+      RequestAudit audit) {
     this(account, accessKeyId, region, signingRegion, identity, origin, audit, null);
   }
-
 
   /** Creates a caller to which no policy applies. */
   public Principal(String account, String accessKeyId, String region, String signingRegion) {

@@ -34,7 +34,9 @@ record PolicyStatement(
   }
 
   boolean grantsPublicAccess() {
-    return !denies && principals != null && principals.everyone() != principals.negated()
+    return !denies
+        && principals != null
+        && principals.everyone() != principals.negated()
         && conditions.stream().noneMatch(PolicyCondition::restrictsCallers);
   }
 

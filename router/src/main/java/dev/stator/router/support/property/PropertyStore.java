@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /** Reads and changes cluster properties for API operations. Blocks; thread-safe. */
 public final class PropertyStore {
   private static final int ATTEMPTS_MAX = 20;
-private static final int CONTENDED_ATTEMPTS_MAX = 500;
+  private static final int CONTENDED_ATTEMPTS_MAX = 500;
   private static final int REFRESH_ATTEMPTS_MAX = 3;
 
   private final Supplier<ClusterImage> map;

@@ -1,11 +1,12 @@
 package dev.stator.router.request.dispatch;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.stator.router.request.operation.TestRouter;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.stator.model.fault.LabMode;
-import java.util.Map;
+import dev.stator.router.request.operation.TestRouter;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,7 +17,14 @@ class FaultScopesTest {
     var router = new TestRouter();
     router.cluster.clusterVersion(3);
     router.properties = router.properties.with(LabMode.KEY, "true");
-    var headers = Map.of("authorization", TestRouter.AUTHORIZATION, "x-amz-date", "20260101T000000Z", "x-amz-target", "Stator.PutFault");
+    var headers =
+        Map.of(
+            "authorization",
+            TestRouter.AUTHORIZATION,
+            "x-amz-date",
+            "20260101T000000Z",
+            "x-amz-target",
+            "Stator.PutFault");
     String reply = router.call("PutFault", "{'Kind':'throttle'," + scope + "}", headers);
     assertTrue(reply.contains("needs cluster version 4"), reply);
     assertEquals(List.of(), router.lastPropertyWrite);

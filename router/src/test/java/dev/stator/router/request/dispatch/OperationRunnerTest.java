@@ -33,14 +33,15 @@ class OperationRunnerTest {
                 "CompareReplicas",
                 "ListComparableTables",
                 "CreateRegionKey",
-"DeleteExpiredItems",
+                "DeleteExpiredItems",
                 "ExportIdentities",
                 "ImportIdentities",
                 "ListRegions",
                 "RemoveRegion",
                 "ClearFaults",
                 "ListFaults",
-                "PutFault", "ResetNamespace")
+                "PutFault",
+                "ResetNamespace")
             .map(name -> "Stator." + name);
     assertEquals(
         Stream.of(dynamoDb, autoScaling, stator).flatMap(each -> each).collect(Collectors.toSet()),

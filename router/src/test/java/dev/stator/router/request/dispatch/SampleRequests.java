@@ -480,7 +480,10 @@ final class SampleRequests {
         "'Kind':'latency','TableName':'Orders','Operations':['Scan'],'Probability':0.5,'Seed':1,"
             + "'DelayMillis':1,'DurationMillis':1,'AccessKeyId':'a','Count':1",
         "need a lab");
-    run.fails("ClearFaults", "'Id':'a','Kind':'latency','AccessKeyId':'a','TableName':'Orders'", "need a lab");
+    run.fails(
+        "ClearFaults",
+        "'Id':'a','Kind':'latency','AccessKeyId':'a','TableName':'Orders'",
+        "need a lab");
     run.fails("DeleteExpiredItems", "'TableName':'Orders'", "--strict");
   }
 }

@@ -1,5 +1,9 @@
 package dev.stator.router.request.lag;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.fault.StrictMode;
@@ -14,9 +18,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** In strict mode, eventually consistent reads return the state of one second earlier. */
 class LaggingReadsTest {
   private static final String KEY = "'Key':{'p':{'S':'a'},'s':{'N':'1'}}";
@@ -26,7 +28,8 @@ class LaggingReadsTest {
 
   LaggingReadsTest() {
     router.properties = ClusterProperties.EMPTY.with(StrictMode.KEY, "true");
-    ok("CreateTable",
+    ok(
+        "CreateTable",
         """
         'BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'p','AttributeType':'S'},
         {'AttributeName':'s','AttributeType':'N'},{'AttributeName':'n','AttributeType':'N'}],
@@ -67,7 +70,10 @@ class LaggingReadsTest {
   void aWriteOfTheServerItselfEndsTheLag() {
     put(1, "client");
     String body = "{'TableName':'Items','Item':{'p':{'S':'a'},'s':{'N':'1'},'t':{'S':'reset'}}}";
-    router.runner.runAs(new Principal("000000000000", "stator", "us-east-1", "us-east-1"), Api.DYNAMODB, "PutItem",
+    router.runner.runAs(
+        new Principal("000000000000", "stator", "us-east-1", "us-east-1"),
+        Api.DYNAMODB,
+        "PutItem",
         new InProcessRequest(Bytes.utf8(body.replace('\'', '"')).toArray()));
     assertTrue(ok("GetItem", KEY).contains("reset"));
   }
@@ -105,17 +111,22 @@ class LaggingReadsTest {
   }
 
   private void writeRandomly(Random random) {
-    String key = "'p':{'S':'%s'},'s':{'N':'%d'}".formatted(random.nextBoolean() ? "a" : "b", random.nextInt(12));
-    String indexed = ",'n':{'N':'%d'},'v':{'L':[{'N':'%d'}]}".formatted(random.nextInt(3), random.nextInt(99));
+    String key =
+        "'p':{'S':'%s'},'s':{'N':'%d'}"
+            .formatted(random.nextBoolean() ? "a" : "b", random.nextInt(12));
+    String indexed =
+        ",'n':{'N':'%d'},'v':{'L':[{'N':'%d'}]}".formatted(random.nextInt(3), random.nextInt(99));
     switch (random.nextInt(4)) {
       case 0 -> ok("DeleteItem", "'Key':{" + key + "}");
-      case 1 -> ok("BatchWriteItem", "'RequestItems':{'Items':[{'PutRequest':{'Item':{" + key + "}}}]}");
+      case 1 ->
+          ok("BatchWriteItem", "'RequestItems':{'Items':[{'PutRequest':{'Item':{" + key + "}}}]}");
       default -> ok("PutItem", "'Item':{" + key + indexed + "}");
     }
   }
 
   private List<String> readEverything() {
-    String query = "'KeyConditionExpression':'p=:p AND s>:s','ExpressionAttributeValues':{':p':{'S':'a'},':s':{'N':'2'}}";
+    String query =
+        "'KeyConditionExpression':'p=:p AND s>:s','ExpressionAttributeValues':{':p':{'S':'a'},':s':{'N':'2'}}";
     var replies = new ArrayList<String>();
     for (String limit : List.of("'Limit':1,", "'Limit':4,", "")) {
       replies.addAll(pages("Scan", limit + "'FilterExpression':'attribute_exists(n)'"));
@@ -125,7 +136,8 @@ class LaggingReadsTest {
       replies.addAll(pages("Query", limit + query + ",'ScanIndexForward':false"));
     }
     replies.add(ok("ExecuteStatement", "'Statement':'SELECT * FROM Items'"));
-    replies.add(ok("BatchGetItem", "'RequestItems':{'Items':{'Keys':[{'p':{'S':'a'},'s':{'N':'1'}}]}}"));
+    replies.add(
+        ok("BatchGetItem", "'RequestItems':{'Items':{'Keys':[{'p':{'S':'a'},'s':{'N':'1'}}]}}"));
     replies.add(ok("SearchVectors", "'IndexName':'near','TopK':3,'SearchVector':[{'N':'0'}]"));
     return replies;
   }

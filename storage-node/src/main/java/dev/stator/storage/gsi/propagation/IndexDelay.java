@@ -39,7 +39,9 @@ record IndexDelay(GsiLeaderTerm leader, List<ActiveFault> faults) {
     }
     var reader = leader.replica().state().reader();
     var table = reader.table(reader.ownerId(sliceId));
-    return table == null ? 0 : StoredFaults.indexDelayMillis(faults, leader.targets().image(), table);
+    return table == null
+        ? 0
+        : StoredFaults.indexDelayMillis(faults, leader.targets().image(), table);
   }
 
   /** Whether a batch would send a change of a delayed table. */

@@ -75,29 +75,29 @@ class LabFaultsConsoleTest {
   }
 
   @Test
-void aLeaderWithAStalledDiskOrACutLinkIsReplaced(ConsolePage console) {
-try (var _ = start(console, "--lab")) {
-var lab = LabPage.open(console);
-console.field("Requests per second").fill("100");
-lab.startLoad("Uniform");
-for (String problem : List.of("Stalled disk", "Cut link")) {
-String leader = lab.loadLeader();
-console.field("Problem").selectOption(problem);
-console.field("Server or zone").selectOption(leader);
-console.button("Simulate").click();
-assertThat(lab.process(leader)).containsText(problem);
-assertThat(lab.process(leader)).not().containsText("Load leader");
-awaitMoreWrites(lab);
-console.checkAccessibility();
-console.page().locator("button[aria-label^='End ']").click();
-assertThat(lab.process(leader)).not().containsText(problem);
-}
-lab.stopLoad();
-assertEquals(0, lab.count("Lost"));
-}
-}
+  void aLeaderWithAStalledDiskOrACutLinkIsReplaced(ConsolePage console) {
+    try (var _ = start(console, "--lab")) {
+      var lab = LabPage.open(console);
+      console.field("Requests per second").fill("100");
+      lab.startLoad("Uniform");
+      for (String problem : List.of("Stalled disk", "Cut link")) {
+        String leader = lab.loadLeader();
+        console.field("Problem").selectOption(problem);
+        console.field("Server or zone").selectOption(leader);
+        console.button("Simulate").click();
+        assertThat(lab.process(leader)).containsText(problem);
+        assertThat(lab.process(leader)).not().containsText("Load leader");
+        awaitMoreWrites(lab);
+        console.checkAccessibility();
+        console.page().locator("button[aria-label^='End ']").click();
+        assertThat(lab.process(leader)).not().containsText(problem);
+      }
+      lab.stopLoad();
+      assertEquals(0, lab.count("Lost"));
+    }
+  }
 
-@Test
+  @Test
   void anAddedNodeReturnsAndTheLimitsEndAfterAnInterruptedLoad(ConsolePage console) {
     String[] flags = {
       "--routers=1",

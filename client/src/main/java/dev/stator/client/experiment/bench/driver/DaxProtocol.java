@@ -1,6 +1,5 @@
 package dev.stator.client.experiment.bench.driver;
 
-import dev.stator.client.support.http.ClientSecurity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.stator.client.HostPort;
+import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.client.support.http.ErrorKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -11,7 +11,7 @@ public enum EventKind {
   FAULT("F", "fault"),
   RECOVERY("U", "end of a fault"),
   READY("Y", "process ready"),
-ELECTION("E", "new leader"),
+  ELECTION("E", "new leader"),
   NEW_NODE("N", "new node"),
   HOT_SPOT("H", "hot spot move");
 

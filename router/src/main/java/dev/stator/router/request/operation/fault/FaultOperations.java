@@ -1,13 +1,12 @@
 package dev.stator.router.request.operation.fault;
 
-import dev.stator.router.security.auth.Principal;
-import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.ActiveFault;
 import dev.stator.model.fault.ApiFault;
 import dev.stator.model.fault.FaultKind;
 import dev.stator.model.fault.LabMode;
+import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.proto.fault.ApiFaultCodec;
 import dev.stator.proto.fault.StoredFaults;
 import dev.stator.router.request.json.JsonOutput;
@@ -17,6 +16,7 @@ import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
 import dev.stator.router.request.validation.Members;
+import dev.stator.router.security.auth.Principal;
 import dev.stator.router.support.property.PropertyStore.Edit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.function.Predicate;
  */
 public final class FaultOperations {
   /** For each access key, and for all callers. The size of the property limits the total. */
-private static final int FAULTS_MAX = 32;
+  private static final int FAULTS_MAX = 32;
 
   private FaultOperations() {}
 
@@ -43,10 +43,14 @@ private static final int FAULTS_MAX = 32;
   public static Map<String, AuthorizedHandler> all() {
     return new TreeMap<>(
         Map.of(
-            "ClearFaults", authorized(FaultOperations::clear),
-            "ListFaults", authorized(FaultOperations::list),
-            "PutFault", authorized(FaultOperations::put),
-"ResetNamespace", authorized(new ResetNamespace())));
+            "ClearFaults",
+            authorized(FaultOperations::clear),
+            "ListFaults",
+            authorized(FaultOperations::list),
+            "PutFault",
+            authorized(FaultOperations::put),
+            "ResetNamespace",
+            authorized(new ResetNamespace())));
   }
 
   private static AuthorizedHandler authorized(OperationHandler handler) {
@@ -55,13 +59,19 @@ private static final int FAULTS_MAX = 32;
 
   private static Reply list(Call call) {
     var caller = call.principal();
-    return reply(active(call.services().properties().image(), call).stream()
-        .filter(each -> ownKey(caller).isEmpty() || each.appliesToCaller(caller.account(), caller.accessKeyId())).toList());
+    return reply(
+        active(call.services().properties().image(), call).stream()
+            .filter(each ->
+                ownKey(caller).isEmpty()
+                    || each.appliesToCaller(caller.account(), caller.accessKeyId()))
+            .toList());
   }
 
   /** Returns the key to which a caller's operations apply, or an empty string for all keys. */
   private static String ownKey(Principal caller) {
-    return caller.namespace() == null || caller.accessKeyId().equals(NamespaceAccounts.DEFAULT_KEY) ? "" : caller.accessKeyId();
+    return caller.namespace() == null || caller.accessKeyId().equals(NamespaceAccounts.DEFAULT_KEY)
+        ? ""
+        : caller.accessKeyId();
   }
 
   private static String requestedKey(Call call) {
@@ -78,18 +88,24 @@ private static final int FAULTS_MAX = 32;
     var fault = read(call.members(), requestedKey(call));
     call.principal().audit().detail("fault", fault.describe());
     call.principal().audit().detail("durationMillis", String.valueOf(fault.duration().toMillis()));
-    var added = new ActiveFault(fault, call.nowMillis() + fault.duration().toMillis(), accountOf(fault.accessKeyId(), call), fault.count());
+    var added =
+        new ActiveFault(
+            fault,
+            call.nowMillis() + fault.duration().toMillis(),
+            accountOf(fault.accessKeyId(), call),
+            fault.count());
     return reply(call.services().properties().updateContended(image -> add(image, added, call)));
   }
 
   private static Edit<List<ActiveFault>> add(ClusterImage image, ActiveFault added, Call call) {
     var faults = new ArrayList<>(active(image, call));
     if (added.fault().isScoped()) {
-checkScope(image, added, call);
-}
-faults.removeIf(each -> each.fault().id().equals(added.fault().id()));
+      checkScope(image, added, call);
+    }
+    faults.removeIf(each -> each.fault().id().equals(added.fault().id()));
     String key = added.fault().accessKeyId();
-if (faults.stream().filter(each -> each.fault().accessKeyId().equals(key)).count() >= FAULTS_MAX) {
+    if (faults.stream().filter(each -> each.fault().accessKeyId().equals(key)).count()
+        >= FAULTS_MAX) {
       throw RequestException.validation(
           "At most " + FAULTS_MAX + " faults can be active. Clear some with 'stator fault clear'.");
     }
@@ -99,13 +115,17 @@ if (faults.stream().filter(each -> each.fault().accessKeyId().equals(key)).count
 
   private static void checkScope(ClusterImage image, ActiveFault added, Call call) {
     if (call.principal().identity() != null) {
-      throw RequestException.validation("On a secure cluster, a fault takes no access key and no count. Limit it by table, or use an open test server.");
+      throw RequestException.validation(
+          "On a secure cluster, a fault takes no access key and no count. Limit it by table, or use an open test server.");
     }
     if (image.clusterVersion() < StoredFaults.SCOPES_SINCE_VERSION) {
-      throw RequestException.validation("A fault with an access key or a count needs cluster version %d. Run 'stator upgrade finalize'.".formatted(StoredFaults.SCOPES_SINCE_VERSION));
+      throw RequestException.validation(
+          "A fault with an access key or a count needs cluster version %d. Run 'stator upgrade finalize'."
+              .formatted(StoredFaults.SCOPES_SINCE_VERSION));
     }
     if (added.fault().kind() == FaultKind.INDEX_DELAY && added.account().isEmpty()) {
-      throw RequestException.validation("index-delay affects all callers of a table. Remove the access key, or start 'stator local' with --namespaces.");
+      throw RequestException.validation(
+          "index-delay affects all callers of a table. Remove the access key, or start 'stator local' with --namespaces.");
     }
   }
 
@@ -120,7 +140,9 @@ if (faults.stream().filter(each -> each.fault().accessKeyId().equals(key)).count
           Duration.ofMillis(Objects.requireNonNullElse(request.number("DelayMillis"), 0L)),
           Duration.ofMillis(
               Objects.requireNonNullElse(
-                  request.number("DurationMillis"), ApiFault.DURATION_DEFAULT.toMillis())), accessKeyId, Objects.requireNonNullElse(request.number("Count"), 0L));
+                  request.number("DurationMillis"), ApiFault.DURATION_DEFAULT.toMillis())),
+          accessKeyId,
+          Objects.requireNonNullElse(request.number("Count"), 0L));
     } catch (IllegalArgumentException e) {
       throw RequestException.validation(String.valueOf(e.getMessage()));
     }
@@ -130,8 +152,10 @@ if (faults.stream().filter(each -> each.fault().accessKeyId().equals(key)).count
     var filter = filter(call.members());
     String key = requestedKey(call);
     String account = accountOf(key, call);
-    Predicate<ActiveFault> matches = each -> filter.test(each.fault()) && (key.isEmpty() || isLimitedTo(each, account, key));
-    var cleared = call.services().properties().updateContended(image -> remove(image, matches, call));
+    Predicate<ActiveFault> matches =
+        each -> filter.test(each.fault()) && (key.isEmpty() || isLimitedTo(each, account, key));
+    var cleared =
+        call.services().properties().updateContended(image -> remove(image, matches, call));
     call.principal().audit().detail("cleared", String.valueOf(cleared.size()));
     return reply(cleared);
   }
@@ -173,8 +197,7 @@ if (faults.stream().filter(each -> each.fault().accessKeyId().equals(key)).count
     var faults = active(image, call);
     var kept = faults.stream().filter(matches.negate()).toList();
     return new Edit<>(
-        List.of(StoredFaults.replace(image, kept)),
-        faults.stream().filter(matches).toList());
+        List.of(StoredFaults.replace(image, kept)), faults.stream().filter(matches).toList());
   }
 
   private static List<ActiveFault> active(ClusterImage image, Call call) {

@@ -1,10 +1,10 @@
 package dev.stator.router.request.operation.fault;
 
-import dev.stator.router.request.operation.OperationHandler;
-import dev.stator.router.request.operation.Call;
-import dev.stator.router.request.operation.Reply;
-import dev.stator.router.request.json.JsonOutput;
 import dev.stator.model.error.RequestException;
+import dev.stator.router.request.json.JsonOutput;
+import dev.stator.router.request.operation.Call;
+import dev.stator.router.request.operation.OperationHandler;
+import dev.stator.router.request.operation.Reply;
 
 /** ResetNamespace: clears the caller's faults, and restores the tables of {@code --init}. */
 final class ResetNamespace implements OperationHandler {
@@ -17,6 +17,7 @@ final class ResetNamespace implements OperationHandler {
     }
     FaultOperations.clearNamespace(call);
     namespace.reset();
-    return Reply.ok(new JsonOutput().beginObject().name("Account").text(namespace.account()).endObject());
+    return Reply.ok(
+        new JsonOutput().beginObject().name("Account").text(namespace.account()).endObject());
   }
 }

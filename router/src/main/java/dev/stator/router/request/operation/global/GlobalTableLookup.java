@@ -1,12 +1,12 @@
 package dev.stator.router.request.operation.global;
 
-import dev.stator.router.delivery.global.settings.SettingKeys;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.global.GlobalTable;
 import dev.stator.router.delivery.global.Binding;
 import dev.stator.router.delivery.global.LocalReplica;
+import dev.stator.router.delivery.global.settings.SettingKeys;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.table.TableArn;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,8 @@ final class GlobalTableLookup {
   }
 
   private static RequestException notFound(TableArn arn, ErrorCode code, String prefix) {
-    return new RequestException(code, prefix + "Global table with name: '" + arn.name() + "' does not exist.");
+    return new RequestException(
+        code, prefix + "Global table with name: '" + arn.name() + "' does not exist.");
   }
 
   static String globalTableArn(String account, String name) {

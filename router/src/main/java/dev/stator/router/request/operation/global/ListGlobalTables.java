@@ -25,7 +25,10 @@ public final class ListGlobalTables implements OperationHandler {
             .tables()
             .after(principal.account(), principal.region(), after)
             .map(table -> GlobalTableLookup.find(call, table))
-            .filter(global -> global != null && global.replicaSet().containsKey(region) && GlobalTableLookup.isVisibleToOlderOperations(call, global))
+            .filter(global ->
+                global != null
+                    && global.replicaSet().containsKey(region)
+                    && GlobalTableLookup.isVisibleToOlderOperations(call, global))
             .limit(limit + 1)
             .toList();
     var page = found.subList(0, (int) Math.min(limit, found.size()));

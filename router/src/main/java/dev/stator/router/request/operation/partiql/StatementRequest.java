@@ -1,12 +1,12 @@
 package dev.stator.router.request.operation.partiql;
 
-import dev.stator.router.request.partiql.syntax.StatementParser;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.partiql.bind.BoundStatement;
 import dev.stator.router.request.partiql.bind.StatementBinder;
+import dev.stator.router.request.partiql.syntax.StatementParser;
 import dev.stator.router.request.validation.Members;
 import dev.stator.router.security.access.ItemAction;
 import java.util.ArrayList;
@@ -24,7 +24,10 @@ record StatementRequest(
    */
   static StatementRequest read(Call call, Members members) {
     var text = members.requiredText("Statement");
-    var parsed = call.context().isStrict() ? StatementParser.parseStrictly(text) : call.services().statements().parse(text);
+    var parsed =
+        call.context().isStrict()
+            ? StatementParser.parseStrictly(text)
+            : call.services().statements().parse(text);
     var given = members.elements("Parameters");
     var parameters = new ArrayList<Bytes>(given.size());
     for (var parameter : given) {

@@ -23,6 +23,6 @@ public final class DeleteResourcePolicy implements OperationHandler {
       return target.rejectRevision(expected);
     }
     target.requireNotRecentlyChanged(call);
-return target.replaceWith(null, PolicyTarget.revisionReply(before));
+    return target.replaceWith(null, PolicyTarget.revisionReply(before));
   }
 }

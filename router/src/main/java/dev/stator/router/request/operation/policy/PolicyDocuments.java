@@ -1,9 +1,9 @@
 package dev.stator.router.request.operation.policy;
 
-import dev.stator.model.fault.StrictMode;
 import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.router.request.definition.rules.InvalidParameter;
 import dev.stator.router.request.definition.rules.TagRules;
 import dev.stator.router.request.operation.Call;

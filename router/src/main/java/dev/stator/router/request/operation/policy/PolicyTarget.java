@@ -1,6 +1,5 @@
 package dev.stator.router.request.operation.policy;
 
-import java.time.Instant;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.ResourcePolicyKeys;
@@ -18,6 +17,7 @@ import dev.stator.router.request.table.TableArn;
 import dev.stator.router.request.table.Tables;
 import dev.stator.router.security.access.Resource;
 import dev.stator.router.support.property.PropertyStore;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +84,8 @@ record PolicyTarget(TableRecord table, String streamLabel, @Nullable String valu
     if (call.nowMillis() < nextMillis) {
       var target = streamLabel.isEmpty() ? "table " + table.name() : "stream " + streamLabel;
       call.context().markThrottleCounted(); // This is not overload.
-      throw new RequestException(ErrorCode.THROTTLING,
+      throw new RequestException(
+          ErrorCode.THROTTLING,
           "Resource-based policy for %s modified within the previous %d milliseconds. Please try again after %s."
               .formatted(target, CHANGE_INTERVAL_MILLIS, Instant.ofEpochMilli(nextMillis)));
     }

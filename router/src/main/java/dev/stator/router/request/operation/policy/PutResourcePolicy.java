@@ -32,9 +32,9 @@ public final class PutResourcePolicy implements OperationHandler {
       return target.rejectRevision(expected);
     }
     var after = given.replacing(before);
-if (!after.equals(before)) {
-target.requireNotRecentlyChanged(call);
-}
+    if (!after.equals(before)) {
+      target.requireNotRecentlyChanged(call);
+    }
     return target.replaceWith(after, PolicyTarget.revisionReply(after));
   }
 }

@@ -1,6 +1,5 @@
 package dev.stator.router.request.operation.restore;
 
-import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.datajob.DataJob;
@@ -13,6 +12,7 @@ import dev.stator.router.request.datajob.DataJobs;
 import dev.stator.router.request.definition.rules.RestoreOverrides;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.Reply;
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.router.request.operation.table.LoadedTables;
 import dev.stator.router.request.table.TableArn;
 import java.util.Map;
@@ -47,7 +47,7 @@ final class Restores {
             TableDefinitionCodec.decode(source.definition()),
             target.region());
     StrictTableRules.checkQuotas(call, target.name(), creation.definition());
-var image = call.services().properties().image();
+    var image = call.services().properties().image();
     if (DataJobs.countActive(image, DataJob.Kind.RESTORE, target.account(), target.region())
         >= CONCURRENT_MAX) {
       throw new RequestException(

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+
 /**
  * The limits on table definitions that DynamoDB always enforces, and Stator only in strict mode.
  * They also apply to the console and to {@code --init}.
@@ -73,8 +74,13 @@ public final class StrictTableRules {
     var all = new ArrayList<>(units(definition));
     all.forEach(each -> checkQuota(List.of(each), TABLE_UNITS_MAX, "a table or index"));
     var caller = call.principal();
-    call.services().properties().image().tables().after(caller.account(), caller.region(), "")
-        .filter(other -> !other.name().equals(tableName) && other.status() != TableRecord.Status.DELETING)
+    call.services()
+        .properties()
+        .image()
+        .tables()
+        .after(caller.account(), caller.region(), "")
+        .filter(other ->
+            !other.name().equals(tableName) && other.status() != TableRecord.Status.DELETING)
         .forEach(other -> all.addAll(units(TableDefinitionCodec.current(other))));
     checkQuota(all, ACCOUNT_UNITS_MAX, "an account");
   }
@@ -88,28 +94,40 @@ public final class StrictTableRules {
       throw InvalidParameter.because("SearchSchema must not be empty. Omit it instead.");
     }
     var projection = index.members("Projection");
-    if (projection != null && projection.elements("NonKeyAttributes").size() > VECTOR_NON_KEY_ATTRIBUTES_MAX) {
-      throw InvalidParameter.because("A vector index can have at most %d NonKeyAttributes".formatted(VECTOR_NON_KEY_ATTRIBUTES_MAX));
+    if (projection != null
+        && projection.elements("NonKeyAttributes").size() > VECTOR_NON_KEY_ATTRIBUTES_MAX) {
+      throw InvalidParameter.because(
+          "A vector index can have at most %d NonKeyAttributes"
+              .formatted(VECTOR_NON_KEY_ATTRIBUTES_MAX));
     }
   }
 
   private static List<ReadWriteUnits> units(TableDefinition definition) {
-    return Stream.concat(Stream.of(definition.throughput()), definition.globalIndexes().stream().map(IndexDefinition::ownThroughput))
-        .map(Throughput::provisioned).toList();
+    return Stream.concat(
+            Stream.of(definition.throughput()),
+            definition.globalIndexes().stream().map(IndexDefinition::ownThroughput))
+        .map(Throughput::provisioned)
+        .toList();
   }
 
   private static void checkQuota(List<ReadWriteUnits> units, long max, String subject) {
-    if (units.stream().mapToLong(ReadWriteUnits::read).sum() > max || units.stream().mapToLong(ReadWriteUnits::write).sum() > max) {
-      throw limitExceeded("The default quota of %s is %d read and %d write capacity units.".formatted(subject, max, max));
+    if (units.stream().mapToLong(ReadWriteUnits::read).sum() > max
+        || units.stream().mapToLong(ReadWriteUnits::write).sum() > max) {
+      throw limitExceeded(
+          "The default quota of %s is %d read and %d write capacity units."
+              .formatted(subject, max, max));
     }
   }
 
   private static void checkDecrease(Throughput before, Throughput after, long nowMillis) {
     int decreases = before.decreasesToday(nowMillis);
     long nextMillis = before.decreasedMillis() + DECREASE_INTERVAL.toMillis();
-    if (after.decreasesToday(nowMillis) > decreases && decreases >= UNRESTRICTED_DECREASES && nowMillis < nextMillis) {
-      throw limitExceeded("After %d decreases in a UTC day, provisioned throughput can be decreased once an hour. Try again after %s."
-          .formatted(UNRESTRICTED_DECREASES, Instant.ofEpochMilli(nextMillis)));
+    if (after.decreasesToday(nowMillis) > decreases
+        && decreases >= UNRESTRICTED_DECREASES
+        && nowMillis < nextMillis) {
+      throw limitExceeded(
+          "After %d decreases in a UTC day, provisioned throughput can be decreased once an hour. Try again after %s."
+              .formatted(UNRESTRICTED_DECREASES, Instant.ofEpochMilli(nextMillis)));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.router.request.operation.table;
 
-import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -15,6 +14,7 @@ import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
 import dev.stator.router.request.operation.policy.PolicyDocuments;
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.router.request.table.TableArn;
 
 /** CreateTable: records a new table, which is CREATING until every partition has its schema. */
@@ -28,7 +28,7 @@ public final class CreateTable implements OperationHandler {
     TagRules.checkSupported(creation.definition().tags(), clusterVersion);
     VectorIndexRules.checkSupported(creation.definition(), arn.region(), clusterVersion);
     StrictTableRules.checkCreation(call, call.members(), creation.definition());
-var table =
+    var table =
         NewTable.of(
                 arn.account(),
                 arn.region(),

@@ -1,14 +1,13 @@
 package dev.stator.router.request.operation.table;
 
-import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
+import dev.stator.router.request.operation.strict.StrictTableRules;
 
 /** DescribeLimits: returns DynamoDB's default quotas, which only strict mode enforces. */
 public final class DescribeLimits implements OperationHandler {
-  
 
   @Override
   public Reply handle(Call call) {

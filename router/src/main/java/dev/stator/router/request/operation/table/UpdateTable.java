@@ -1,6 +1,5 @@
 package dev.stator.router.request.operation.table;
 
-import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.proto.cluster.ChangedTable;
 import dev.stator.proto.cluster.TableChange;
@@ -15,6 +14,7 @@ import dev.stator.router.request.operation.global.ReplicaActions;
 import dev.stator.router.request.operation.global.ReplicaDisassociation;
 import dev.stator.router.request.operation.global.ReplicaRules;
 import dev.stator.router.request.operation.global.ReplicaUpdates;
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.router.request.table.TableArn;
 import dev.stator.router.request.table.Tables;
 
@@ -52,7 +52,7 @@ public final class UpdateTable implements OperationHandler {
       VectorIndexRules.checkSupported(
           result.last(), table.region(), call.services().properties().image().clusterVersion());
       StrictTableRules.checkUpdate(call, table, result.last());
-ReplicaRules.checkUpdate(call, table, result.last());
+      ReplicaRules.checkUpdate(call, table, result.last());
       checkKeys(call, table, result.reported());
       var change =
           ChangedTable.of(

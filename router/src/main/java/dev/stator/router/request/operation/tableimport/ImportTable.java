@@ -1,6 +1,5 @@
 package dev.stator.router.request.operation.tableimport;
 
-import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -12,6 +11,7 @@ import dev.stator.router.request.json.MembersJson;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
+import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.router.request.operation.table.LoadedTables;
 import dev.stator.router.request.table.TableArn;
 import dev.stator.router.request.validation.Members;
@@ -50,12 +50,9 @@ public final class ImportTable implements OperationHandler {
     var source = source(call.members());
     BucketAccess.validate(source.bucket(), source.prefix());
     var parameters = parameters(call).as(call.services().model().input("CreateTable"));
-var creation = TableCreation.of(parameters,
-            arn.account(),
-            arn.region(),
-            call.nowMillis());
+    var creation = TableCreation.of(parameters, arn.account(), arn.region(), call.nowMillis());
     StrictTableRules.checkCreation(call, parameters, creation.definition());
-var attributes = attributes(call.members());
+    var attributes = attributes(call.members());
     var earlier = withSameToken(call, attributes);
     if (earlier != null) {
       return Imports.description(earlier);

@@ -1,11 +1,11 @@
 package dev.stator.router.request.operation.vector;
 
-import dev.stator.router.request.compile.vector.OrderedComparisons;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.item.ItemReader;
 import dev.stator.model.item.NumberCodec;
 import dev.stator.model.item.ValueType;
+import dev.stator.router.request.compile.vector.OrderedComparisons;
 import dev.stator.router.request.compile.vector.SearchCompiler;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;

@@ -8,22 +8,27 @@ import org.antlr.v4.runtime.tree.ParseTree;
 /** Refuses the syntax that Stator accepts and DynamoDB does not. */
 final class SyntaxExtensions {
   /** SQL keywords that PartiQL reserves and that are plausible names. AWS publishes no list. */
-  private static final Set<String> KEYWORDS = Set.of(
-      ("all case check column count create current date default end group join key left limit"
-          + " max min right size sum table time timestamp to union user value values when").split(" ", -1));
+  private static final Set<String> KEYWORDS =
+      Set.of(
+          ("all case check column count create current date default end group join key left limit"
+                  + " max min right size sum table time timestamp to union user value values when")
+              .split(" ", -1));
 
   private SyntaxExtensions() {}
 
   static void refuse(PartiqlParser.TextContext text) {
     if (text.EXPLAIN() != null) {
-      throw StatementSyntaxErrors.at(text.getStart(), "DynamoDB and strict mode do not support EXPLAIN");
+      throw StatementSyntaxErrors.at(
+          text.getStart(), "DynamoDB and strict mode do not support EXPLAIN");
     }
     refuseKeywords(text);
   }
 
   private static void refuseKeywords(ParseTree tree) {
-    if (tree instanceof PartiqlParser.NameContext name && KEYWORDS.contains(name.getText().toLowerCase(Locale.ROOT))) {
-      throw StatementSyntaxErrors.at(name.getStart(), "Put double quotes around the reserved word " + name.getText());
+    if (tree instanceof PartiqlParser.NameContext name
+        && KEYWORDS.contains(name.getText().toLowerCase(Locale.ROOT))) {
+      throw StatementSyntaxErrors.at(
+          name.getStart(), "Put double quotes around the reserved word " + name.getText());
     }
     for (int i = 0; i < tree.getChildCount(); i++) {
       refuseKeywords(tree.getChild(i));

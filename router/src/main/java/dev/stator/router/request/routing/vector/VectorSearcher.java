@@ -1,7 +1,5 @@
 package dev.stator.router.request.routing.vector;
 
-import dev.stator.router.request.lag.ItemHistory;
-import java.util.Map;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -13,6 +11,7 @@ import dev.stator.model.item.Items;
 import dev.stator.model.item.NumberCodec;
 import dev.stator.model.vector.VectorEntries;
 import dev.stator.proto.vector.VectorMatches.Match;
+import dev.stator.router.request.lag.ItemHistory;
 import dev.stator.router.request.plan.SearchPlan;
 import dev.stator.router.request.plan.SearchPlan.ScoredItem;
 import dev.stator.router.request.routing.StorageClient;
@@ -21,6 +20,7 @@ import dev.stator.router.request.table.Tables;
 import dev.stator.router.support.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +50,8 @@ public final class VectorSearcher {
    * @throws RequestException if a partition does not answer, or if the items are too large or keep
    *     changing
    */
-  public SearchPlan.Result search(SearchPlan plan, Map<Bytes, ItemHistory.Entry> changed, RequestMemory memory) {
+  public SearchPlan.Result search(
+      SearchPlan plan, Map<Bytes, ItemHistory.Entry> changed, RequestMemory memory) {
     boolean lags = !changed.isEmpty() && changed.size() <= LAGGING_ITEMS_MAX;
     var sent = lags ? withMoreMatches(plan, changed.size()) : plan;
     for (int searches = 0; searches < SEARCHES_MAX; searches++) {
@@ -72,7 +73,8 @@ public final class VectorSearcher {
     return new SearchPlan(plan.table(), plan.index(), search, plan.scope());
   }
 
-  private static List<Match> earlierMatches(SearchPlan plan, BestMatches best, Map<Bytes, ItemHistory.Entry> changed) {
+  private static List<Match> earlierMatches(
+      SearchPlan plan, BestMatches best, Map<Bytes, ItemHistory.Entry> changed) {
     var matches = new ArrayList<>(best.matches());
     matches.removeIf(match -> changed.containsKey(match.rowKey()));
     changed.forEach((rowKey, entry) -> {
@@ -94,7 +96,8 @@ public final class VectorSearcher {
     }
   }
 
-  private SearchPlan.Result result(SearchPlan plan, List<Match> matches, long examinedBytes, RequestMemory memory) {
+  private SearchPlan.Result result(
+      SearchPlan plan, List<Match> matches, long examinedBytes, RequestMemory memory) {
     List<ScoredItem> items = new ArrayList<>(matches.size());
     long bytes = 0;
     for (var match : matches) {
@@ -136,10 +139,12 @@ public final class VectorSearcher {
   private static @Nullable ScoredItem score(SearchPlan plan, Bytes item) {
     var search = plan.search();
     float[] vector = new VectorEntries(plan.table().schema(), plan.index()).vector(item);
-    if (vector == null || (search.condition() != null && !ConditionEvaluator.holds(search.condition(), item))) {
+    if (vector == null
+        || (search.condition() != null && !ConditionEvaluator.holds(search.condition(), item))) {
       return null;
     }
-    return new ScoredItem(search.project(item), plan.index().distance().score(search.floats(), vector));
+    return new ScoredItem(
+        search.project(item), plan.index().distance().score(search.floats(), vector));
   }
 
   /** As in DynamoDB, a returned vector has the index's 32-bit values, not the table's numbers. */

@@ -63,12 +63,16 @@ public final class PolicyCondition {
 
   /** Whether only specific callers can meet the condition, by AWS's rules for public access. */
   public boolean restrictsCallers() {
-    if (operator.negated() || operator.holdsWithoutKey() || operator.comparison() == Comparison.NULL) {
+    if (operator.negated()
+        || operator.holdsWithoutKey()
+        || operator.comparison() == Comparison.NULL) {
       return false;
     }
     return switch (key()) {
       case PRINCIPAL_ACCOUNT, PRINCIPAL_ARN, USER_ID ->
-          values.stream().noneMatch(value -> value.contains("*") || value.contains("?") || value.contains("${"));
+          values.stream()
+              .noneMatch(
+                  value -> value.contains("*") || value.contains("?") || value.contains("${"));
       case PRINCIPAL_IS_AWS_SERVICE -> values.stream().allMatch("true"::equalsIgnoreCase);
       default -> false;
     };

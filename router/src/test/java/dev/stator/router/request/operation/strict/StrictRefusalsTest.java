@@ -1,5 +1,7 @@
 package dev.stator.router.request.operation.strict;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.error.RequestException;
@@ -13,10 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Strict mode refuses these requests, and the default mode accepts them. */
 class StrictRefusalsTest {
-  private static final String FILTER = "'SearchSchema':[{'AttributeName':'p','SearchSchemaElementType':'INLINE_FILTER'}]";
+  private static final String FILTER =
+      "'SearchSchema':[{'AttributeName':'p','SearchSchemaElementType':'INLINE_FILTER'}]";
   private static final String ALL = "'Projection':{'ProjectionType':'ALL'}";
 
   private final TestRouter strict = new TestRouter().withMusic();
@@ -49,7 +52,8 @@ class StrictRefusalsTest {
   }
 
   private static String index(String members) {
-    return "{'IndexName':'near','VectorAttribute':{'AttributeName':'v'},'Dimensions':1,'DistanceFunction':'COSINE',%s}".formatted(members);
+    return "{'IndexName':'near','VectorAttribute':{'AttributeName':'v'},'Dimensions':1,'DistanceFunction':'COSINE',%s}"
+        .formatted(members);
   }
 
   private static String vectorTable(String name, String members) {
@@ -70,7 +74,10 @@ class StrictRefusalsTest {
     accepted("CreateTable", vectorTable("Fits", including(19)));
     refused("CreateTable", vectorTable("Wide", including(20)), "at most 19");
     refused("CreateTable", vectorTable("Empty", ALL + ",'SearchSchema':[]"), "must not be empty");
-    refused("UpdateTable", "{'TableName':'Music','VectorIndexUpdates':[{'Create':" + index(including(20)) + "}]}", "at most 19");
+    refused(
+        "UpdateTable",
+        "{'TableName':'Music','VectorIndexUpdates':[{'Create':" + index(including(20)) + "}]}",
+        "at most 19");
   }
 
   @Test
@@ -91,7 +98,8 @@ class StrictRefusalsTest {
   void partiqlExtensions() {
     refused("ExecuteStatement", "{'Statement':'EXPLAIN SELECT * FROM Music'}", "EXPLAIN");
     refused("ExecuteStatement", "{'Statement':'SELECT a.Size FROM Music'}", "reserved word Size");
-    accepted("ExecuteStatement", "{'Statement':'SELECT a.\\'Size\\' FROM Music WHERE size(a) > 1'}");
+    accepted(
+        "ExecuteStatement", "{'Statement':'SELECT a.\\'Size\\' FROM Music WHERE size(a) > 1'}");
   }
 
   @Test
@@ -120,28 +128,47 @@ class StrictRefusalsTest {
   void publicPolicies() {
     String account = ",'Condition':{'%s':{'aws:PrincipalAccount':'%s'}}";
     refused("CreateTable", withPolicy("Open", "Allow", ""), "unbounded access");
-    refused("CreateTable", withPolicy("Others", "Allow", account.formatted("StringNotEquals", "1")), "unbounded access");
-    refused("CreateTable", withPolicy("Pattern", "Allow", account.formatted("StringLike", "*")), "unbounded access");
+    refused(
+        "CreateTable",
+        withPolicy("Others", "Allow", account.formatted("StringNotEquals", "1")),
+        "unbounded access");
+    refused(
+        "CreateTable",
+        withPolicy("Pattern", "Allow", account.formatted("StringLike", "*")),
+        "unbounded access");
     accepted("CreateTable", withPolicy("Own", "Allow", account.formatted("StringEquals", "1")));
     accepted("CreateTable", withPolicy("Closed", "Deny", ""));
   }
 
   private static String policy(String effect, String condition) {
-    return "{'Statement':{'Effect':'%s','Principal':'*','Action':'dynamodb:GetItem','Resource':'*'%s}}".formatted(effect, condition);
+    return "{'Statement':{'Effect':'%s','Principal':'*','Action':'dynamodb:GetItem','Resource':'*'%s}}"
+        .formatted(effect, condition);
   }
 
   private static String withPolicy(String name, String effect, String condition) {
-    return table(name, units(1) + ",'ResourcePolicy':'" + policy(effect, condition).replace("'", "\\'") + "'");
+    return table(
+        name,
+        units(1) + ",'ResourcePolicy':'" + policy(effect, condition).replace("'", "\\'") + "'");
   }
 
   @Test
   void aPolicyChangeWithinFifteenSeconds() {
-    var table = strict.cluster.image().tables().after("000000000000", "us-east-1", "").findFirst().orElseThrow();
-    var stored = new StoredResourcePolicy("" + strict.nowMillis, Map.of(), policy("Deny", "").replace('\'', '"'));
+    var table =
+        strict
+            .cluster
+            .image()
+            .tables()
+            .after("000000000000", "us-east-1", "")
+            .findFirst()
+            .orElseThrow();
+    var stored =
+        new StoredResourcePolicy(
+            "" + strict.nowMillis, Map.of(), policy("Deny", "").replace('\'', '"'));
     strict.properties = strict.properties.with(ResourcePolicyKeys.of(table, ""), stored.encode());
-    strict.duringPropertyWrite = () -> {
-      throw RequestException.validation("reached the control plane");
-    };
+    strict.duringPropertyWrite =
+        () -> {
+          throw RequestException.validation("reached the control plane");
+        };
     String request = "{'ResourceArn':'" + TableArn.of(table) + "'}";
 
     strict.nowMillis += 14_999;
