@@ -129,7 +129,7 @@ final class ServerlessVariables {
       }
       String part = found.at(value.place()).text();
       count(4 * part.length(), value);
-      result.append(text, end, variable.start()).append(part);
+      result.append(text, /* start= */ end, /* end= */ variable.start()).append(part);
       end = variable.end();
     }
     return end == 0
