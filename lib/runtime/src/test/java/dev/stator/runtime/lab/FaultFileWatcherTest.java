@@ -63,7 +63,9 @@ class FaultFileWatcherTest {
   private Socket connect(int timeoutMillis) throws IOException {
     var socket = parts.add(new Socket());
     SimulatedNetwork.PROCESS.connect(
-        socket, new InetSocketAddress(InetAddress.ofLiteral(HOST), peer.getLocalPort()), timeoutMillis);
+        socket,
+        new InetSocketAddress(InetAddress.ofLiteral(HOST), peer.getLocalPort()),
+        timeoutMillis);
     return socket;
   }
 
