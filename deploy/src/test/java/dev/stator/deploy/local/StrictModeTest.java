@@ -43,6 +43,7 @@ class StrictModeTest {
   private static HttpClient http;
 
   private final String table = "t" + UUID.randomUUID();
+  private String userAgent = "Boto3";
 
   static LocalConfig config() {
     var base = LocalConfig.onFreePort(1, /* durable= */ false);
@@ -111,6 +112,7 @@ class StrictModeTest {
             .header("X-Amz-Date", "20260101T000000Z")
             .header("Content-Type", "application/x-amz-json-1.0")
             .header("X-Amz-Target", target)
+            .header("User-Agent", userAgent)
             .header("amz-sdk-invocation-id", table.substring(1))
             .header("amz-sdk-request", "attempt=" + attempt + "; max=3")
             .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
@@ -148,6 +150,16 @@ class StrictModeTest {
           attempt);
     }
     assertEquals("122", call("GetItem", KEY + ",'ConsistentRead':true").at("/Item/n/N").asText());
+  }
+
+  @Test
+  void aRetryOfStatorsOwnCommandsIsAppliedOnce() throws Exception {
+    userAgent = "stator-cli";
+    String add =
+        KEY + ",'UpdateExpression':'ADD n :n','ExpressionAttributeValues':{':n':{'N':'1'}}";
+    send("DynamoDB_20120810.UpdateItem", add, 1);
+    send("DynamoDB_20120810.UpdateItem", add, 2);
+    assertEquals("1", call("GetItem", KEY + ",'ConsistentRead':true").at("/Item/n/N").asText());
   }
 
   @Test

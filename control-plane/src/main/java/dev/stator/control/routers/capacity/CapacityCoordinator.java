@@ -3,6 +3,7 @@ package dev.stator.control.routers.capacity;
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.throughput.CapacityKey;
 import dev.stator.model.throughput.CapacityShare;
 import dev.stator.model.throughput.SharedLimit;
@@ -188,7 +189,11 @@ public final class CapacityCoordinator {
         Math.max(0, nowMillis - Math.max(table.createdMillis(), configured.increasedMillis()))
             / 1e3;
     if (tracked == null) {
-      double unusedSeconds = Math.min(ageSeconds, (nowNanos - termStartNanos) / 1e9);
+      // The new table of a test stands for a deployed one, which has saved up its burst.
+      double unusedSeconds =
+          StrictMode.isOn(image)
+              ? configured.burstSeconds()
+              : Math.min(ageSeconds, (nowNanos - termStartNanos) / 1e9);
       tracked =
           new Tracked(
               new SharedLimit(limit, configured.burstSeconds(), unusedSeconds, nowNanos),

@@ -15,6 +15,7 @@ import dev.stator.model.definition.BillingMode;
 import dev.stator.model.definition.ReadWriteUnits;
 import dev.stator.model.definition.TableDefinition;
 import dev.stator.model.definition.Throughput;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
@@ -133,6 +134,16 @@ class CapacityCoordinatorTest {
       }
       return new MetadataResult.Done();
     }
+  }
+
+  @Test
+  void aLimitStartsWithItsWholeBurstOnlyInStrictMode() {
+    provision(2);
+    assertEquals(2, report(1, 0, true).tokens(), 0.01);
+
+    image = image.withProperties(image.propertySet().with(StrictMode.KEY, "true"));
+    coordinator = coordinator();
+    assertEquals(300, report(1, 0, true).tokens(), 0.01, "a router gets half of the burst");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.stator.model.fault;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.settings.ClusterSetting;
 
 /**
@@ -17,5 +18,21 @@ public final class StrictMode {
 
   public static boolean isOn(ClusterImage image) {
     return image.properties().containsKey(KEY);
+  }
+
+  /** For the request path: searches the properties only after they have changed. Thread-safe. */
+  public static final class Cached {
+    private volatile Lookup last = new Lookup(ClusterProperties.EMPTY, false);
+
+    private record Lookup(ClusterProperties properties, boolean on) {}
+
+    public boolean isOn(ClusterImage image) {
+      var lookup = last;
+      if (!lookup.properties().equals(image.propertySet())) {
+        lookup = new Lookup(image.propertySet(), StrictMode.isOn(image));
+        last = lookup;
+      }
+      return lookup.on();
+    }
   }
 }

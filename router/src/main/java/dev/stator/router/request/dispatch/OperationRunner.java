@@ -55,6 +55,7 @@ public final class OperationRunner {
   private final IdentityHashMap<Catalogue.Entry, AuditedOperation> audited =
       new IdentityHashMap<>();
   private final AbandonedAttempts abandoned = new AbandonedAttempts();
+  private final StrictMode.Cached strictMode = new StrictMode.Cached();
   private final LongAdder inFlight = new LongAdder();
   private final ParseLimit parses = ParseLimit.ofProcess();
 
@@ -324,13 +325,13 @@ public final class OperationRunner {
 
     private Call read(Catalogue.Entry entry) {
       var caller = principal != null ? principal : authenticate(entry);
-      boolean strict = mayHaveFaults && StrictMode.isOn(services.properties().image());
+      boolean strict = mayHaveFaults && strictMode.isOn(services.properties().image());
       var created =
           new RequestContext(
               caller,
               request.memory(),
               () ->
-                  strict
+                  strict && !RequestIds.isFromStatorCommand(request::header)
                       ? RequestIds.ofAttempt(request::header)
                       : RequestIds.of(caller, request::header, body, body.length));
       context = created;

@@ -38,6 +38,11 @@ final class RequestIds {
         : new WriteId(id.requestId(), SdkHeaders.attempt(headers), true);
   }
 
+  /** Commands such as {@code sql} and {@code bench} rely on deduplication, also in strict mode. */
+  static boolean isFromStatorCommand(Function<String, @Nullable String> headers) {
+    return "stator-cli".equals(headers.apply("user-agent"));
+  }
+
   /** An SDK can renew temporary credentials between two attempts, which changes the access key. */
   private static String caller(Principal principal) {
     return principal.identity() == null ? principal.accessKeyId() : principal.tokenNamespace();

@@ -18,6 +18,7 @@ import dev.stator.router.request.plan.WriteResult;
 import dev.stator.router.request.routing.StorageClient;
 import dev.stator.router.support.memory.RequestMemory;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,36 +72,41 @@ final class DataAccess {
    * Runs a write transaction, and then invalidates what it may have changed, whatever its outcome.
    */
   <T> T transact(TransactPlan<?> plan, RequestContext request, Supplier<T> transaction) {
-    var earlier = new ArrayList<ItemHistory.Entry>(0);
     try {
-      for (var part : plan.parts()) {
-        var entry =
-            plan instanceof TransactPlan.Write && part instanceof WritePlan write
-                ? beginLag(write, request)
-                : null;
-        if (entry != null) {
-          earlier.add(entry);
-        }
-      }
-      return transaction.get();
+      return request.isStrict() && plan instanceof TransactPlan.Write
+          ? withLag(plan.parts(), transaction)
+          : transaction.get();
     } finally {
-      earlier.forEach(ItemHistory.Entry::endWrite);
       for (var part : plan.parts()) {
         if (part instanceof WritePlan write
             && !(write.operation() instanceof ItemWrite.Operation.Check)) {
           cache.invalidate(write);
           invalidateGlobalIndexes(write);
+          if (!request.isStrict()) {
+            history.forget(write.table(), write.rowKey());
+          }
         }
       }
     }
   }
 
-  /** In strict mode, records an item's state before a write. Other writes end the item's lag. */
-  private ItemHistory.@Nullable Entry beginLag(WritePlan plan, RequestContext request) {
-    if (!request.isStrict()) {
-      history.forget(plan.table(), plan.rowKey());
-      return null;
+  /** Records the states of the written items for lagging reads, and then runs the write. */
+  private <T> T withLag(List<?> parts, Supplier<T> write) {
+    var earlier = new ArrayList<ItemHistory.Entry>();
+    try {
+      for (var part : parts) {
+        var entry = part instanceof WritePlan plan ? beginLag(plan) : null;
+        if (entry != null) {
+          earlier.add(entry);
+        }
+      }
+      return write.get();
+    } finally {
+      earlier.forEach(ItemHistory.Entry::endWrite);
     }
+  }
+
+  private ItemHistory.@Nullable Entry beginLag(WritePlan plan) {
     try {
       // The history has its own memory limit.
       var current =
@@ -201,14 +207,13 @@ final class DataAccess {
 
   private WriteResult sendWrite(
       StorageClient client, WritePlan plan, RequestContext request, int position) {
-    var earlier = beginLag(plan, request);
-    try {
-      return new ItemWrites(client).write(plan, request.writeId(position), request);
-    } finally {
-      if (earlier != null) {
-        earlier.endWrite();
-      }
+    var writes = new ItemWrites(client);
+    var id = request.writeId(position);
+    if (request.isStrict()) {
+      return withLag(List.of(plan), () -> writes.write(plan, id, request));
     }
+    history.forget(plan.table(), plan.rowKey());
+    return writes.write(plan, id, request);
   }
 
   static boolean isConflict(DataResult result) {

@@ -63,9 +63,10 @@ public final class Policy {
     return statements.stream().flatMap(each -> each.actions().names().stream()).distinct().toList();
   }
 
-  /** Whether a statement allows an unbounded set of callers. Deny statements are not considered. */
+  /** Whether a statement allows an unbounded set of callers, and no Deny statement may bound it. */
   public boolean grantsPublicAccess() {
-    return statements.stream().anyMatch(PolicyStatement::grantsPublicAccess);
+    return statements.stream().anyMatch(PolicyStatement::grantsPublicAccess)
+        && statements.stream().noneMatch(PolicyStatement::mayDenyPublicAccess);
   }
 
   /** Returns the ARNs of the users and roles in Principal and NotPrincipal elements, sorted. */

@@ -35,9 +35,18 @@ record PolicyStatement(
 
   boolean grantsPublicAccess() {
     return !denies
-        && principals != null
-        && principals.everyone() != principals.negated()
+        && hasUnboundedPrincipals()
         && conditions.stream().noneMatch(PolicyCondition::restrictsCallers);
+  }
+
+  boolean mayDenyPublicAccess() {
+    return denies
+        && hasUnboundedPrincipals()
+        && conditions.stream().allMatch(PolicyCondition::mayHoldForUnknownCallers);
+  }
+
+  private boolean hasUnboundedPrincipals() {
+    return principals != null && principals.everyone() != principals.negated();
   }
 
   /** Returns NONE unless every element matches. Conditions are last, because keys can be costly. */

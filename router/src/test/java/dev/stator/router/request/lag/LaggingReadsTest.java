@@ -67,6 +67,14 @@ class LaggingReadsTest {
   }
 
   @Test
+  void readsLagOnlyWhileTheClusterIsStrict() {
+    put(1, "first");
+    assertEquals("{}", ok("GetItem", KEY));
+    router.properties = ClusterProperties.EMPTY;
+    assertTrue(ok("GetItem", KEY).contains("first"));
+  }
+
+  @Test
   void aWriteOfTheServerItselfEndsTheLag() {
     put(1, "client");
     String body = "{'TableName':'Items','Item':{'p':{'S':'a'},'s':{'N':'1'},'t':{'S':'reset'}}}";

@@ -28,6 +28,9 @@ public final class SettingKeys {
   /** The ARN of a customer key. Each region has its own, as an override. */
   public static final String KEY_ARN = ENCRYPTION + "/key";
 
+  /** In strict mode, an override whose region and clock say where and when a replica was added. */
+  public static final String SOURCE = "source";
+
   /** The GlobalTableVersion. */
   public static final String VERSION = "version";
 

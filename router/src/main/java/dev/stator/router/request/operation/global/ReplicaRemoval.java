@@ -9,6 +9,7 @@ import dev.stator.router.delivery.global.change.GlobalTableChanges;
 import dev.stator.router.delivery.global.settings.Disassociation;
 import dev.stator.router.delivery.global.settings.RecordEditor;
 import dev.stator.router.request.operation.Call;
+import dev.stator.router.request.operation.strict.StrictReplicaRules;
 import dev.stator.router.request.table.TableArn;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class ReplicaRemoval {
             throw GlobalTableChanges.inUse(table);
           }
           ReplicaDisassociation.requireNoneInProgress(editor.record());
+          StrictReplicaRules.checkRemoval(call, editor.record(), table.region());
           editor.put(editor.self().leaving(Removal.DELETE_TABLE));
         });
   }
@@ -76,6 +78,7 @@ public final class ReplicaRemoval {
     if (replica.status().isStaying()) {
       if (reachable) {
         ReplicaDisassociation.requireNoneInProgress(editor.record());
+        StrictReplicaRules.checkRemoval(call, editor.record(), region);
       }
       // It must keep its table even if its request times out before it learns of the removal.
       var request = Disassociation.isInProgress(replica) ? Removal.DETACH : removal;

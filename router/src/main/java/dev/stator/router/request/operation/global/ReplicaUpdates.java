@@ -1,22 +1,18 @@
 package dev.stator.router.request.operation.global;
 
 import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.definition.BillingMode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.global.GlobalTable;
 import dev.stator.model.global.Replica;
 import dev.stator.model.global.Replica.Status;
-import dev.stator.model.scaling.ScalableResource.Access;
 import dev.stator.router.delivery.global.change.GlobalTableChanges;
 import dev.stator.router.delivery.global.settings.RecordEditor;
 import dev.stator.router.delivery.global.settings.SettingKeys;
 import dev.stator.router.delivery.global.settings.SettingKeys.Encryption;
-import dev.stator.router.delivery.global.settings.TableSettings;
 import dev.stator.router.request.definition.rules.InvalidParameter;
 import dev.stator.router.request.operation.Call;
+import dev.stator.router.request.operation.strict.StrictReplicaRules;
 import dev.stator.router.request.validation.Members;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -38,10 +34,7 @@ public final class ReplicaUpdates {
     if (!actions.disassociates().isEmpty()) {
       return ReplicaDisassociation.start(call, table, actions.disassociates().iterator().next());
     }
-    if (call.context().isStrict() && actions.creates().size() + actions.deletes().size() > 1) {
-      throw RequestException.validation(
-          "One request can create or delete only one replica. Send a request for each.");
-    }
+    StrictReplicaRules.checkActionCount(call, actions.creates().size() + actions.deletes().size());
     var updates = new ReplicaUpdates(call, table, actions);
     updates.checkWithRegions();
     return call.services().globalTables().changes().edit(table, updates::edit);
@@ -110,27 +103,12 @@ public final class ReplicaUpdates {
       throw alreadyExists();
     }
     ReplicaDisassociation.requireNoneInProgress(editor.record());
-    if (call.context().isStrict()) {
-      requireWriteScaling(editor.record());
-    }
+    StrictReplicaRules.checkWriteScaling(call, table);
     var overrides = new TreeMap<>(editor.inheritedOverrides());
     overrides.putAll(ReplicaOverrides.of(action, editor.record()));
     editor.add(region, "");
+    StrictReplicaRules.recordSource(call, editor, region);
     overrides.forEach((key, value) -> editor.override(region, key, value));
-  }
-
-  private void requireWriteScaling(GlobalTable global) {
-    if (!SettingKeys.shared(global, SettingKeys.BILLING).equals(BillingMode.PROVISIONED.name())) {
-      return;
-    }
-    var settings = global.settingsOf(table.region());
-    var keys = new ArrayList<>(List.of(SettingKeys.scaling(null, Access.WRITE)));
-    SettingKeys.indexNames(settings)
-        .forEach(index -> keys.add(SettingKeys.scaling(index, Access.WRITE)));
-    if (keys.stream().anyMatch(key -> TableSettings.target(settings, key) == null)) {
-      throw RequestException.validation(
-          "The write capacity of the table and its global indexes should either be Pay-Per-Request or AutoScaled.");
-    }
   }
 
   private void update(RecordEditor editor, String region, Members action) {

@@ -80,8 +80,10 @@ record PolicyTarget(TableRecord table, String streamLabel, @Nullable String valu
     if (current == null || !call.context().isStrict()) {
       return;
     }
-    long nextMillis = Long.parseLong(current.revisionId()) + CHANGE_INTERVAL_MILLIS;
-    if (call.nowMillis() < nextMillis) {
+    long setMillis = Long.parseLong(current.revisionId());
+    long nextMillis = setMillis + CHANGE_INTERVAL_MILLIS;
+    // DynamoDB is not known to restrict changes of a policy that CreateTable has set.
+    if (setMillis > table.createdMillis() && call.nowMillis() < nextMillis) {
       var target = streamLabel.isEmpty() ? "table " + table.name() : "stream " + streamLabel;
       call.context().markThrottleCounted(); // This is not overload.
       throw new RequestException(

@@ -1,4 +1,4 @@
-/** The operation that only strict mode has, and its additional rules for table definitions. */
+/** The operation that only strict mode has, and its additional rules for tables and replicas. */
 @NullMarked
 package dev.stator.router.request.operation.strict;
 

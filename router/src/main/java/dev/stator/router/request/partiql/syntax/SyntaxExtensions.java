@@ -7,7 +7,7 @@ import org.antlr.v4.runtime.tree.ParseTree;
 
 /** Refuses the syntax that Stator accepts and DynamoDB does not. */
 final class SyntaxExtensions {
-  /** SQL keywords that PartiQL reserves and that are plausible names. AWS publishes no list. */
+  /** Plausible names among the PartiQL project's reserved keywords. DynamoDB publishes no list. */
   private static final Set<String> KEYWORDS =
       Set.of(
           ("all case check column count create current date default end group join key left limit"

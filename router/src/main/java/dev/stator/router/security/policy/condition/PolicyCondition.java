@@ -78,6 +78,15 @@ public final class PolicyCondition {
     };
   }
 
+  /** Whether the condition depends only on the caller, and does not require a specific one. */
+  public boolean mayHoldForUnknownCallers() {
+    return switch (key()) {
+      case PRINCIPAL_ACCOUNT, PRINCIPAL_ARN, USER_ID, PRINCIPAL_IS_AWS_SERVICE ->
+          !restrictsCallers();
+      default -> false;
+    };
+  }
+
   /** Returns the keys that the result depends on, including variables. */
   public Set<ConditionKey> keys() {
     return keys;

@@ -152,7 +152,32 @@ class StrictRefusalsTest {
   }
 
   @Test
-  void aPolicyChangeWithinFifteenSeconds() {
+  void aPublicStatementUnlessAnotherDeniesOtherCallers() {
+    refused(
+        "CreateTable",
+        withDenial("Tls", "'Bool':{'aws:SecureTransport':'false'}"),
+        "unbounded access");
+    accepted(
+        "CreateTable",
+        withDenial("Own", "'StringNotEquals':{'aws:PrincipalAccount':'000000000000'}"));
+  }
+
+  private static String withDenial(String name, String condition) {
+    String everyone = "'Principal':'*','Action':'dynamodb:GetItem','Resource':'*'";
+    String policy =
+        "{'Statement':[{'Effect':'Allow',%s},{'Effect':'Deny',%s,'Condition':{%s}}]}"
+            .formatted(everyone, everyone, condition);
+    return table(name, units(1) + ",'ResourcePolicy':'" + policy.replace("'", "\\'") + "'");
+  }
+
+  @Test
+  void aPolicyChangeWithinFifteenSecondsOfAPut() {
+    assertTrue(deletePolicy(1, 14_999).contains("ThrottlingException"));
+    assertTrue(deletePolicy(1, 15_000).contains("reached the control plane"));
+    assertTrue(deletePolicy(0, 1).contains("reached the control plane"), "set by CreateTable");
+  }
+
+  private String deletePolicy(long setAfterCreationMillis, long ageMillis) {
     var table =
         strict
             .cluster
@@ -161,6 +186,7 @@ class StrictRefusalsTest {
             .after("000000000000", "us-east-1", "")
             .findFirst()
             .orElseThrow();
+    strict.nowMillis = table.createdMillis() + setAfterCreationMillis;
     var stored =
         new StoredResourcePolicy(
             "" + strict.nowMillis, Map.of(), policy("Deny", "").replace('\'', '"'));
@@ -169,11 +195,7 @@ class StrictRefusalsTest {
         () -> {
           throw RequestException.validation("reached the control plane");
         };
-    String request = "{'ResourceArn':'" + TableArn.of(table) + "'}";
-
-    strict.nowMillis += 14_999;
-    assertTrue(strict.call("DeleteResourcePolicy", request).contains("ThrottlingException"));
-    strict.nowMillis += 1;
-    assertTrue(strict.call("DeleteResourcePolicy", request).contains("reached the control plane"));
+    strict.nowMillis += ageMillis;
+    return strict.call("DeleteResourcePolicy", "{'ResourceArn':'" + TableArn.of(table) + "'}");
   }
 }
