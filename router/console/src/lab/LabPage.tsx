@@ -76,7 +76,7 @@ function Lab({ status, reload }: { status: LabStatus; reload: () => void }): JSX
         <ProcessesCard status={status} reload={reload} />
         <TimelineCard events={status.events} />
       </div>
-      <IoFaultsCard status={status} reload={reload} />
+      {status.allowsIoFaults && <IoFaultsCard status={status} reload={reload} />}
       {status.load?.table && status.topology.loadPartitions > 0 && (
         <HeatCard table={status.load.table} active={active} />
       )}

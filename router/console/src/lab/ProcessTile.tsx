@@ -67,8 +67,14 @@ export function ProcessTile({ process, ...controls }: Controls & { process: LabP
         )}
         {process.loadLeaders > 0 && <Badge tone="info">Load leader</Badge>}
         {process.role === 'control-plane' && process.leaders > 0 && <Badge>Leader</Badge>}
-        {controls.status.ioFaults.filter(({ targets }) => targets.includes(process.id)).map(({ id, kind }) => <Badge key={id} tone="warning">{IO_FAULTS[kind].label}</Badge>)}
-{servesConsole && <span class="muted">Serves this console</span>}
+        {controls.status.ioFaults
+          .filter(({ targets }) => targets.includes(process.id))
+          .map(({ id, kind }) => (
+            <Badge key={id} tone="warning">
+              {IO_FAULTS[kind].label}
+            </Badge>
+          ))}
+        {servesConsole && <span class="muted">Serves this console</span>}
         {!servesConsole && process.url && process.state === 'running' && (
           <a href={`${process.url}#/lab`}>Open the console on {process.name}</a>
         )}

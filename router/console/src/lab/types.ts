@@ -89,6 +89,8 @@ export interface LabStatus {
   router: string;
   zones: string[];
   topology: Topology;
+  /** False on a secure cluster. */
+  allowsIoFaults: boolean;
   ioFaults: IoFault[];
   addableNodes: number;
   balancer: boolean;
