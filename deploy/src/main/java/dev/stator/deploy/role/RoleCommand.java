@@ -1,5 +1,7 @@
 package dev.stator.deploy.role;
 
+import dev.stator.runtime.lab.FaultFileWatcher;
+import dev.stator.deploy.role.options.LabFaultSettings;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.deploy.local.SlowStartLog;
 import dev.stator.deploy.role.check.StartException;
@@ -93,13 +95,7 @@ public final class RoleCommand {
         Settings.read(
             schema(), role.translate(arguments, warnings::add), environment, warnings::add);
     var logForm = SharedSettings.logForm(settings, warnings::add);
-    var sizing =
-        ProcessSizing.detect(
-            ServerKind.ofCommand(schema().command()),
-            settings.get(ProcessSizing.MEMORY),
-            settings.find(ProcessSizing.REPLICAS_MAX));
-    var cpu = settings.find(ProcessSizing.CPU);
-    sizing = cpu.map(sizing::withCpu).orElse(sizing);
+    var sizing = sizing(settings);
     sizing.validate(shareable);
     var jvm = JvmModes.detect();
     jvm.validate(shareable);
@@ -110,6 +106,7 @@ public final class RoleCommand {
       if (!process.isSecure() && settings.isSet(ProcessAudit.FILE)) {
         warnings.add("audit-log is ignored because only a secure cluster has an audit log.");
       }
+      var faults = LabFaultSettings.faultFile(settings, environment, process.isSecure(), warnings::add);
       if (settings.checkOnly()) {
         warnings.forEach(warning -> err.println("WARNING: " + warning));
         settings.describe().forEach(out::println);
@@ -117,7 +114,7 @@ public final class RoleCommand {
         process.sizing.describe().forEach(line -> out.println("# " + line));
         return;
       }
-      cpu.ifPresent(CpuShare::reserve);
+      settings.find(ProcessSizing.CPU).ifPresent(CpuShare::reserve);
       LogSetup.install(logForm, settings.get(SharedSettings.LOG_LEVEL));
       // The log level does not apply to this logger, so it cannot hide a warning about the data.
       warnings.forEach(warning -> LoggerFactory.getLogger("settings").warn("{}", warning));
@@ -127,7 +124,7 @@ public final class RoleCommand {
       listeners.awaitAvailable(
           process.security(), process.isSecure(), LoggerFactory.getLogger("settings")::warn);
       process.startWatchdog();
-      process.watchLabFaults();
+      faults.map(FaultFileWatcher::start).ifPresent(process.closing::add);
       process.offerBundleFiles();
       String banner;
       try (var _ = SlowStartLog.start()) {
@@ -139,6 +136,15 @@ public final class RoleCommand {
     } catch (UncheckedIOException e) {
       throw startFailure(new IOException(e.getMessage(), e));
     }
+  }
+
+  private ProcessSizing sizing(Settings settings) {
+    var sizing =
+        ProcessSizing.detect(
+            ServerKind.ofCommand(schema().command()),
+            settings.get(ProcessSizing.MEMORY),
+            settings.find(ProcessSizing.REPLICAS_MAX));
+    return settings.find(ProcessSizing.CPU).map(sizing::withCpu).orElse(sizing);
   }
 
   private StartException startFailure(IOException failure) {

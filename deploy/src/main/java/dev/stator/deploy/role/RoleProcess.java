@@ -17,8 +17,6 @@ import dev.stator.runtime.diagnostics.ProcessFiles.Source;
 import dev.stator.runtime.diagnostics.ProcessSummary;
 import dev.stator.runtime.grpc.InProcessTransport;
 import dev.stator.runtime.health.UnexpectedExceptions;
-import dev.stator.runtime.lab.FaultFile;
-import dev.stator.runtime.lab.FaultFileWatcher;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.lifecycle.Watchdog;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -241,14 +239,6 @@ final class RoleProcess implements AutoCloseable {
     files.add(
         "settings.txt",
         Source.ofText(() -> String.join("\n", settings.describeShareable()) + "\n"));
-  }
-
-  /** Simulates disk and link faults if a lab or an experiment has started this process. */
-  void watchLabFaults() {
-    String path = System.getenv(FaultFile.VARIABLE);
-    if (path != null && !path.isBlank()) {
-      closing.add(FaultFileWatcher.start(new FaultFile(Path.of(path))));
-    }
   }
 
   /** Makes dead and deadlocked threads fail the liveness check, and reports defects. */

@@ -86,4 +86,14 @@ class SecuritySettingsTest extends RoleFixture {
     check("local").assertMessage(1, "holds the administrator's files");
     assertEquals("true", check("local --secure --in-memory").value("secure"));
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local --insecure", "control-plane", ZONED_NODE, ROUTER + " --insecure"})
+  void onlyAnOpenProcessOnLoopbackSimulatesFaults(String role) {
+    variables.put("STATOR_LAB_FAULTS", path("faults"));
+    String ignored = "STATOR_LAB_FAULTS is ignored";
+    check(role + " --security-dir home/keys").assertMessage(0, ignored);
+    check(role + " --bind 0.0.0.0").assertMessage(0, ignored);
+    check(role).assertMessage(0, "simulates the disk and link faults in " + path("faults"));
+  }
 }

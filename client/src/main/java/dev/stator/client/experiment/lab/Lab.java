@@ -31,6 +31,7 @@ public final class Lab {
       String router,
       List<String> zones,
       Topology topology,
+      boolean allowsIoFaults,
       List<IoFaults.Active> ioFaults,
       int addableNodes,
       boolean balancer,
@@ -78,14 +79,21 @@ public final class Lab {
       case "start-load" -> startLoad(LoadSpec.read(request));
       case "stop-load" -> stopLoad(request);
       case "control" -> processes.apply(request);
-      case "start-io-fault" -> new IoFaultRequests(ioFaults, processes, events).start(request);
-      case "end-io-fault" -> new IoFaultRequests(ioFaults, processes, events).end(request);
+      case "start-io-fault" -> ioFaultRequests().start(request);
+      case "end-io-fault" -> ioFaultRequests().end(request);
       case "add-node" -> addNode(request);
       default ->
           throw new LabException(
               404, "UnknownOperationException", "The lab has no such operation.");
     }
     return Map.of();
+  }
+
+  private IoFaultRequests ioFaultRequests() {
+    if (!cluster.allowsIoFaults()) {
+      throw LabException.conflict("A secure cluster simulates no disk or link faults. Start an open one.");
+    }
+    return new IoFaultRequests(ioFaults, processes, events);
   }
 
   private Status status(String routerId) {
@@ -95,6 +103,7 @@ public final class Lab {
         routerId,
         ThrowawayCluster.ZONES,
         Topology.of(cluster, processes, watcher, run == null ? null : run.table()),
+        cluster.allowsIoFaults(),
         ioFaults.active(),
         Math.max(0, ADDED_NODES_MAX - cluster.addedNodeCount()),
         BalancerSettings.ENABLED.get(image) && !BalancerSettings.PAUSED.get(image),

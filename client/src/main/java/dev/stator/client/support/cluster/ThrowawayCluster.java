@@ -50,7 +50,7 @@ public final class ThrowawayCluster implements AutoCloseable {
   private final List<ServerProcess> processes;
   private final AdminClient admin;
   private final Thread closeAtExit = new Thread(this::close, "cluster-close");
-  private final boolean lab;
+  private final boolean allowsIoFaults;
   private boolean keepFolder;
   private boolean closed;
 
@@ -61,7 +61,7 @@ public final class ThrowawayCluster implements AutoCloseable {
       ClusterFolder folder,
       Path launcher) {
     this.folder = folder;
-    this.lab = spec.settings().containsKey(LabMode.NAME);
+    this.allowsIoFaults = spec.settings().containsKey(LabMode.NAME) && folder.security() == null;
     this.keepFolder = spec.folder() != null;
     try {
       this.layout = new Layout(spec, initialNodes, memory, folder, launcher, guard);
@@ -128,7 +128,7 @@ public final class ThrowawayCluster implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(cluster.closeAtExit);
     spec.security().keepValid(cluster.securityDirectory(), cluster.renewals);
     try {
-      if (cluster.lab) {
+      if (cluster.allowsIoFaults) {
         cluster.processes.forEach(ServerProcess::enableFaultFile);
       }
       for (var router : cluster.processes(ServerRole.ROUTER)) {
@@ -193,7 +193,7 @@ public final class ThrowawayCluster implements AutoCloseable {
    */
   public ServerProcess defineStorageNode(String zone) throws IOException {
     var node = layout.addStorageNode(zone);
-    if (lab) {
+    if (allowsIoFaults) {
       node.enableFaultFile();
     }
     processes.add(processes.size() - processes(ServerRole.ROUTER).size(), node);
@@ -213,6 +213,11 @@ public final class ThrowawayCluster implements AutoCloseable {
   /** Returns the cluster's certificates and keys, or null if the cluster is open. */
   public @Nullable SecurityDirectory securityDirectory() {
     return folder.security();
+  }
+
+  /** Whether the servers simulate disk and link faults. Only those of an open lab do. */
+  public boolean allowsIoFaults() {
+    return allowsIoFaults;
   }
 
   /** Returns what a client needs to call the routers as the administrator. */

@@ -35,6 +35,7 @@ class LabFaultsConsoleTest {
       signIn(console);
       console.field("Requests per second").fill("100");
       lab.startLoad("Uniform");
+      assertThat(console.button("Simulate")).hasCount(0);
 
       String leader = lab.loadLeader();
       lab.confirm("Kill " + leader, "Kill");
