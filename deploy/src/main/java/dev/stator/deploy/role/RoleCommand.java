@@ -1,10 +1,9 @@
 package dev.stator.deploy.role;
 
-import dev.stator.runtime.lab.FaultFileWatcher;
-import dev.stator.deploy.role.options.LabFaultSettings;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.deploy.local.SlowStartLog;
 import dev.stator.deploy.role.check.StartException;
+import dev.stator.deploy.role.options.LabFaultSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
@@ -14,6 +13,7 @@ import dev.stator.deploy.sizing.JvmModes;
 import dev.stator.deploy.sizing.ProcessSizing;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.runtime.cpu.CpuShare;
+import dev.stator.runtime.lab.FaultFileWatcher;
 import dev.stator.runtime.log.LogSetup;
 import dev.stator.runtime.text.Shareable;
 import dev.stator.runtime.version.BuildInfo;
@@ -106,7 +106,8 @@ public final class RoleCommand {
       if (!process.isSecure() && settings.isSet(ProcessAudit.FILE)) {
         warnings.add("audit-log is ignored because only a secure cluster has an audit log.");
       }
-      var faults = LabFaultSettings.faultFile(settings, environment, process.isSecure(), warnings::add);
+      var faults =
+          LabFaultSettings.faultFile(settings, environment, process.isSecure(), warnings::add);
       if (settings.checkOnly()) {
         warnings.forEach(warning -> err.println("WARNING: " + warning));
         settings.describe().forEach(out::println);

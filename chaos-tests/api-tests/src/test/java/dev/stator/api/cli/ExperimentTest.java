@@ -153,6 +153,24 @@ class ExperimentTest {
     assertEquals("Orders", report.at("/results/0/tables/0").asText());
   }
 
+  @Test
+  void benchWritesOnceInStrictModeAndAnIndexDelayNeedsAnIndex() throws IOException {
+    Files.writeString(
+        directory.resolve("app.yaml"),
+        """
+        cluster: {single-node: true, strict: true}
+        load: {bench: update --keys 20 --rate 100 --seconds 4}
+        timeline:
+          - {at: 0s, fault: error-after, probability: 0.2}
+          - {at: 0s, fault: index-delay, table: Bench, delay: 1s}
+        """);
+    var report = run("app", 1);
+    assertTrue(report.at("/load/retries").asInt() > 0);
+    assertEquals(List.of("timeline missed"), unmetChecks(report));
+    String missed = report.path("checks").findValuesAsText("measured").getLast();
+    assertTrue(missed.matches("line 5, [^:]*: Bench has no global index[^:]*"), missed);
+  }
+
   private static List<String> eventKinds(JsonNode report) {
     return report.path("events").findValuesAsText("kind");
   }

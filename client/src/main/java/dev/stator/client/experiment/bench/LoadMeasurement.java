@@ -49,6 +49,15 @@ public record LoadMeasurement(
         .collect(Collectors.toSet());
   }
 
+  /** Returns the calls that had a status at least once. */
+  public List<ApiCall> calls(ResultCount.Status status) {
+    return results.stream()
+        .filter(row -> row.status() == status)
+        .map(ResultCount::call)
+        .distinct()
+        .toList();
+  }
+
   /** Returns the longest gap of any kind, or null if none was measured. */
   public @Nullable Long longestGapMillis() {
     return gapMillis.isEmpty() ? null : Collections.max(gapMillis.values());

@@ -91,7 +91,8 @@ public final class Lab {
 
   private IoFaultRequests ioFaultRequests() {
     if (!cluster.allowsIoFaults()) {
-      throw LabException.conflict("A secure cluster simulates no disk or link faults. Start an open one.");
+      throw LabException.conflict(
+          "A secure cluster simulates no disk or link faults. Start an open one.");
     }
     return new IoFaultRequests(ioFaults, processes, events);
   }

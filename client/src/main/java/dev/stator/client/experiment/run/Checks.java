@@ -32,6 +32,8 @@ final class Checks {
         if (statuses.contains(ResultCount.Status.FAILED)
             && !statuses.contains(ResultCount.Status.SUCCEEDED)) {
           checks.add(Check.of(access.plural(), "at least 1 succeeds", "all failed", false));
+        } else if (expected.failed() == null) {
+          checks.addAll(alwaysFailingCalls(load, access));
         }
       }
     }
@@ -57,6 +59,17 @@ final class Checks {
       checks.add(p99(p99, load));
     }
     return checks;
+  }
+
+  /** One successful write, such as a fixture's, must not hide that another kind never worked. */
+  private static List<Check> alwaysFailingCalls(LoadMeasurement load, ApiCall.Access access) {
+    var succeeded = load.calls(ResultCount.Status.SUCCEEDED);
+    return load.calls(ResultCount.Status.FAILED).stream()
+        .filter(call -> call.access() == access && !succeeded.contains(call))
+        .filter(call -> !call.tables().contains(ApiCall.UNKNOWN))
+        .map(call -> call.operation() + " on " + String.join(", ", call.tables()))
+        .map(name -> Check.of(name, "at least 1 succeeds", "all failed", false))
+        .toList();
   }
 
   private static Check longestGap(Duration limit, LoadMeasurement load) {

@@ -10,6 +10,7 @@ import dev.stator.client.experiment.plan.Target;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRole;
 import dev.stator.client.support.discovery.Routers;
+import dev.stator.client.support.table.TableClient;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.fault.ActiveFault;
@@ -223,8 +224,22 @@ final class StepActions {
             throw new CommandFailure(
                 "It affected no request.", "Check its table, operations and probability.");
           }
+          if (!counted && !fault.table().isEmpty()) {
+            requireIndex(fault.table(), region);
+          }
         };
     return new Effect(fault.kind().id(), end, clear);
+  }
+
+  /** A table that the load has deleted may have had an index, so it is accepted. */
+  private static void requireIndex(String name, Region region) {
+    var client = new TableClient(region.routers(), name);
+    var table = client.call(0, "DescribeTable", client.request().toString()).json().path("Table");
+    if (table.isObject()
+        && table.path("GlobalSecondaryIndexes").isEmpty()
+        && table.path("VectorIndexes").isEmpty()) {
+      throw new CommandFailure(name + " has no global index.", "Choose another table.");
+    }
   }
 
   /** Waits until the faults of every running router meet a condition. */

@@ -150,7 +150,7 @@ class ChecksTest {
         new ExperimentReport(
             "x", List.of(), load(1, 0, 7, 5L), List.of(), new Timeline(List.of(), List.of()));
     for (String text : List.of(report.text(), report.html())) {
-      assertTrue(text.matches("(?s).* 7 +PutItem +Orders +failed +NoResponse\n.*"), text);
+      assertTrue(text.matches("(?s).* 7 +PutItem +Orders +failed +NoResponse\\b.*"), text);
     }
     String json = report.json().replaceAll("[\\s\"]", "");
     assertTrue(json.contains("longestWriteGapMillis:5},results:["), json);
@@ -158,5 +158,29 @@ class ChecksTest {
         json.contains(
             "{operation:PutItem,tables:[Orders],status:failed,code:NoResponse,reasons:[],count:7}"),
         json);
+  }
+
+  @Test
+  void anOperationThatAlwaysFailsNeedsALimitOnFailures() {
+    var transaction = new ApiCall("TransactWriteItems", List.of("Orders"), ApiCall.Access.WRITE);
+    var describe = new ApiCall("DescribeTable", List.of("Absent"), ApiCall.Access.OTHER);
+    var results =
+        List.of(
+            row(transaction, ResultCount.Status.FAILED, 3),
+            row(describe, ResultCount.Status.FAILED, 1),
+            row(PUT, ResultCount.Status.FAILED, 1),
+            row(PUT, ResultCount.Status.SUCCEEDED, 500));
+    var load =
+        new LoadMeasurement(
+            1,
+            load(500, 0, 0, 1L).latencies(),
+            results,
+            List.of(),
+            0,
+            0,
+            Map.of(ApiCall.Access.WRITE, 1L));
+    var defaults = ExperimentFile.parse("x", "load: {bench: put}").expected();
+    assertEquals("TransactWriteItems on Orders missed", statuses(Checks.ofLoad(defaults, load)));
+    assertEquals("failed met, longest-gap met, p99 met", statuses(Checks.ofLoad(EXPECTED, load)));
   }
 }

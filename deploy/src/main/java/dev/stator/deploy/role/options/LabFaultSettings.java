@@ -13,16 +13,21 @@ public final class LabFaultSettings {
   private LabFaultSettings() {}
 
   /** Returns the file to watch. A process that is secure, or listens beyond loopback, has none. */
-  public static Optional<FaultFile> faultFile(Settings settings, Environment environment, boolean secure, Consumer<String> warnings) {
+  public static Optional<FaultFile> faultFile(
+      Settings settings, Environment environment, boolean secure, Consumer<String> warnings) {
     String path = environment.variables().getOrDefault(FaultFile.VARIABLE, "");
     if (path.isBlank()) {
       return Optional.empty();
     }
     if (secure || !Hosts.isLoopback(AddressSettings.bind(settings))) {
-      warnings.accept(FaultFile.VARIABLE + " is ignored because only an open process on loopback simulates faults.");
+      warnings.accept(
+          FaultFile.VARIABLE
+              + " is ignored because only an open process on loopback simulates faults.");
       return Optional.empty();
     }
-    warnings.accept("This process simulates the disk and link faults in %s. Unset %s unless it belongs to a lab or an experiment.".formatted(path, FaultFile.VARIABLE));
+    warnings.accept(
+        "This process simulates the disk and link faults in %s. Unset %s unless it belongs to a lab or an experiment."
+            .formatted(path, FaultFile.VARIABLE));
     return Optional.of(new FaultFile(Path.of(path)));
   }
 }
