@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the definitions of a directory, and then finds the table of each other file. */
@@ -92,6 +93,12 @@ final class PlanReader {
       notes.accept(
           TerminalText.escape(path + ": note: Skipped as a backup copy. To load it, rename it."));
       return;
+    }
+    if (depth > 0 && BackupFiles.mayBeOne(path)) {
+      notes.accept(
+          TerminalText.escape(
+              path
+                  + ": note: Loaded, although its name suggests a copy. If it is one, remove it."));
     }
     problems.collect(
         path,
@@ -201,7 +208,11 @@ final class PlanReader {
       throw new InitException(OptionsFile.of(path) + ": " + e.getMessage());
     }
     var names = candidateNames(path);
-    var owner = names.stream().map(this::table).filter(Objects::nonNull).findFirst().orElse(null);
+    var owner =
+        Stream.concat(names.stream().map(this::tableByName), names.stream().map(this::table))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     if (outline != null && !whole.hasSourceTable() && isDividedByTable(outline, owner)) {
       outline.arrays().forEach((name, place) -> assignArray(name, place, options));
     } else if (owner != null) {
@@ -224,10 +235,12 @@ final class PlanReader {
     return outline.hasOnlyArrays()
         && !scanOutput
         && names.stream()
-            .anyMatch(name ->
-                table(name) != null
-                    ? names.size() > 1 || !Objects.equals(table(name), owner)
-                    : definitions.isOmitted(name));
+            .anyMatch(name -> {
+              var table = owner != null && names.size() == 1 ? tableByName(name) : table(name);
+              return table != null
+                  ? names.size() > 1 || !table.equals(owner)
+                  : definitions.isOmitted(name);
+            });
   }
 
   private void assignArray(String name, Place place, List<String> options) {
@@ -265,19 +278,35 @@ final class PlanReader {
     return names;
   }
 
-  /**
-   * Finds a table by its name or ARN, then by its logical ID, in any letter case, and by an alias.
-   */
   private @Nullable TableSpec table(String reference) {
-    String name = reference.replaceFirst("^arn:[^/]*:table/", "");
-    List<Predicate<TableSpec>> matchers =
+    var named = tableByName(reference);
+    return named != null
+        ? named
+        : firstMatch(
+            reference,
+            List.of(
+                table -> table.aliases().contains(reference),
+                table ->
+                    table.aliases().stream().anyMatch(withoutArn(reference)::equalsIgnoreCase)));
+  }
+
+  /** Finds a table by its name or ARN, then by its logical ID, and then in any letter case. */
+  private @Nullable TableSpec tableByName(String reference) {
+    String name = withoutArn(reference);
+    return firstMatch(
+        name,
         List.of(
             table -> name.equals(table.name()),
             table -> name.equals(table.logicalId()),
             table -> name.equalsIgnoreCase(table.name()),
-            table -> name.equalsIgnoreCase(table.logicalId()),
-            table -> table.aliases().contains(name),
-            table -> table.aliases().stream().anyMatch(name::equalsIgnoreCase));
+            table -> name.equalsIgnoreCase(table.logicalId())));
+  }
+
+  private static String withoutArn(String reference) {
+    return reference.replaceFirst("^arn:[^/]*:table/", "");
+  }
+
+  private @Nullable TableSpec firstMatch(String name, List<Predicate<TableSpec>> matchers) {
     for (var matcher : matchers) {
       var found = definitions.tables().stream().filter(matcher).toList();
       if (found.size() > 1) {

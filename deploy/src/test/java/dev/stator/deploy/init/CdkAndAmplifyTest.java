@@ -78,6 +78,43 @@ class CdkAndAmplifyTest extends PlanFixture {
   }
 
   @Test
+  void stackTagsReachTheTablesOfNestedStacks() throws Exception {
+    copyProject("cdk/cdk.out", ".");
+    replace(
+        "manifest.json",
+        "\"templateFile",
+        "\"tags\": {\"a\": \"1\", \"b\": \"1\"}, \"templateFile");
+    replace(
+        "Shop.template.json",
+        "\"TemplateURL",
+        "\"Tags\": [{\"Key\": \"b\", \"Value\": \"2\"}], \"TemplateURL");
+    var tables = read("");
+    assertTags(tables.get(0), Map.of("a", "1", "b", "1"));
+    assertTags(tables.get(1), Map.of("a", "1", "b", "2"));
+    assertTags(tables.get(2), Map.of());
+  }
+
+  @Test
+  void gen1TablesGetTheProjectsTags() throws Exception {
+    copyProject("gen1/amplify", ".");
+    write(".config/project-config.json", "{\"projectName\": \"blog\"}");
+    write("backend/tags.json", "[{\"Key\": \"app\", \"Value\": \"{project-name}-{project-env}\"}]");
+    assertTags(read("").getFirst(), Map.of("app", "blog-test"));
+  }
+
+  @Test
+  void onlyAnAmplifyTemplateReadsTheParametersBesideIt() throws Exception {
+    write(
+        "cloudformation-template.yaml",
+        """
+        Parameters: {Name: {Default: orders}}
+        Resources: {A: {Type: 'AWS::Serverless::SimpleTable', Properties: {TableName: !Ref Name}}}
+        """);
+    write("parameters.json", "{\"Name\": \"other\"}");
+    assertTables("cloudformation-template.yaml", "orders");
+  }
+
+  @Test
   void aStackCannotContainItself() throws IOException {
     copyProject("cdk", ".");
     replace("cdk.out/Shop.assets.json", "Data.nested", "Shop");

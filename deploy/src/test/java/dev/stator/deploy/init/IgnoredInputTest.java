@@ -32,10 +32,9 @@ class IgnoredInputTest extends PlanFixture {
         "b.json.orig",
         "a.json~",
         "#a.json#",
-        "a.old.json",
-        "a copy 2.json",
-        "a - Copy.json",
-        "a.json.2024-01-01",
+        "a.bak",
+        "a.bak.json",
+        "a.json.save.1",
         "a_BASE_12.json",
         "a.json___jb_old___"
       })
@@ -46,6 +45,51 @@ class IgnoredInputTest extends PlanFixture {
     }
     assertFiles(read("").getFirst(), "a.2.json", "a.json");
     assertNoted(name + ": note: Skipped as a backup copy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.old.json", "a copy 2.json", "a - Copy.json", "a.json.2", "b.backup"})
+  void aFileThatMayBeACopyIsLoadedWithANote(String name) throws Exception {
+    define("{TABLE}");
+    write("Orders/a.json", "{\"id\": \"1\"}");
+    write("Orders/" + name, "{\"id\": \"2\"}");
+    assertEquals(2, read("").getFirst().items().size());
+    assertNoted(name + ": note: Loaded, although");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cdk.json",
+        "serverless.json",
+        "backend-config.json",
+        "manifest.json",
+        "serverless-compose.json"
+      })
+  void anItemFileCanHaveTheNameOfAProjectFile(String name) throws Exception {
+    define("{TABLE}");
+    String item = "{\"id\": \"1\", \"service\": \"shop\"}\n";
+    for (String items : List.of(item, item + item, "[" + item + "]")) {
+      write("Orders/" + name, items);
+      assertFiles(read("").getFirst(), name);
+    }
+  }
+
+  @Test
+  void aModelsAutoScalingAndUntypedValuesAreNoted() throws Exception {
+    write(
+        "model.json",
+        """
+        {"ModelName": "Shop", "DataModel": [{"TableName": "Orders",
+          "KeyAttributes": {"PartitionKey": {"AttributeName": "id", "AttributeType": "S"}},
+          "ProvisionedCapacitySettings": {"AutoScalingRead": {},
+            "ProvisionedThroughput": {"ReadCapacityUnits": 1, "WriteCapacityUnits": 1}},
+          "TableData": [{"id": {"S": "1"}, "box": {"M": {"width": 3}}}]}]}
+        """);
+    read("");
+    assertNoted("Auto scaling is ignored in Orders");
+    assertNoted("read as plain JSON: \"box\"");
+    assertEquals(2, notes.size(), notes::toString);
   }
 
   @ParameterizedTest
@@ -73,6 +117,10 @@ class IgnoredInputTest extends PlanFixture {
           Resources: {A: {Type: 'AWS::Dynamo::Table', Properties: {TABLE}}}             | The table in A is ignored
           {Resources: {}, A: {TYPE}}                                                    | A table outside Resources
           Resources: {A: {Type: 'AWS::CloudFormation::Stack'}}                          | The nested stack A
+          Resources: {A: {Type: 'AWS::ApplicationAutoScaling::ScalableTarget', Properties: {ServiceNamespace: dynamodb}}} | Auto scaling is ignored in A
+          {Transform: [AWS::LanguageExtensions, Count], Resources: {}}                  | The macro "Count" is not run
+          Table: {TABLE, SSEDescription: {SSEType: KMS, KMSMasterKeyArn: k}}            | "KMSMasterKeyArn" is ignored
+          Resources: {A: {Type: 'AWS::DynamoDB::GlobalTable', Properties: {TABLE, Replicas: [{Region: us-east-1, TTL}]}}} | "TimeToLiveSpecification" is ignored
           """)
   void whatHasNoEffectIsNoted(String text, String note) throws Exception {
     define(text);
@@ -81,11 +129,20 @@ class IgnoredInputTest extends PlanFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"${self:custom.ttl}", "${Name}", "{{ name }}"})
+  @ValueSource(strings = {"${self:custom.ttl}", "${file(a.yml):ttl}", "#{AWS::Region}"})
   void aVariableIsNotAnAttributeName(String variable) throws IOException {
     define("Resources: {A: {TYPE, Properties: {TABLE, TTL}}}");
     replace("t.yaml", "expires", "'" + variable + "'");
     assertRejected("has an unresolved variable");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"USER#{id}", "${Name}", "{{ name }}"})
+  void aNameThatMayBeAVariableIsKeptWithANote(String name) throws Exception {
+    define("{TABLE, TTL}");
+    replace("t.yaml", "expires", "'" + name + "'");
+    assertEquals(name, read("").getFirst().spec().timeToLiveAttribute());
+    assertNoted("is used literally");
   }
 
   @Test
@@ -98,10 +155,18 @@ class IgnoredInputTest extends PlanFixture {
   }
 
   @Test
+  void aColumnTypeThatIsReadAsPartOfTheNameIsNoted() throws Exception {
+    define("{TABLE}");
+    write("Orders.csv", "id,total (N)\na,1\n");
+    read("");
+    assertNoted("keep their whole names: \"total (N)\"");
+  }
+
+  @Test
   void expiredItemsAreCounted() throws Exception {
     define("{TABLE, TTL}");
     long now = Instant.now().getEpochSecond();
-    write("Orders.csv", "id,expires (N)\na,%d\nb,%d\n".formatted(now - 86_400, now + 86_400));
+    write("Orders.csv", "id (S),expires (N)\na,%d\nb,%d\n".formatted(now - 86_400, now + 86_400));
     read("");
     assertNoted("The time to live of 1 item has expired");
   }

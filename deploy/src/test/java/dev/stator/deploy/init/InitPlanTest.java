@@ -86,7 +86,10 @@ class InitPlanTest {
     assertEquals(
         List.of(
             "template.yaml:26: note: Ignored in Orders: KMSMasterKeyId.",
-            "template.yaml:71: note: Prices gets no replica in \"eu-west-1\". Add --regions to run more regions."),
+            "template.yaml:62: note: Auto scaling is ignored in Prices. The capacity stays fixed.",
+            "template.yaml:72: note: The settings of the replica in eu-west-1 are ignored.",
+            "template.yaml:71: note: Prices gets no replica in \"eu-west-1\". Add --regions to run more regions.",
+            "batch.json:3: note: Skipped, because its table's Condition is false."),
         notes.stream().map(note -> note.replace(SAMPLE + "/", "")).toList());
   }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,16 @@ abstract class PlanFixture {
     assertEquals(
         List.of(names),
         table.items().stream().map(files -> files.path().getFileName().toString()).toList());
+  }
+
+  static void assertTags(InitPlan.Table table, Map<String, String> expected) {
+    var tags = new HashMap<String, String>();
+    table
+        .spec()
+        .request()
+        .path("Tags")
+        .forEach(tag -> tags.put(tag.get("Key").asText(), tag.get("Value").asText()));
+    assertEquals(expected, tags);
   }
 
   void assertRejected(String message) {

@@ -94,6 +94,17 @@ class ServerlessTest extends PlanFixture {
   }
 
   @Test
+  void aTablesOwnTagsOverrideStackTags() throws Exception {
+    write("serverless.yml", SERVICE.formatted("orders\n        Tags: {b: own}"));
+    replace(
+        "serverless.yml",
+        "provider:",
+        "provider:\n  stackTags: {a: '${sls:stage}', b: stack, c: '${git:sha1}'}");
+    assertTags(read("").getFirst(), Map.of("a", "dev", "b", "own"));
+    assertNoted("The stack tag \"c\" is ignored");
+  }
+
+  @Test
   void version3ReadsDotenvOnlyOnRequest() throws Exception {
     write(".env", "NAME=file");
     write(

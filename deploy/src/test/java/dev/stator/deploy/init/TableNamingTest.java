@@ -37,6 +37,23 @@ class TableNamingTest extends PlanFixture {
   }
 
   @Test
+  void theValueOfAnotherResourceRenamesNoTable() throws Exception {
+    write("a.yaml", STACK.formatted("TableName: Orders"));
+    write("b.yaml", "Resources: {Orders: {Type: 'AWS::SQS::Queue'}}");
+    parameters = Map.of("Orders", "queue");
+    assertTables("", "Orders");
+  }
+
+  @Test
+  void aTablesNameTakesPrecedenceOverAConstructId() throws Exception {
+    write("a.yaml", STACK.formatted("TableName: Orders"));
+    write("b.yaml", "Resources: {Data0A1B2C3D: {Type: 'AWS::Serverless::SimpleTable'}}");
+    write("Orders/data.csv", "id\n1\n");
+    write("Orders.json", "{\"data\": [{\"id\": \"2\"}]}");
+    assertFiles(read("").getFirst(), "data.csv", "Orders.json");
+  }
+
+  @Test
   void tablesOfOtherFormatsCanBeRenamed() throws Exception {
     parameters = Map.of("Songs", "tracks", "Carts", "baskets", "Users", "people");
     var tables = new HashMap<String, InitPlan.Table>();

@@ -27,6 +27,8 @@ import java.util.function.Consumer;
 
 /** Reads files in order, checks each row against the table's keys, and reports what is wrong. */
 final class FileImport {
+  static final String NO_ROWS = "The file contains no rows.";
+
   private static final int NOTICES_PER_FILE_MAX = 20;
 
   private final TableSchema schema;
@@ -158,7 +160,7 @@ final class FileImport {
           name,
           "The file has " + count(rows, "row") + ", but the export's manifest lists " + expected);
     } else if (expected == null && rows == 0) {
-      notice(file, "The file contains no rows.");
+      notice(file, NO_ROWS);
     }
   }
 

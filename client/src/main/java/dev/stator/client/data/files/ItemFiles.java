@@ -1,5 +1,6 @@
 package dev.stator.client.data.files;
 
+import dev.stator.archive.text.json.JsonSource;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.support.http.DynamoReply;
 import dev.stator.model.Bytes;
@@ -22,7 +23,7 @@ public final class ItemFiles {
 
   private final Path path;
   private final ImportOptions options = new ImportOptions();
-  private final boolean showsNotes;
+  private final boolean readsAllTables;
 
   /** The result of {@link #check}, or 0 before it. */
   private long checkedRows;
@@ -49,7 +50,7 @@ public final class ItemFiles {
    */
   public ItemFiles(Path path, List<String> arguments, @Nullable String sourceTable) {
     this.path = path;
-    this.showsNotes = sourceTable == null; // They would say that the other tables are skipped.
+    this.readsAllTables = sourceTable != null;
     if (!arguments.isEmpty()) {
       try {
         new CommandLine(options)
@@ -76,7 +77,14 @@ public final class ItemFiles {
   /** Checks every row, and writes nothing. Passes on the valid items, and returns their number. */
   public long check(TableSchema schema, Listener listener, Consumer<Bytes> items)
       throws IOException, InterruptedException {
-    Consumer<String> notes = showsNotes ? listener::note : _ -> {};
+    Consumer<String> notes =
+        note -> {
+          boolean aboutWholeFile =
+              JsonSource.isAboutOtherTables(note) || note.endsWith(FileImport.NO_ROWS);
+          if (!readsAllTables || !aboutWholeFile) {
+            listener.note(note);
+          }
+        };
     var reader = new FileImport(schema, options, listener::problem, notes, BAD_ROWS_SHOWN);
     read(reader, InputFile.expand(path, notes), listener, (_, _, row) -> items.accept(row.item()));
     if (reader.succeeded()) {

@@ -127,7 +127,7 @@ public final class Definitions {
           resource
               .place()
               .note(
-                  "The nested stack %s and its parameters are ignored. If it has tables, put its template into the directory."
+                  "The nested stack %s and its parameters are ignored. If it has tables, also give its template to --init."
                       .formatted(id)));
       return 0;
     }
@@ -142,12 +142,20 @@ public final class Definitions {
     var inherited = new HashSet<>(arguments.fields().keySet());
     inherited.retainAll(parent.section("Parameters").fields().keySet());
     String name = id.replaceFirst("(?<=.)NestedStack.*NestedStackResource\\p{XDigit}{8}$", "");
+    var tags = resource.get("Properties").get("Tags");
     var stack =
         new StackSource(
             outer.label() + "/" + name,
             StackSource.suffixed(outer.name(), name),
             document,
             arguments,
+            Node.deferred(
+                tags.place(),
+                () ->
+                    outer
+                        .tags()
+                        .withAll(
+                            tags.isList() ? StackTags.fromList(tags, parent::evaluate) : tags)),
             outer.nestedTemplates());
     return addStack(stack, inherited, depth + 1);
   }

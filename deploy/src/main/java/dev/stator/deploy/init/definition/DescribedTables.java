@@ -41,6 +41,7 @@ final class DescribedTables {
             .without(DESCRIPTION_MEMBERS)
             .without(table.fields().keySet().toArray(String[]::new)),
         notes);
+    IgnoredContent.noteFields(described.get("SSEDescription").only("KMSMasterKeyArn"), notes);
     return table;
   }
 

@@ -4,6 +4,7 @@ import static dev.stator.archive.text.ItemBuilder.quote;
 
 import dev.stator.deploy.init.document.InitException;
 import dev.stator.deploy.init.document.Node;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,8 +35,33 @@ final class IgnoredContent {
             (name, value) -> notes.accept(value.place().note(quote(name) + " is ignored here.")));
   }
 
-  /** Notes tables with the wrong indentation or type, and custom resources that use a table. */
+  /** Notes the auto scaling settings within a global table or a table of a Workbench model. */
+  static void noteAutoScaling(String name, Node table, Consumer<String> notes) {
+    if (contains(
+        table,
+        value ->
+            value.isMap()
+                && value.fields().keySet().stream().anyMatch(key -> key.contains("AutoScaling")))) {
+      notes.accept(autoScalingNote(name, table));
+    }
+  }
+
+  private static String autoScalingNote(String name, Node owner) {
+    return owner.place().note("Auto scaling is ignored in " + name + ". The capacity stays fixed.");
+  }
+
+  private static void noteMacros(Node transform, Consumer<String> notes) {
+    for (var macro : transform.isList() ? transform.list() : List.of(transform)) {
+      var name = macro.isMap() ? macro.get("Name") : macro;
+      if (name.isText() && (!name.text().startsWith("AWS::") || name.is("AWS::Include"))) {
+        notes.accept(name.place().note("The macro " + quote(name.text()) + " is not run."));
+      }
+    }
+  }
+
+  /** Notes macros, misplaced tables, auto scaling, and custom resources that use a table. */
   static void noteResources(Node template, Consumer<String> notes) {
+    noteMacros(template.get("Transform"), notes);
     template
         .fields()
         .forEach((name, section) -> {
@@ -55,6 +81,9 @@ final class IgnoredContent {
                 resource
                     .place()
                     .note("The table in " + id + " is ignored. Check its Type and indentation."));
+          } else if (Template.hasType(resource, "AWS::ApplicationAutoScaling::ScalableTarget")
+              && contains(resource, value -> value.is("dynamodb"))) {
+            notes.accept(autoScalingNote(id, resource));
           } else if (isCustom(resource)
               && contains(resource, value -> usesTable(value, resources))) {
             notes.accept(

@@ -9,10 +9,16 @@ import java.util.function.UnaryOperator;
  * @param label qualifies the names of its tables and parameters, as in {@code label/LogicalId}
  * @param name the value of AWS::StackName
  * @param arguments the values that the tool or the parent stack gives to parameters
+ * @param tags a map of the tags that every table of the stack gets
  * @param nestedTemplates returns the template of a nested stack's resource, or an absent value
  */
 public record StackSource(
-    String label, Node name, Node template, Node arguments, UnaryOperator<Node> nestedTemplates) {
+    String label,
+    Node name,
+    Node template,
+    Node arguments,
+    Node tags,
+    UnaryOperator<Node> nestedTemplates) {
   /** Returns the name of a stack to which its files give none. */
   public static Node defaultName(Node template) {
     return Node.of(template.place(), "local");
@@ -29,6 +35,7 @@ public record StackSource(
         label,
         defaultName(template),
         template,
+        template.newMap(),
         template.newMap(),
         resource -> Node.absent(resource.place()));
   }

@@ -38,7 +38,8 @@ final class TableChecker {
   private static final String TIME_TO_LIVE = "TimeToLiveSpecification";
   private static final Set<String> UNSUPPORTED =
       Set.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
-  private static final Pattern VARIABLE = Pattern.compile("[$#{]\\{[^{}]++}");
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\s*\\w+[:(]|#\\{AWS::");
+  private static final Pattern POSSIBLE_VARIABLE = Pattern.compile("[$#{]\\{[^{}]++}");
 
   private final ApiModel model = ApiModel.load();
   private final Deployment deployment;
@@ -50,7 +51,7 @@ final class TableChecker {
   }
 
   TableSpec check(Node table, @Nullable String logicalId, List<String> aliases) {
-    rejectVariables(table);
+    checkVariables(table);
     var name = table.require("TableName");
     if (!TableNames.isValid(name.text())) {
       throw name.error(
@@ -70,19 +71,26 @@ final class TableChecker {
   }
 
   /** Any text is a valid attribute name, so DynamoDB's rules would accept a variable as one. */
-  private static void rejectVariables(Node value) {
+  private void checkVariables(Node value) {
     if (value.isMap()) {
       value
           .without("ResourcePolicy", "KMSMasterKeyId")
           .fields()
           .values()
-          .forEach(TableChecker::rejectVariables);
+          .forEach(this::checkVariables);
     } else if (value.isList()) {
-      value.list().forEach(TableChecker::rejectVariables);
+      value.list().forEach(this::checkVariables);
     } else if (value.isText() && VARIABLE.matcher(value.text()).find()) {
       throw value.error(
           quote(value.text())
               + " has an unresolved variable. Use Fn::Sub or a literal value, or give --init the serverless.yml that includes this file");
+    } else if (value.isText() && POSSIBLE_VARIABLE.matcher(value.text()).find()) {
+      notes.accept(
+          value
+              .place()
+              .note(
+                  quote(value.text())
+                      + " is used literally. If it has a variable, use Fn::Sub or write its value."));
     }
   }
 

@@ -135,11 +135,11 @@ final class TemplateTables {
     }
     var table =
         switch (resource.get("Type").text()) {
-          case "AWS::DynamoDB::GlobalTable" -> globalTable(properties);
+          case "AWS::DynamoDB::GlobalTable" -> globalTable(id, properties);
           case "AWS::Serverless::SimpleTable" -> simpleTable(properties);
           default -> withCdkReplicas(id, properties);
         };
-    return withApiNames(table);
+    return StackTags.addTo(withApiNames(table), template.source().tags(), notes);
   }
 
   /** CDK's replicationRegions adds a custom resource for each region. */
@@ -222,7 +222,7 @@ final class TemplateTables {
   }
 
   /** The table gets the settings of this region's replica, or else those of the first one. */
-  private Node globalTable(Node properties) {
+  private Node globalTable(String id, Node properties) {
     var replicas = properties.require("Replicas");
     var replica =
         replicas.list().stream()
@@ -230,6 +230,8 @@ final class TemplateTables {
             .findFirst()
             .or(() -> replicas.list().stream().findFirst())
             .orElseThrow(() -> replicas.error("Replicas is empty"));
+    IgnoredContent.noteAutoScaling(id, properties, notes);
+    noteReplicaSettings(replicas, replica);
     boolean onDemand = properties.get("BillingMode").is("PAY_PER_REQUEST");
     var indexes =
         properties
@@ -240,6 +242,30 @@ final class TemplateTables {
       table = table.with(name, replica.get(name).or(table.get(name)));
     }
     return table.with("Replicas", replicas.mapElements(each -> each.require("Region")));
+  }
+
+  private void noteReplicaSettings(Node replicas, Node used) {
+    IgnoredContent.noteFields(
+        used.without(
+            "Region",
+            "Tags",
+            "TableClass",
+            "DeletionProtectionEnabled",
+            "SSESpecification",
+            GLOBAL_INDEXES,
+            READS,
+            READ_LIMIT),
+        notes);
+    for (var replica : replicas.list()) {
+      if (!replica.equals(used) && replica.fields().size() > 1) {
+        notes.accept(
+            replica
+                .place()
+                .note(
+                    "The settings of the replica in %s are ignored."
+                        .formatted(replica.require("Region").text())));
+      }
+    }
   }
 
   private static Node indexOf(Node replica, Node index) {

@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class UserParameters {
   private final Map<String, String> values;
   private final Set<String> used = new HashSet<>();
+
+  /** The names of the parameters, and of the resources that are not tables. */
   private final Set<String> parameters = new HashSet<>(Template.PSEUDO_PARAMETERS);
-  private final Set<String> resources = new HashSet<>();
+
+  private final Set<String> tables = new HashSet<>();
 
   UserParameters(Map<String, String> values) {
     this.values = values;
@@ -46,7 +49,13 @@ public final class UserParameters {
   void declare(StackSource stack) {
     parameters.addAll(
         qualified(stack.label(), stack.template().get("Parameters").fields().keySet()));
-    resources.addAll(qualified(stack.label(), stack.template().get("Resources").fields().keySet()));
+    stack
+        .template()
+        .get("Resources")
+        .fields()
+        .forEach((id, resource) ->
+            (Template.isTable(resource) ? tables : parameters)
+                .addAll(qualified(stack.label(), List.of(id))));
   }
 
   /** Returns the names with the stack's label, and then without it. */
@@ -73,6 +82,6 @@ public final class UserParameters {
   /** Whether the name is that of a parameter, a resource, or a resource's attribute. */
   public boolean isDeclared(String name) {
     String owner = name.replaceFirst("\\.[^/]*$", "");
-    return parameters.contains(owner) || resources.contains(owner);
+    return parameters.contains(owner) || tables.contains(owner);
   }
 }

@@ -28,6 +28,9 @@ final class WorkbenchTables {
             "DataAccess",
             "SampleDataFormats"),
         notes);
+    if (!model.get("BillingMode").is("PAY_PER_REQUEST")) {
+      IgnoredContent.noteAutoScaling(model.require("TableName").text(), model, notes);
+    }
     return new WorkbenchTables().table(model);
   }
 

@@ -76,6 +76,7 @@ final class CloudAssembly {
                 name,
                 template(properties.require("templateFile")),
                 properties.get("parameters"),
+                properties.get("tags"),
                 this::nestedTemplate));
       } else if (artifact.get("type").is("cdk:cloud-assembly")) {
         if (depth == DEPTH_MAX) {

@@ -18,6 +18,9 @@ import java.util.Set;
 
 /** Reads the files that a project names. Every failure is an {@link InitException}. */
 final class ProjectFiles {
+  /** The size limit of a CloudFormation template. */
+  private static final int PROBED_BYTES_MAX = 1 << 20;
+
   private ProjectFiles() {}
 
   static String name(Path path) {
@@ -68,19 +71,33 @@ final class ProjectFiles {
    * @param skipped the names of JSON fields to leave out
    */
   static Node read(Path file, String... skipped) {
-    var absent = Node.absent(new Place(file, 1));
+    var documents = documents(file, skipped);
+    if (documents.size() > 1) {
+      throw documents.get(1).error("The file has a second document. Remove it");
+    }
+    return documents.isEmpty() ? Node.absent(new Place(file, 1)) : documents.getFirst();
+  }
+
+  /**
+   * Reads a file that has the name of a project's file, but may have items or other definitions.
+   * Returns an absent value unless it is a single map.
+   */
+  static Node probe(Path file) {
+    boolean large = file.toFile().length() > PROBED_BYTES_MAX;
+    var documents = large ? List.<Node>of() : documents(file);
+    return documents.size() == 1 && documents.getFirst().isMap()
+        ? documents.getFirst()
+        : Node.absent(new Place(file, 1));
+  }
+
+  private static List<Node> documents(Path file, String... skipped) {
     if (!Files.isRegularFile(file)) {
-      return absent;
+      return List.of();
     }
     try {
-      var documents =
-          name(file).endsWith(".json")
-              ? JsonDocument.read(file, Set.of(skipped))
-              : YamlDocument.read(file);
-      if (documents.size() > 1) {
-        throw documents.get(1).error("The file has a second document. Remove it");
-      }
-      return documents.isEmpty() ? absent : documents.getFirst();
+      return name(file).endsWith(".json")
+          ? JsonDocument.read(file, Set.of(skipped))
+          : YamlDocument.read(file);
     } catch (IOException e) {
       throw unreadable(file, e);
     }

@@ -59,7 +59,7 @@ public final class Projects {
       add(file, List.of(AmplifyBackend.stack(file)));
       return true;
     }
-    return ProjectFiles.name(file).matches(SERVICE) && addDocument(ProjectFiles.read(file));
+    return ProjectFiles.name(file).matches(SERVICE) && addDocument(ProjectFiles.probe(file));
   }
 
   /** Returns false if the document is not a Serverless service. */
@@ -76,9 +76,9 @@ public final class Projects {
     var services = ProjectFiles.list(directory, SERVICE);
     if (!services.isEmpty()) {
       // The Serverless Framework prefers .yml to .yaml, and both to .json.
-      stacks.addAll(serviceStacks(ProjectFiles.read(services.getLast())));
+      stacks.addAll(serviceStacks(ProjectFiles.probe(services.getLast())));
     }
-    var cdk = ProjectFiles.read(directory.resolve("cdk.json"));
+    var cdk = ProjectFiles.probe(directory.resolve("cdk.json"));
     if (cdk.has("app")) {
       var output = cdk.get("output").or(Node.of(cdk.place(), "cdk.out"));
       stacks.addAll(CloudAssembly.stacks(ProjectFiles.resolve(directory, output), CDK_COMMAND));
@@ -88,8 +88,8 @@ public final class Projects {
 
   private List<StackSource> amplifyStacks(Path directory) {
     for (String backend : List.of("amplify/backend", "backend", "")) {
-      if (Files.isRegularFile(directory.resolve(backend).resolve(AmplifyBackend.CONFIG))) {
-        return AmplifyBackend.stacks(directory.resolve(backend), notes);
+      if (AmplifyBackend.isOne(directory.resolve(backend))) {
+        return AmplifyBackend.stacks(directory.resolve(backend), definitions.parameters(), notes);
       }
     }
     var root =
@@ -102,7 +102,7 @@ public final class Projects {
   }
 
   private List<StackSource> serviceStacks(Node document) {
-    if (!document.has("service") || (document.has("Resources") && !document.has("provider"))) {
+    if (!document.has("service") || !(document.has("provider") || document.has("resources"))) {
       return List.of();
     }
     var service = new ServerlessService(document, deployment, definitions.parameters(), notes);
@@ -112,7 +112,7 @@ public final class Projects {
 
   private static void rejectUnsupported(Path file) {
     String name = ProjectFiles.name(file);
-    if (name.startsWith("serverless-compose.")) {
+    if (name.matches("serverless-compose\\.(ya?ml|[jt]s)")) {
       throw new InitException(
           file
               + ": Serverless Compose is not supported. Use a directory with a link to each service.");

@@ -53,9 +53,9 @@ final class ServerlessService {
             stackName,
             template(config.get("resources")),
             Node.of(provider.place(), arguments),
+            provider.get("stackTags"),
             this::nestedTemplate));
-    config
-        .get("custom")
+    custom()
         .get("additionalStacks")
         .fields()
         .forEach((id, stack) ->
@@ -65,8 +65,10 @@ final class ServerlessService {
                     StackSource.suffixed(stackName, id),
                     template(stack),
                     stack.newMap(),
+                    stack.get("Tags"),
                     this::nestedTemplate)));
-    noteIgnored(provider, "stackTags", "Tables get only their own tags.");
+    noteIgnored(custom(), "capacities", "Auto scaling is not set up.");
+    noteIgnored(custom(), "globalTables", "Plugins are not run.");
     noteIgnored(config, "constructs", "Plugins are not run.");
     noteIgnored(config, "Resources", "Move it below resources.");
     noteIgnored(plugin(), "migration", "Tables are read from resources.");
@@ -135,9 +137,14 @@ final class ServerlessService {
     return later.or(earlier);
   }
 
+  /** The section can have any form, but plugins read only a map. */
+  private Node custom() {
+    return config.get("custom").isMap() ? config.get("custom") : config.newMap();
+  }
+
   /** Returns the settings of serverless-dynamodb or serverless-dynamodb-local. */
   private Node plugin() {
-    var custom = config.get("custom");
+    var custom = custom();
     var settings = custom.get("serverless-dynamodb").or(custom.get("dynamodb"));
     return settings.isMap() ? settings : settings.newMap();
   }

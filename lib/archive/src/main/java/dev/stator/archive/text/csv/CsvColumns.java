@@ -2,6 +2,7 @@ package dev.stator.archive.text.csv;
 
 import static dev.stator.archive.text.ItemBuilder.quote;
 
+import dev.stator.archive.text.GroupedNotices;
 import dev.stator.archive.text.MalformedFileException;
 import dev.stator.archive.text.ReadOptions;
 import dev.stator.model.item.ValueType;
@@ -38,6 +39,7 @@ record CsvColumns(List<CsvColumn> all, boolean exported) {
     var names = columns.stream().map(CsvColumn::name).toList();
     if (!exported) {
       CsvRowReader.checkNames(names);
+      noteLiteralTypes(names, options);
     }
     for (var key : options.keys()) {
       require(names, key.name(), "the table's key needs");
@@ -46,6 +48,20 @@ record CsvColumns(List<CsvColumn> all, boolean exported) {
       require(names, name, "--type names");
     }
     return new CsvColumns(List.copyOf(columns), exported);
+  }
+
+  private static void noteLiteralTypes(List<String> names, ReadOptions options) {
+    var literal =
+        names.stream()
+            .filter(name -> CsvColumn.parse(name) != null && options.typeOf(name) == null)
+            .toList();
+    if (!literal.isEmpty()) {
+      options
+          .notices()
+          .accept(
+              "These columns are strings and keep their whole names: %s. To state types in the header, also state the partition key's type."
+                  .formatted(GroupedNotices.list(literal)));
+    }
   }
 
   /** Uses the spelling of a key or of --type for a column that differs from it only in case. */

@@ -27,7 +27,13 @@ public final class JsonItemReader {
 
   private static final String ONE_TYPE = "must contain exactly one of the supported datatypes";
 
+  /** Reads what follows the type in an attribute value. */
+  interface ContentReader {
+    void read(JsonParser parser, ValueType type) throws IOException;
+  }
+
   private final ItemBuilder item;
+  private final ContentReader typed = this::typedContent;
 
   public JsonItemReader(ItemBuilder item) {
     this.item = item;
@@ -35,22 +41,27 @@ public final class JsonItemReader {
 
   /** Reads an object of attribute values in DynamoDB JSON. */
   public Bytes typedItem(JsonParser parser) throws IOException {
+    return typedItem(parser, typed);
+  }
+
+  /** Leaves the content of each top-level attribute to the given reader. */
+  Bytes typedItem(JsonParser parser, ContentReader content) throws IOException {
     item.begin();
-    typedEntries(parser);
+    typedEntries(parser, content);
     return item.end();
   }
 
-  private void typedEntries(JsonParser parser) throws IOException {
+  private void typedEntries(JsonParser parser, ContentReader content) throws IOException {
     expect(parser, JsonToken.START_OBJECT, "an object");
     for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
       item.name(name);
       parser.nextToken();
-      typedValue(parser);
+      typedValue(parser, content);
     }
   }
 
   /** Like the API, ignores types whose content is null, which some SDKs write. */
-  private void typedValue(JsonParser parser) throws IOException {
+  void typedValue(JsonParser parser, ContentReader content) throws IOException {
     expect(parser, JsonToken.START_OBJECT, "a typed value such as {\"S\":\"text\"}");
     boolean found = false;
     for (String tag = parser.nextFieldName(); tag != null; tag = parser.nextFieldName()) {
@@ -67,7 +78,7 @@ public final class JsonItemReader {
             "Supplied AttributeValue has more than one datatypes set, " + ONE_TYPE);
       }
       found = true;
-      typedContent(parser, type);
+      content.read(parser, type);
     }
     if (!found) {
       throw RequestException.validation("Supplied AttributeValue is empty, " + ONE_TYPE);
@@ -90,7 +101,7 @@ public final class JsonItemReader {
       }
       case M -> {
         item.open(type);
-        typedEntries(parser);
+        typedEntries(parser, typed);
         item.close(type);
       }
       case L, SS, NS, BS -> {
@@ -98,7 +109,7 @@ public final class JsonItemReader {
         item.open(type);
         while (parser.nextToken() != JsonToken.END_ARRAY) {
           switch (type) {
-            case L -> typedValue(parser);
+            case L -> typedValue(parser, typed);
             case NS -> item.number(string(parser));
             case BS -> item.base64(string(parser));
             default -> item.string(string(parser));

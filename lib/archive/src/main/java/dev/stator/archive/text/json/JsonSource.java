@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads items from JSON lines, arrays, and objects that hold an array, such as a Scan response. */
 public final class JsonSource extends RowReader {
+  private static final String SKIPPED = "Skipped beside the array of rows: ";
+
   private static final Set<String> PAGE_FIELDS =
       Set.of("Count", "ScannedCount", "ConsumedCapacity", "ResponseMetadata", "$metadata");
   private static final Set<String> CONTINUATION_FIELDS = Set.of("LastEvaluatedKey", "NextToken");
@@ -85,6 +87,11 @@ public final class JsonSource extends RowReader {
                   .formatted(ItemBuilder.quote(table), options.table()));
     }
     return source;
+  }
+
+  /** Whether a notice only says that a file has more than the items of the chosen table. */
+  public static boolean isAboutOtherTables(String notice) {
+    return notice.contains(SKIPPED) || notice.contains(WorkbenchSource.ONLY_ITEMS);
   }
 
   @Override
@@ -202,7 +209,7 @@ public final class JsonSource extends RowReader {
             "The field %s was skipped, because the rows are in the array \"%s\""
                 .formatted(ItemBuilder.quote(name), layout.listField()));
       }
-      notices.add("Skipped beside the array of rows: %s.", name);
+      notices.add(SKIPPED + "%s.", name);
     }
     return null;
   }

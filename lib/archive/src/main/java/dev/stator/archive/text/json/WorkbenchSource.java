@@ -6,6 +6,7 @@ import static dev.stator.archive.text.ItemBuilder.quote;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.stator.archive.text.GroupedNotices;
 import dev.stator.archive.text.ItemBuilder;
 import dev.stator.archive.text.ItemSource;
 import dev.stator.archive.text.MalformedFileException;
@@ -23,9 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the items of one table of a NoSQL Workbench model, including those of its facets. */
 final class WorkbenchSource extends RowReader {
+  static final String ONLY_ITEMS = "Only the items of the NoSQL Workbench table ";
+
   private final JsonParser json;
   private final ItemBuilder item = new ItemBuilder();
-  private final JsonItemReader values = new JsonItemReader(item);
+  private final GroupedNotices notices = new GroupedNotices();
+  private final WorkbenchItemReader values = new WorkbenchItemReader(item, notices);
+  private final ReadOptions options;
 
   /** The position of the chosen table in the model. */
   private final int chosen;
@@ -34,11 +39,13 @@ final class WorkbenchSource extends RowReader {
   private int current = -1;
   private boolean inItems;
 
-  private WorkbenchSource(TextInput text, int chosen, String table) throws IOException {
+  private WorkbenchSource(TextInput text, int chosen, String table, ReadOptions options)
+      throws IOException {
     super(text.input());
     this.json = JsonFactories.EDITED_ITEMS.createParser(new ByteOrderMarkFilter(text));
     this.chosen = chosen;
     this.table = table;
+    this.options = options;
   }
 
   static ItemSource open(TextInput text, TextSample sample, ReadOptions options)
@@ -59,7 +66,7 @@ final class WorkbenchSource extends RowReader {
           "The NoSQL Workbench model has the table " + quote(name) + " twice. Remove one of them");
     }
     reportUnused(tables.get(chosen), names, options);
-    return new WorkbenchSource(text, chosen, named != null ? options.table() : name);
+    return new WorkbenchSource(text, chosen, named != null ? options.table() : name, options);
   }
 
   private static void reportUnused(
@@ -68,11 +75,12 @@ final class WorkbenchSource extends RowReader {
     options
         .notices()
         .accept(
-            "Only the items of the NoSQL Workbench table %s are imported, not its %s.%s"
-                .formatted(
-                    quote(table.name()),
-                    table.hasIndexes() ? "indexes or settings" : "settings",
-                    others.isEmpty() ? "" : " Skipped tables: " + list(others) + "."));
+            ONLY_ITEMS
+                + "%s are imported, not its %s.%s"
+                    .formatted(
+                        quote(table.name()),
+                        table.hasIndexes() ? "indexes or settings" : "settings",
+                        others.isEmpty() ? "" : " Skipped tables: " + list(others) + "."));
     var keyNames = options.keys().stream().map(KeyAttribute::name).toList();
     if (!table.keyNames().isEmpty() && !table.keyNames().equals(keyNames)) {
       options
@@ -112,11 +120,16 @@ final class WorkbenchSource extends RowReader {
     }
   }
 
+  @Override
+  protected void reportNotices() {
+    notices.report(options.notices());
+  }
+
   private Row row() throws IOException {
     long line = json.currentTokenLocation().getLineNr();
     int outerDepth = JsonItemReader.outerDepth(json);
     try {
-      return new Row.Item(line, values.typedItem(json));
+      return new Row.Item(line, values.item(json));
     } catch (RequestException e) {
       JsonItemReader.skipTo(json, outerDepth);
       return item.reject(line, e);

@@ -122,6 +122,28 @@ class JsonTablesTest {
   }
 
   @Test
+  void aWorkbenchMapOrListCanLackTypesOrRepeatItsOwn() throws IOException {
+    assertRows(
+        files.open(
+            """
+            {'ModelName':'Shop','DataModel':[{'TableName':'Orders','TableData':[
+             {'plain':{'M':{'S':0.12345678901234567890123,'in':{'on':true}}}},
+             {'list':{'L':['a',null]}},
+             {'twice':{'M':{'M':{'size':{'N':'5'}}}}},
+             {'mixed':{'M':{'a':{'N':'5'},'b':1}}},
+             {'wrong':{'M':{'a':{'N':5}}}},
+             {'typed':{'M':{'M':{'N':'5'}}}}]}]}
+            """),
+        "{'M':{'S':{'N':'0.12345678901234567890123'},'in':{'M':{'on':{'BOOL':true}}}}}",
+        "{'L':[{'S':'a'},{'NULL':true}]}",
+        "{'twice':{'M':{'size':{'N':'5'}}}}",
+        "5: Expected a typed value",
+        "6: Expected a string",
+        "{'typed':{'M':{'M':{'N':'5'}}}}");
+    files.assertNotices("Only the items", "plain JSON: 'plain', 'list'.", "ignored: 'twice'.");
+  }
+
+  @Test
   void anAmbiguousOrDamagedWorkbenchModelGivesNoRow() {
     files.assertAmbiguous(MODEL.replace("Orders", "Carts"), "rows for 'Users', 'Carts'");
     files.assertAmbiguous(MODEL.replace("Users", "Orders"), "'Orders' twice");
