@@ -26,7 +26,10 @@ public final class TableArgument {
     var keys = found.stream().map(TableArgument::key).distinct().toList();
     if (keys.isEmpty()) {
       throw new CommandFailure(
-          "There is no table " + table + ".", "Run 'aws dynamodb list-tables' for the names.");
+          "There is no table " + table + ".",
+          NamespaceVariable.account() == null
+              ? "Run 'aws dynamodb list-tables' for the names."
+              : "Check the name and STATOR_NAMESPACE. A namespace has no tables before its first request.");
     }
     if (keys.size() > 1) {
       throw new CommandFailure(
@@ -37,7 +40,11 @@ public final class TableArgument {
 
   /** Whether the argument refers to the table. */
   public static boolean names(String argument, TableRecord table) {
-    return table.name().equals(argument) || key(table).equals(argument);
+    if (!table.name().equals(argument)) {
+      return key(table).equals(argument);
+    }
+    String account = NamespaceVariable.account();
+    return account == null || account.equals(table.account());
   }
 
   private static String key(TableRecord table) {

@@ -1,6 +1,8 @@
 package dev.stator.router;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
 import dev.stator.model.settings.CapacitySettings;
 import dev.stator.router.request.dispatch.Api;
 import dev.stator.router.request.dispatch.InProcessRequest;
@@ -11,6 +13,8 @@ import dev.stator.router.security.auth.Namespaces;
 import dev.stator.router.security.auth.Principal;
 import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.rpc.control.ControlPlaneClient;
+import dev.stator.rpc.control.ControlPlaneUnavailableException;
+import dev.stator.rpc.control.RefusedException;
 import dev.stator.rpc.map.MapWatch;
 import java.time.Duration;
 import java.util.Objects;
@@ -81,6 +85,21 @@ public final class InProcessApi {
   public Reply call(String operation, byte[] body) {
     return Objects.requireNonNull(
         operations.runAs(caller, Api.DYNAMODB, operation, new InProcessRequest(body)), operation);
+  }
+
+  /** Removes the triggers of this account, including those of deleted tables. */
+  public void removeTriggers() {
+    try {
+      for (var shown : controlPlane.triggers().list()) {
+        if (shown.trigger().spec().account().equals(account())) {
+          controlPlane.triggers().remove(shown.trigger().triggerId());
+        }
+      }
+    } catch (RefusedException | ControlPlaneUnavailableException e) {
+      throw new RequestException(
+          ErrorCode.SERVICE_UNAVAILABLE,
+          "Cannot remove the namespace's triggers. Try again: " + e.getMessage());
+    }
   }
 
   /** Whether tables without their own setting are throttled. */

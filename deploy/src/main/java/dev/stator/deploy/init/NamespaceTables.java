@@ -82,6 +82,7 @@ public final class NamespaceTables implements Namespace.Contents {
 
   @Override
   public void restore() throws InterruptedException {
+    router.removeTriggers(); // They could deliver the previous test's records to the next test.
     var names = new TreeSet<>(shared.tables().keySet());
     router
         .image()

@@ -62,12 +62,16 @@ final class TableCalls {
   DynamoReply require(String operation, ObjectNode request, String... accepted)
       throws InterruptedException {
     var reply = send(operation, request.toString());
+    check(operation, reply, accepted);
+    return reply;
+  }
+
+  private void check(String operation, DynamoReply reply, String... accepted) {
     if (!reply.ok() && !List.of(accepted).contains(reply.errorCode())) {
       throw new InitException(
           "%s for %s failed with %s: %s"
               .formatted(operation, table, reply.errorCode(), reply.errorMessage()));
     }
-    return reply;
   }
 
   /** Returns a missing node if the table does not exist. */
@@ -150,11 +154,21 @@ final class TableCalls {
   void delete() throws InterruptedException {
     var description = awaitActiveOrDeleted();
     if (description.path("DeletionProtectionEnabled").asBoolean()) {
-      require("UpdateTable", request().put("DeletionProtectionEnabled", false));
+      requireWhenIdle("UpdateTable", request().put("DeletionProtectionEnabled", false));
       awaitActive();
     }
-    require("DeleteTable", request(), "ResourceNotFoundException");
+    requireWhenIdle("DeleteTable", request());
     await("deleted", Poll.NO_TIMEOUT, JsonNode::isMissingNode);
+  }
+
+  /** An active table refuses changes during a backup or an index's backfill. It may be missing. */
+  private void requireWhenIdle(String operation, ObjectNode request) throws InterruptedException {
+    var poll = poll(TIMEOUT);
+    DynamoReply reply;
+    do {
+      reply = send(operation, request.toString());
+    } while (!reply.ok() && reply.errorCode().equals("ResourceInUseException") && poll.pause());
+    check(operation, reply, "ResourceNotFoundException");
   }
 
   private static Poll poll(Duration timeout) {

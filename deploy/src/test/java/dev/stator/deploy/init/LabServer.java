@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.stator.client.support.http.DynamoReply;
 import dev.stator.deploy.init.definition.Deployment;
 import dev.stator.deploy.local.LocalCluster;
@@ -63,7 +64,7 @@ record LabServer(LocalCluster cluster) implements AutoCloseable {
   JsonNode require(String key, String operation, String body) {
     var reply = call(key, operation, body);
     assertEquals(200, reply.status(), reply.body());
-    return reply.json();
+    return reply.body().isEmpty() ? MissingNode.getInstance() : reply.json();
   }
 
   DynamoReply call(String key, String operation, String body) {

@@ -113,7 +113,7 @@ class NamespacesTest {
     IntStream.range(10, 40).forEach(i -> server.require("items", "PutItem", put(i)));
     reset("items");
     assertEquals(items("stator", ORDERS), items("items", ORDERS));
-    assertEquals(items("stator", ORDERS), items("items", INDEX));
+    awaitInitialIndex("items");
     assertEquals(id, describe("items").path("TableId"));
   }
 
@@ -125,6 +125,9 @@ class NamespacesTest {
         "DeleteTable | 'Unused':0",
         "UpdateTable | 'DeletionProtectionEnabled':true",
         "UpdateTable | 'GlobalSecondaryIndexUpdates':[{'Delete':{'IndexName':'byG'}}]",
+        "UpdateTable | 'AttributeDefinitions':[{'AttributeName':'g','AttributeType':'S'}],"
+            + "'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'added','Projection':{'ProjectionType':'ALL'},"
+            + "'KeySchema':[{'AttributeName':'g','KeyType':'HASH'}]}}]",
         "UpdateTimeToLive | 'TimeToLiveSpecification':{'Enabled':true,'AttributeName':'t'}",
         "TagResource | 'Tags':[{'Key':'a','Value':'b'}]",
         "UpdateContributorInsights | 'ContributorInsightsAction':'ENABLE'"
@@ -159,6 +162,17 @@ class NamespacesTest {
         server.require("stator", "ListTables", "{}"), server.require("extra", "ListTables", "{}"));
     assertEquals(items("stator", ORDERS), items("extra", ORDERS));
     assertEquals(0, streamRecords("extra"));
+  }
+
+  @Test
+  void aResetRemovesOnlyTheTriggersOfItsNamespace() {
+    String table = "{'table':'Events'}";
+    String trigger = "{'table':'Events','url':'" + server.url() + "'}";
+    console("removed.localhost", "triggers/add", trigger);
+    console("kept.localhost", "triggers/add", trigger);
+    reset("removed");
+    assertEquals(0, console("removed.localhost", "triggers/list", table).get("triggers").size());
+    assertEquals(1, console("kept.localhost", "triggers/list", table).get("triggers").size());
   }
 
   @Test
@@ -211,7 +225,7 @@ class NamespacesTest {
     Await.until("the other index is current", () -> items("prompt", INDEX).size() == 4);
     assertTrue(items("delayed", INDEX).size() < 4);
     reset("delayed");
-    assertEquals(items("stator", ORDERS), items("delayed", INDEX));
+    awaitInitialIndex("delayed");
   }
 
   @ParameterizedTest
@@ -302,16 +316,24 @@ class NamespacesTest {
         .collect(Collectors.toSet());
   }
 
+  private static void awaitInitialIndex(String key) {
+    Await.until("the index is restored", () -> items("stator", ORDERS).equals(items(key, INDEX)));
+  }
+
   private static int countInConsole(String host) {
+    return console(host, "aws/dynamodb/Scan", ORDERS).path("Count").asInt();
+  }
+
+  private static JsonNode console(String host, String endpoint, String body) {
     var reply =
         server.send(
-            "POST /console/api/aws/dynamodb/Scan",
-            ORDERS,
+            "POST /console/api/" + endpoint,
+            body,
             "Host: " + host,
             "X-Stator-Console: 1",
             "Content-Type: application/json");
     assertEquals(200, reply.status(), reply.body());
-    return reply.json().path("Count").asInt();
+    return reply.json();
   }
 
   private static int streamRecords(String key) {

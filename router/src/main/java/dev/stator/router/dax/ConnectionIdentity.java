@@ -126,7 +126,7 @@ final class ConnectionIdentity {
           signer.accessKeyId());
     }
     if (credentials == null) {
-      return new Caller(signer, current.signature);
+      return new Caller(inNamespace(signer), current.signature);
     }
     return switch (credentials.find(signer.accessKeyId(), current.signature.sessionToken())) {
       case CredentialLookup.Failure lost ->
@@ -143,6 +143,20 @@ final class ConnectionIdentity {
                   new RequestAudit()),
               current.signature);
     };
+  }
+
+  /** Waits for a reset. The connection can also be older than the server's namespaces. */
+  private Principal inNamespace(Principal signer) {
+    var namespaces = authenticator.namespaces();
+    if (namespaces == null) {
+      return signer;
+    }
+    try {
+      return namespaces.caller(signer.accessKeyId(), signer.region(), signer.signingRegion());
+    } catch (RequestException e) {
+      throw new AuthenticationException(
+          Reason.UNAVAILABLE, e.code(), e.text(), signer.accessKeyId());
+    }
   }
 
   private boolean hasExpired(Authorized current) {

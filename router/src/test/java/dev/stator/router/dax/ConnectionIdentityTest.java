@@ -6,10 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.router.dax.cbor.CborReader;
 import dev.stator.router.security.auth.AuthenticationException;
 import dev.stator.router.security.auth.AuthenticationException.Reason;
+import dev.stator.router.security.auth.Namespace;
+import dev.stator.router.security.auth.Namespaces;
 import dev.stator.router.security.auth.RequestOrigin;
+import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.router.security.auth.SignatureVerifier;
 import dev.stator.router.security.identity.Credential;
 import dev.stator.router.security.identity.CredentialLookup;
@@ -20,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -31,7 +37,7 @@ class ConnectionIdentityTest {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private CredentialLookup lookup = new Credential("secret", null);
   private final Credentials credentials = (_, _) -> lookup;
-  private final ConnectionIdentity identity =
+  private ConnectionIdentity identity =
       new ConnectionIdentity(
           new SignatureVerifier("000000000000", "us-east-1", credentials, () -> now),
           credentials,
@@ -93,6 +99,23 @@ class ConnectionIdentityTest {
     now = now.plus(Duration.ofMinutes(15));
     authorize("dax.amazonaws.com", SCOPE, "secret");
     assertRejected(Reason.CLOCK_SKEW, false);
+  }
+
+  @Test
+  void aConnectionFromBeforeTheServerWasReadyUsesItsNamespace() throws GeneralSecurityException {
+    var open = new SignatureV4("000000000000", "us-east-1");
+    identity = new ConnectionIdentity(open, null, () -> now, RequestOrigin.UNKNOWN);
+    authorize("dax.amazonaws.com", SCOPE, "secret");
+    var restores = new AtomicInteger();
+    Namespace.Contents failsOnce =
+        () -> {
+          if (restores.incrementAndGet() == 1) {
+            throw RequestException.validation("An item file is invalid.");
+          }
+        };
+    open.use(new Namespaces("000000000000", _ -> failsOnce));
+    assertThrows(AuthenticationException.class, identity::caller);
+    assertEquals(NamespaceAccounts.of("KEY"), identity.caller().principal().account());
   }
 
   @Test

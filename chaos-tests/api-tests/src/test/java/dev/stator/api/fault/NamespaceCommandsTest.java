@@ -28,6 +28,8 @@ class NamespaceCommandsTest {
       run(server, "one", "sql", "-e", "INSERT INTO Orders VALUE {'id': 'added'}");
       String rows = run(server, "", "sql", "-e", "SELECT id FROM Orders");
       assertTrue(rows.contains("first") && !rows.contains("added"), rows);
+      String status = run(server, "one", "cache", "status", "Orders");
+      assertTrue(status.contains("Orders"), status);
       String set = run(server, "one", "fault", "set", "throttle", "--count", "2");
       assertTrue(set.contains("(access key one, 2 requests)"), set);
     }

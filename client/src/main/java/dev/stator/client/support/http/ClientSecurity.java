@@ -2,8 +2,8 @@ package dev.stator.client.support.http;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
+import dev.stator.client.NamespaceVariable;
 import dev.stator.client.PathArgument;
-import dev.stator.model.fault.NamespaceAccounts;
 import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.security.SecurityFiles;
 import java.nio.file.Files;
@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -34,7 +33,6 @@ import software.amazon.awssdk.utils.Lazy;
  * for an open cluster needs no AWS configuration. Thread-safe.
  */
 public final class ClientSecurity {
-  private static final Pattern NAMESPACE = Pattern.compile("[\\w.-]{1,128}");
   private static final String REMEDY =
       "Set AWS_PROFILE or AWS_ACCESS_KEY_ID, or give --security-dir with the output of 'stator init'.";
 
@@ -132,21 +130,8 @@ public final class ClientSecurity {
   public AwsCredentialsProvider providerFor(HostPort endpoint) {
     return signs(endpoint)
         ? this::credentials
-        : StaticCredentialsProvider.create(AwsBasicCredentials.create(openAccessKey(), "stator"));
-  }
-
-  /** Returns the access key for open routers. With {@code --namespaces}, it selects the tables. */
-  public static String openAccessKey() {
-    String key = System.getenv("STATOR_NAMESPACE");
-    if (key == null || key.isEmpty()) {
-      return NamespaceAccounts.DEFAULT_KEY;
-    }
-    if (!NAMESPACE.matcher(key).matches()) {
-      throw CommandFailure.usage(
-          "STATOR_NAMESPACE is not an access key.",
-          "Use up to 128 letters, digits, underscores, dots and hyphens, or the namespace's account.");
-    }
-    return key;
+        : StaticCredentialsProvider.create(
+            AwsBasicCredentials.create(NamespaceVariable.accessKey(), "stator"));
   }
 
   /** Resolves the credentials, or throws a {@link CommandFailure}. */

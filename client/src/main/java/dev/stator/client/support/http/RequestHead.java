@@ -1,6 +1,7 @@
 package dev.stator.client.support.http;
 
 import dev.stator.client.HostPort;
+import dev.stator.client.NamespaceVariable;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -59,7 +60,7 @@ public final class RequestHead {
     headers.put(
         "Authorization",
         "AWS4-HMAC-SHA256 Credential="
-            + ClientSecurity.openAccessKey()
+            + NamespaceVariable.accessKey()
             + "/"
             + date.substring(0, 8)
             + "/us-east-1/dynamodb/aws4_request, SignedHeaders=content-type;host;x-amz-date;x-amz-target,"

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.stator.client.HostPort;
-import dev.stator.client.support.http.ClientSecurity;
+import dev.stator.client.NamespaceVariable;
 import dev.stator.client.support.http.ErrorKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -93,7 +93,7 @@ final class DaxProtocol implements LaneProtocol {
         () ->
             security.signs(settings.endpoints().getFirst())
                 ? security.credentials()
-                : AwsBasicCredentials.create(ClientSecurity.openAccessKey(), "stator"),
+                : AwsBasicCredentials.create(NamespaceVariable.accessKey(), "stator"),
         "dax");
   }
 
