@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.application;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.proto.json.JsonFactories;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
 
 /** Finds the tables of a request, and whether it writes. The body can be incomplete or invalid. */
 final class ApiCallReader {
-  private static final JsonFactory JSON = new JsonFactory();
   private static final int TABLES_MAX = 10;
   private static final Set<String> WRITES =
       Set.of("PutItem", "UpdateItem", "DeleteItem", "BatchWriteItem", "TransactWriteItems");
@@ -56,7 +55,7 @@ final class ApiCallReader {
 
   static ApiCall read(String operation, String body) {
     var reader = new ApiCallReader();
-    try (var json = JSON.createParser(body)) {
+    try (var json = JsonFactories.ITEMS.createParser(body)) {
       reader.readMembers(json);
     } catch (IOException e) {
       reader.tables.add(ApiCall.UNKNOWN);
