@@ -156,13 +156,17 @@ class ImageTest {
     var file = Checkout.ROOT.resolve("deploy/examples/testing/compose.yaml");
     var compose = new ComposeProject(engine, file, Map.of());
     compose.run("up --wait");
-    String curl =
-        "exec -T dynamodb curl -fsS --aws-sigv4 aws:amz:us-east-1:dynamodb -u 111122223333:test -d {} "
-            + "-H Content-Type:application/x-amz-json-1.0 "
-            + ENDPOINT
-            + " -H X-Amz-Target:";
-    assertTrue(compose.run(curl + "Stator.ResetNamespace").contains("111122223333"));
-    assertTrue(compose.run(curl + "DynamoDB_20120810.ListTables").contains("Orders"));
+    assertTrue(callInNamespace("Stator.ResetNamespace").contains("111122223333"));
+    assertTrue(callInNamespace("DynamoDB_20120810.ListTables").contains("Orders"));
+  }
+
+  /** Uses the published port, so the server sees a remote client, as it does in a user's tests. */
+  private static String callInNamespace(String target) {
+    var curl = engine.command("curl", "-sS", "--fail-with-body", "-d", "{}", ENDPOINT);
+    curl.command().addAll(List.of("--aws-sigv4", "aws:amz:us-east-1:dynamodb"));
+    curl.command().addAll(List.of("-u", "111122223333:test", "-H", "X-Amz-Target: " + target));
+    curl.command().addAll(List.of("-H", "Content-Type: application/x-amz-json-1.0"));
+    return DockerEngine.run(curl);
   }
 
   private static String docker(String arguments) {

@@ -66,6 +66,8 @@ class ThreeZonesTest {
     try (var load = CheckedLoad.start(engine.enter(bench))) {
       runAndAwaitBalancer(
           "restart " + router + "-a", "(?s).*router-a is (DOWN|going DOWN).*router-a is UP.*");
+      // The load balancer checks only the router. A server's replicas must also catch up.
+      compose.run("exec -T " + router + "-a stator health --ready --wait 2m");
       runAndAwaitBalancer("kill " + zoneB, "(?s).*router-b is (DOWN|going DOWN).*");
       await(
           "Prometheus sees the loss", () -> query("sum(up)").contains(",\"" + 2 * perZone + "\"]"));
