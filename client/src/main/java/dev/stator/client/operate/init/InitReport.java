@@ -35,7 +35,9 @@ record InitReport(
         %s
         Next steps:
           1. Back up this directory. Encrypted data cannot be read without master.key.
-          2. Copy the subdirectories, and start each server with its own, for example:
+          2. Copy the subdirectories. 'stator server' needs those of all three roles in one
+             directory, and a single role only its own:
+               stator server --security-dir %s ...
                stator router --security-dir %s ...
           3. Set up a shell for the aws and stator commands:
                . %s
@@ -45,6 +47,7 @@ record InitReport(
                 certificates(directory),
                 accessKeyId,
                 destinations(directory),
+                quote(directory.path()),
                 quote(directory.of(ProcessRole.ROUTER)),
                 quote(directory.environmentFile()));
     return new InitReport("created", directory, accessKeyId, text);
