@@ -172,7 +172,8 @@ class VmGuideTest {
 
     follow("Remove a server", Map.of(), "db4");
     assertFalse(clusterStatus().contains("db4:"));
-    assertContains(status("db4", "server"), "ActiveState=inactive");
+    // The unit is inactive or failed, depending on when the removed server exits.
+    assertContains(status("db4", "server"), "UnitFileState=disabled", "\nMainPID=0");
     machines.kill("db4");
   }
 
