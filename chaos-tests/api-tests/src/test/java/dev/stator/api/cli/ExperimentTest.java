@@ -159,7 +159,7 @@ class ExperimentTest {
         directory.resolve("app.yaml"),
         """
         cluster: {single-node: true, strict: true}
-        load: {bench: update --keys 20 --rate 100 --seconds 4}
+        load: {bench: update --keys 20 --conns 8 --rate 100 --seconds 4}
         timeline:
           - {at: 0s, fault: error-after, probability: 0.2}
           - {at: 0s, fault: index-delay, table: Bench, delay: 1s}
