@@ -483,7 +483,8 @@ final class LocalIndex {
     var files = folder.files();
     try {
       if (isStopped()) {
-        if (files != null) {
+        // A close that is waiting for the lock has yet to commit the files.
+        if (files != null && !isReadable()) {
           folder.abandon(); // A revoked key must not stay in use.
         }
         return;
