@@ -16,7 +16,7 @@ STATOR = os.environ.get("STATOR", os.path.join(BIN, "stator"))
 os.environ.setdefault("STATOR_BALANCER", "false")
 
 
-def start_stator(folder, *more, launcher=STATOR):
+def start_stator(folder: str, *more: object, launcher: str = STATOR) -> "tuple[subprocess.Popen[str], str, dict[str, str]]":
     process = subprocess.Popen(
         [launcher, "cluster", "start", "--dir", folder] + [str(each) for each in more], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     servers, routers, output = {}, [], []

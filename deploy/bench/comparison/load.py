@@ -6,18 +6,19 @@ import resource
 import subprocess
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from systems import Request
 
 from comparison.options import Options
 from comparison.processes import Processes
-from comparison.results import Results, Sample
+from comparison.results import Results, Sample, progress
 
 SOURCES = Path(__file__).resolve().parent
 UNIQUE_PREFIX = "%010d%010d"  # the generators start each value with the run's ID and a counter
 UNIQUE_PREFIX_LENGTH = 20
 RUN_IDS = itertools.count(1)
+T = TypeVar("T")
 
 
 class Workload(NamedTuple):
@@ -49,23 +50,33 @@ class Endpoint(NamedTuple):
     command: Callable[[Workload, int, int], list[str]]
 
     def measure(self, workload: Workload, seconds: int, keys: int) -> Sample:
-        generator_before, servers_before = child_cpu_seconds(), self.processes.cpu_seconds()
-        done = subprocess.run(self.command(workload, seconds, keys), capture_output=True, text=True, check=False)
-        generator, servers = child_cpu_seconds() - generator_before, self.processes.cpu_seconds_since(servers_before)
-        if done.returncode != 0:
-            raise OSError(f"the load generator failed against {self.name}:\n{done.stdout}{done.stderr}")
-        report = json.loads(done.stdout.splitlines()[-1])
-        succeeded = report["succeeded"]
-        if succeeded == 0:
-            raise OSError(f"no request to {self.name} succeeded ({workload.title}):\n{done.stdout}{done.stderr}")
-        return Sample(
-            per_second=succeeded / report["micros"] * 1e6,
-            cpu_us_by_role={role: cpu / succeeded * 1e6 for role, cpu in servers.items()},
-            generator_cpu_us=generator / succeeded * 1e6,
-            p50_ms=report["p50"] / 1e3,
-            p99_ms=report["p99"] / 1e3,
-            errors=report["errors"],
-        )
+        return run_generator(self.command(workload, seconds, keys), f"{self.name} ({workload.title})", self.processes)
+
+
+def run_generator(command: list[str], name: str, processes: Processes, until_quiet: bool = False) -> Sample:
+    """With `until_quiet`, the servers' CPU includes the work that follows the responses, such as index updates."""
+    generator_before, jit_before, servers_before = child_cpu_seconds(), processes.jit_seconds(), processes.cpu_seconds()
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise OSError(f"the load generator failed against {name}:\n{done.stdout}{done.stderr}")
+    if until_quiet:
+        processes.await_quiet()
+    generator, servers = child_cpu_seconds() - generator_before, processes.cpu_seconds_since(servers_before)
+    report = json.loads(done.stdout.splitlines()[-1])
+    succeeded = report["succeeded"]
+    if succeeded == 0:
+        raise OSError(f"no request to {name} succeeded:\n{done.stdout}{done.stderr}")
+    if done.stderr:
+        progress(f"{name}: {done.stderr.strip()}")
+    return Sample(
+        per_second=succeeded / report["micros"] * 1e6,
+        cpu_us_by_role={role: cpu / succeeded * 1e6 for role, cpu in servers.items()},
+        generator_cpu_us=generator / succeeded * 1e6,
+        p50_ms=report["p50"] / 1e3,
+        p99_ms=report["p99"] / 1e3,
+        errors=report["errors"],
+        jit_cpu_us=(processes.jit_seconds() - jit_before) / succeeded * 1e6,
+    )
 
 
 def child_cpu_seconds() -> float:
@@ -90,16 +101,20 @@ def build_grpc_generator(directory: Path) -> Path:
     return program
 
 
+def alternating(candidates: Sequence[T], rounds: int) -> list[T]:
+    """Lists each candidate once per round, and reverses their order in every other round."""
+    return [each for number in range(rounds) for each in candidates[:: -1 if number % 2 else 1]]
+
+
 def alternate(
     endpoints: Sequence[Endpoint], workload: Workload, keys: int, options: Options, results: Results
 ) -> dict[str, list[Sample]]:
-    """Measures each endpoint once per round, and reverses their order in every other round."""
+    """Measures the endpoints in alternating rounds."""
     samples: dict[str, list[Sample]] = {endpoint.name: [] for endpoint in endpoints}
-    for number in range(options.rounds):
-        for endpoint in endpoints[:: -1 if number % 2 else 1]:
-            samples[endpoint.name].append(endpoint.measure(workload, options.seconds, keys))
-            results.add_sample(workload.title, endpoint.name, samples[endpoint.name][-1])
-            endpoint.processes.await_quiet()  # its compactions would slow down the next endpoint
+    for endpoint in alternating(endpoints, options.rounds):
+        samples[endpoint.name].append(endpoint.measure(workload, options.seconds, keys))
+        results.add_sample(workload.title, endpoint.name, samples[endpoint.name][-1])
+        endpoint.processes.await_quiet()  # its compactions would slow down the next endpoint
     return samples
 
 

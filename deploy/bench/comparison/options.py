@@ -18,7 +18,11 @@ class Options(NamedTuple):
     servers: bool
     round_trip_ms: int
     baseline: str | None
+    data_percent: int
     json: Path
+
+    def scaled(self, count: int) -> int:
+        return count * self.data_percent // 100
 
 
 def positive(text: str) -> int:
@@ -27,12 +31,13 @@ def positive(text: str) -> int:
     return int(text)
 
 
-def parse_options(description: str, sections: list[str]) -> Options:
+def parse_options(description: str, sections: list[str], groups: dict[str, list[str]]) -> Options:
     def section_list(text: str) -> list[str]:
-        for name in text.split(","):
+        names = [name for each in text.split(",") for name in groups.get(each, [each])]
+        for name in names:
             if name not in sections:
-                raise argparse.ArgumentTypeError(f"unknown section '{name}'; choose from {', '.join(sections)}")
-        return text.split(",")
+                raise argparse.ArgumentTypeError(f"unknown section '{name}'; choose from {', '.join([*groups, *sections])}")
+        return names
 
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
@@ -46,28 +51,30 @@ def parse_options(description: str, sections: list[str]) -> Options:
         help="sections to run (default: all)",
     )
     add("--seconds", type=positive, default=4, help="length of each measurement (default: 4)")
-    add("--keys", type=positive, default=100_000, help="number of keys (default: 100000)")
+    add("--keys", type=positive, default=100_000, help="number of keys, except in the realistic sections (default: 100000)")
+    add("--data-percent", type=positive, default=100, metavar="N", help="scales the data of the realistic sections (default: 100)")
     add(
         "--warmup",
         type=positive,
         default=60,
-        help="seconds of warm-up for each Stator cluster; etcd has no JIT compiler and gets a tenth (default: 60)",
+        help="seconds of warm-up for each Stator cluster, of which each realistic section takes a part; "
+        "etcd and MongoDB have no JIT compiler and get a tenth (default: 60)",
     )
     add(
         "--memory",
         metavar="SIZE",
-        help="memory of all Stator servers together, such as 3g; the sections partitions, fsync, idle and baseline always use small "
-        "(default: STATOR_MEMORY, or auto)",
+        help="memory of all Stator servers together, such as 3g; the sections partitions, fsync, idle and baseline always use small, "
+        "and cold-writes, queue and space ignore it (default: STATOR_MEMORY, or auto)",
     )
     add(
         "--no-balancer",
         dest="balancer",
         action="store_false",
-        help="turn the balancer off; does not affect the sections local, partitions, fsync, idle and baseline",
+        help="turn the balancer off; does not affect the sections local, partitions, fsync, idle, baseline, cold-writes, queue and space",
     )
-    add("--servers", action="store_true", help="run three `stator server` processes in the sections etcd, startup, zones, ycsb and sizes")
+    add("--servers", action="store_true", help="run three `stator server` processes in the sections from get to restart and from etcd to sizes")
     add("--round-trip-ms", type=positive, default=2, metavar="MS", help="round trip between zones (default: 2)")
-    add("--baseline", metavar="LAUNCHER", help="bin/stator of the other build for the section baseline, which is skipped without it")
+    add("--baseline", metavar="LAUNCHER", help="bin/stator of another build, which the realistic sections then also measure; the section baseline needs it")
     add(
         "--json",
         type=Path,

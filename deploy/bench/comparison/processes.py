@@ -4,7 +4,7 @@ import http.client
 import os
 import re
 import time
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
 QUIET_CORES = 0.3
@@ -30,12 +30,27 @@ class Processes:
 
     def __init__(self, pids: dict[str, list[int]]) -> None:
         self.pids = pids
+        self._compiler_times: dict[Path, str] = {}
 
     def cpu_seconds(self) -> dict[str, float]:
         return {role: sum(map(cpu_seconds, pids)) for role, pids in self.pids.items()}
 
     def cpu_seconds_since(self, before: dict[str, float]) -> dict[str, float]:
         return {role: seconds - before[role] for role, seconds in self.cpu_seconds().items()}
+
+    def thread_files(self, thread_name: str, file: str) -> dict[Path, str]:
+        """Reads a file in /proc for each thread whose name contains `thread_name`."""
+        contents = {}
+        for thread in (each for pids in self.pids.values() for pid in pids for each in Path(f"/proc/{pid}/task").iterdir()):
+            with suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
+                if thread_name in (thread / "comm").read_text():
+                    contents[thread] = (thread / file).read_text()
+        return contents
+
+    def jit_seconds(self) -> float:
+        """Returns the CPU time of the JIT compilers. A thread that has ended counts with its last known time."""
+        self._compiler_times |= self.thread_files("CompilerThre", "schedstat")
+        return sum(int(times.split()[0]) for times in self._compiler_times.values()) / 1e9
 
     def resident_mib(self) -> int:
         pages = (int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pids in self.pids.values() for pid in pids)

@@ -32,10 +32,15 @@ class Sample(NamedTuple):
     p50_ms: float
     p99_ms: float
     errors: int
+    jit_cpu_us: float | None = None  # the part of the servers' CPU that their JIT compilers took, if it was measured
 
     @property
     def cpu_us(self) -> float:
         return sum(self.cpu_us_by_role.values())
+
+    @property
+    def cpu_without_jit_us(self) -> float:
+        return self.cpu_us - (self.jit_cpu_us or 0)
 
 
 class Target(NamedTuple):

@@ -108,12 +108,15 @@ class StatorCluster:
         return wrk_command(self.address, put, workload.value_bytes - UNIQUE_PREFIX_LENGTH, workload, seconds, keys)
 
 
+def default_flags(memory: str | None, balancer: bool, servers: bool) -> list[str]:
+    flags = ["--port=0", f"--balancer={str(balancer).lower()}", *([f"--memory={memory}"] if memory else [])]
+    return flags + (["--servers=3"] if servers else [])
+
+
 @contextmanager
 def start_default_cluster(memory: str | None, balancer: bool, servers: bool) -> Iterator[StatorCluster]:
     """Runs `stator cluster start` and creates an empty table."""
-    flags = ["--port=0", f"--balancer={str(balancer).lower()}", *([f"--memory={memory}"] if memory else [])]
-    flags += ["--servers=3"] if servers else []
-    with throw_away_cluster(*flags) as (_, address, named_pids):
+    with throw_away_cluster(*default_flags(memory, balancer, servers)) as (_, address, named_pids):
         pids = pids_by_role(named_pids)
         router = Processes(pids).running("router")[0]
         create_table(address)

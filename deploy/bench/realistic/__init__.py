@@ -1,0 +1,1 @@
+"""The sections of deploy/bench/compare with nested items, MongoDB, cold data and restarts."""
