@@ -7,6 +7,7 @@ import dev.stator.router.request.validation.ApiModel;
 import dev.stator.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -39,11 +40,15 @@ class ApiSupportTest {
   }
 
   private String operationTable() {
+    var namesByApi = new LinkedHashMap<String, String>();
+    for (var entry : entries) {
+      namesByApi.merge(entry.api().title(), entry.name(), (names, name) -> names + ", " + name);
+    }
     var rows =
-        entries.stream()
-            .map(entry -> "| %s | %s |\n".formatted(entry.name(), entry.api().title()))
+        namesByApi.entrySet().stream()
+            .map(api -> "| %s | %s |\n".formatted(api.getKey(), api.getValue()))
             .collect(Collectors.joining());
-    return "\nStator supports these %s operations.\n\n| Operation | API |\n|---|---|\n%s\n"
+    return "\nStator supports these %s operations.\n\n| API | Operations |\n|---|---|\n%s\n"
         .formatted(entries.size(), rows);
   }
 }
