@@ -4,10 +4,8 @@ import dev.stator.model.Bytes;
 import dev.stator.model.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -32,25 +30,12 @@ public final class ClusterImage {
   private final String clusterId;
   private final long version;
   private final Map<String, NodeRecord> nodes;
-  private final Partitions partitions;
+  private final PartitionMap partitions;
   private final TableMap tables;
   private final Map<String, EndedStream> endedStreams;
   private final long streamRetentionMillis;
   private final int clusterVersion;
   private final ClusterProperties properties;
-
-  /**
-   * @param byId also has the ids of merged partitions, which map to the partition that adopted them
-   */
-  private record Partitions(
-      NavigableMap<Bytes, PartitionRecord> byStart, Map<Long, PartitionRecord> byId) {
-    static Partitions of(NavigableMap<Bytes, PartitionRecord> byStart) {
-      var byId = new HashMap<Long, PartitionRecord>();
-      byStart.values().forEach(each -> byId.putIfAbsent(each.partitionId(), each));
-      byStart.values().forEach(each -> each.adopted().forEach(id -> byId.putIfAbsent(id, each)));
-      return new Partitions(Collections.unmodifiableNavigableMap(new TreeMap<>(byStart)), byId);
-    }
-  }
 
   /** Creates a map of the oldest cluster version, without ended streams. */
   public ClusterImage(
@@ -75,7 +60,7 @@ public final class ClusterImage {
         clusterId,
         version,
         nodes,
-        Partitions.of(partitions),
+        PartitionMap.copyOf(partitions),
         TableMap.copyOf(tables),
         endedStreams,
         streamRetentionMillis,
@@ -87,7 +72,7 @@ public final class ClusterImage {
       String clusterId,
       long version,
       Map<String, NodeRecord> nodes,
-      Partitions partitions,
+      PartitionMap partitions,
       TableMap tables,
       Map<String, EndedStream> endedStreams,
       long streamRetentionMillis,
@@ -118,6 +103,19 @@ public final class ClusterImage {
   }
 
   public ClusterImage withProperties(ClusterProperties properties) {
+    return new ClusterImage(
+        clusterId,
+        version,
+        nodes,
+        partitions,
+        tables,
+        endedStreams,
+        streamRetentionMillis,
+        clusterVersion,
+        properties);
+  }
+
+  public ClusterImage withPartitions(PartitionMap partitions) {
     return new ClusterImage(
         clusterId,
         version,
@@ -161,9 +159,17 @@ public final class ClusterImage {
     return nodes;
   }
 
-  /** Returns the partitions by start key. */
+  /**
+   * Returns the partitions by start key. If there are none, {@code firstEntry} and {@code
+   * lastEntry} throw.
+   */
   public NavigableMap<Bytes, PartitionRecord> partitions() {
     return partitions.byStart();
+  }
+
+  /** Returns the partitions as one value, which is the same object until a partition changes. */
+  public PartitionMap partitionMap() {
+    return partitions;
   }
 
   /** Returns the tables by {@link #tableKey}. */
@@ -191,9 +197,6 @@ public final class ClusterImage {
       throw new IllegalArgumentException(
           "A delta from version " + delta.from() + " does not follow version " + version);
     }
-    var nextNodes = new HashMap<>(nodes);
-    delta.nodes().forEach(node -> nextNodes.put(node.nodeId(), node));
-    delta.removedNodes().forEach(nextNodes::remove);
     var nextTables = tables;
     var changedKeys = new ArrayList<>(delta.removedTables());
     for (var key : delta.removedTables()) {
@@ -210,8 +213,8 @@ public final class ClusterImage {
     return new ClusterImage(
         clusterId,
         delta.to(),
-        nextNodes,
-        partitionsAfter(delta),
+        nodesAfter(delta),
+        partitions.apply(delta.partitions(), delta.removedPartitions()),
         nextTables,
         endedStreamsAfter(changedKeys, nextTables, delta),
         delta.streamRetentionMillis(),
@@ -219,16 +222,14 @@ public final class ClusterImage {
         nextProperties);
   }
 
-  private Partitions partitionsAfter(Delta delta) {
-    if (delta.partitions().isEmpty() && delta.removedPartitions().isEmpty()) {
-      return partitions;
+  private Map<String, NodeRecord> nodesAfter(Delta delta) {
+    if (delta.nodes().isEmpty() && delta.removedNodes().isEmpty()) {
+      return nodes;
     }
-    var replaced = new HashSet<>(delta.removedPartitions());
-    delta.partitions().forEach(partition -> replaced.add(partition.partitionId()));
-    var byStart = new TreeMap<>(partitions());
-    byStart.values().removeIf(partition -> replaced.contains(partition.partitionId()));
-    delta.partitions().forEach(partition -> byStart.put(partition.start(), partition));
-    return Partitions.of(byStart);
+    var next = new HashMap<>(nodes);
+    delta.nodes().forEach(node -> next.put(node.nodeId(), node));
+    delta.removedNodes().forEach(next::remove);
+    return next;
   }
 
   public static String tableKey(String account, String region, String name) {
@@ -304,6 +305,9 @@ public final class ClusterImage {
    * is null; null while the map has none there.
    */
   public @Nullable PartitionRecord partitionBelow(@Nullable Bytes rowKey) {
+    if (partitions().isEmpty()) {
+      return null;
+    }
     var entry = rowKey == null ? partitions().lastEntry() : partitions().lowerEntry(rowKey);
     if (entry == null) {
       return null;
@@ -320,7 +324,7 @@ public final class ClusterImage {
 
   /** The partition, or its survivor after a merge; null while the map has neither. */
   public @Nullable PartitionRecord partitionOrSurvivor(long partitionId) {
-    return partitions.byId().get(partitionId);
+    return partitions.partitionOrSurvivor(partitionId);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.stator.model.key;
 import dev.stator.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,24 @@ public record KeyRange(Bytes start, @Nullable Bytes end) {
   public boolean overlaps(KeyRange that) {
     return (end == null || that.start.compareTo(end) < 0)
         && (that.end == null || start.compareTo(that.end) < 0);
+  }
+
+  /**
+   * Returns the values that overlap this range, in key order, without visiting the others.
+   *
+   * @param byStart values with disjoint ranges, by start key
+   */
+  public <V> List<V> overlapping(NavigableMap<Bytes, V> byStart, Function<V, KeyRange> rangeOf) {
+    var found = new ArrayList<V>();
+    var floor = byStart.floorEntry(start);
+    var entry = floor == null ? byStart.higherEntry(start) : floor;
+    while (entry != null && (end == null || entry.getKey().compareTo(end) < 0)) {
+      if (overlaps(rangeOf.apply(entry.getValue()))) {
+        found.add(entry.getValue());
+      }
+      entry = byStart.higherEntry(entry.getKey());
+    }
+    return found;
   }
 
   /** The keys that are in both ranges, or null when there are none. */

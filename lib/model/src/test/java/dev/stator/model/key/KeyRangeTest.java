@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.Bytes;
 import dev.stator.testing.Seeds;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class KeyRangeTest {
@@ -36,6 +38,32 @@ class KeyRangeTest {
         assertEquals(expected ? 1 : 0, found, one + " less " + other);
       }
       assertTrue(rest.stream().noneMatch(KeyRange::isEmpty), one + " less " + other);
+    }
+  }
+
+  /** The map has gaps and empty ranges. */
+  @Test
+  void aRangeLookupAgreesWithAScanAndVisitsAtMostOneOtherValue() {
+    var random = new Random(Seeds.get());
+    for (int i = 0; i < PAIRS; i++) {
+      var byStart = new TreeMap<Bytes, KeyRange>();
+      for (int start = random.nextInt(3); start < KEYS; ) {
+        int end = start + random.nextInt(3);
+        byStart.put(key(start), new KeyRange(key(start), end >= KEYS ? null : key(end)));
+        start = end + random.nextInt(2);
+      }
+      var point = key(random.nextInt(KEYS));
+      var range = i % 10 == 0 ? new KeyRange(point, point) : range(random);
+      var visits = new AtomicInteger();
+      var found =
+          range.overlapping(
+              byStart,
+              value -> {
+                visits.incrementAndGet();
+                return value;
+              });
+      assertEquals(byStart.values().stream().filter(range::overlaps).toList(), found);
+      assertTrue(visits.get() <= found.size() + 1, visits + " visits for " + found);
     }
   }
 }

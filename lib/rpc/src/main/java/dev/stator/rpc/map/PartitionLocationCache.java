@@ -1,16 +1,12 @@
 package dev.stator.rpc.map;
 
-import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.PartitionMap;
 import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.model.key.KeyRange;
 import java.util.Collection;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which partition holds each key: the cluster map, overlaid with newer redirects from
@@ -26,19 +22,50 @@ import org.jspecify.annotations.Nullable;
  * applies to those keys of its range for which no equal or higher epoch is known. On a tie the
  * latest map wins, because it knows about moved replicas. The cache never goes back to an older
  * record; only another cluster's map resets it.
+ *
+ * <p>After a delta, only the records that were newer than the previous map are compared with the
+ * new one. All records are compared if the map arrived as a whole or returned to an older range
+ * epoch.
  */
 public final class PartitionLocationCache {
   private final Supplier<ClusterImage> map;
   private final Consumer<Source> refreshed;
-  private volatile View view = new View(ClusterImage.EMPTY, ClusterImage.EMPTY);
+  private volatile View view = new View(ClusterImage.EMPTY);
 
   /**
    * One state of the cache.
    *
    * @param map the control plane's map
-   * @param merged that map, overlaid with every newer record
+   * @param newer the records that are newer than that map
+   * @param merged that map, overlaid with those records
    */
-  private record View(ClusterImage map, ClusterImage merged) {
+  private record View(ClusterImage map, PartitionMap newer, ClusterImage merged) {
+    View(ClusterImage map) {
+      this(map, PartitionMap.EMPTY, map);
+    }
+
+    View with(Collection<PartitionRecord> records) {
+      var next = this;
+      for (var record : records) {
+        var known = next.merged.partitionMap();
+        if (known.isOlderThan(record)) {
+          next =
+              new View(map, next.newer.overlay(record), map.withPartitions(known.overlay(record)));
+        }
+      }
+      return next;
+    }
+
+    /** Returns the records that may be newer than another map. */
+    Collection<PartitionRecord> possiblyNewerThan(ClusterImage latest) {
+      if (!map.clusterId().equals(latest.clusterId())) {
+        return List.of();
+      }
+      boolean superseded =
+          latest.version() > map.version() && latest.partitionMap().supersedes(map.partitionMap());
+      return (superseded ? newer : merged.partitionMap()).byStart().values();
+    }
+
     boolean follows(ClusterImage latest) {
       return map.version() == latest.version() && map.clusterId().equals(latest.clusterId());
     }
@@ -68,11 +95,7 @@ public final class PartitionLocationCache {
     var latest = map.get();
     var before = view;
     if (!before.follows(latest)) {
-      boolean same = before.map.clusterId().equals(latest.clusterId());
-      var later = same ? before.merged.partitions().values() : List.<PartitionRecord>of();
-      var merged =
-          before.merged.partitions().equals(latest.partitions()) ? null : with(latest, later);
-      view = new View(latest, merged == null ? latest : merged);
+      view = new View(latest).with(before.possiblyNewerThan(latest));
       refreshed.accept(Source.MAP);
     }
     return view.merged;
@@ -80,68 +103,9 @@ public final class PartitionLocationCache {
 
   /** Adds the records from a partition's redirect. */
   public synchronized void learn(List<PartitionRecord> redirects) {
-    var merged = with(follow(), redirects);
-    if (merged != null) {
-      view = new View(view.map, merged);
+    if (redirects.stream().anyMatch(follow().partitionMap()::isOlderThan)) {
+      view = view.with(redirects);
       refreshed.accept(Source.ANSWER);
     }
-  }
-
-  /** Returns the image with the records that are newer than it, or null if none is. */
-  private static @Nullable ClusterImage with(
-      ClusterImage image, Collection<PartitionRecord> records) {
-    var partitions = new TreeMap<>(image.partitions());
-    boolean later = false;
-    for (var record : records) {
-      later |= overlay(record, partitions);
-    }
-    return later
-        ? new ClusterImage(
-                image.clusterId(),
-                image.version(),
-                image.nodes(),
-                partitions,
-                image.tables(),
-                image.endedStreams(),
-                image.streamRetentionMillis())
-            .withClusterVersion(image.clusterVersion())
-            .withProperties(image.propertySet())
-        : null;
-  }
-
-  /**
-   * Assigns to a record those keys of its range that have no record with an equal or higher range
-   * epoch.
-   *
-   * @return whether there were any
-   */
-  private static boolean overlay(
-      PartitionRecord record, NavigableMap<Bytes, PartitionRecord> partitions) {
-    var won = List.of(record.range());
-    for (var other : overlapping(record.range(), partitions)) {
-      if (other.rangeEpoch() >= record.rangeEpoch()) {
-        won = won.stream().flatMap(keys -> keys.minus(other.range()).stream()).toList();
-      }
-    }
-    for (var keys : won) {
-      for (var loser : overlapping(keys, partitions)) {
-        partitions.remove(loser.start());
-        for (var rest : loser.range().minus(keys)) {
-          partitions.put(rest.start(), loser.within(rest));
-        }
-      }
-      partitions.put(keys.start(), record.within(keys));
-    }
-    return !won.isEmpty();
-  }
-
-  private static List<PartitionRecord> overlapping(
-      KeyRange range, NavigableMap<Bytes, PartitionRecord> partitions) {
-    var before = partitions.floorKey(range.start());
-    var near = partitions.tailMap(before == null ? range.start() : before, true);
-    if (range.end() != null) {
-      near = near.headMap(range.end(), false);
-    }
-    return near.values().stream().filter(other -> other.range().overlaps(range)).toList();
   }
 }

@@ -112,8 +112,9 @@ class PartitionLocationCacheTest {
       truth.shift(random, key(random));
       history.addAll(truth.held().values());
       if (random.nextInt(4) == 0) {
-        maps.add(truth.map());
-        told.addAll(truth.map().partitions().values());
+        var next = random.nextInt(5) == 0 ? maps.get(random.nextInt(maps.size())) : truth.map();
+        maps.add(nextVersion(maps.getLast(), next.partitions(), random.nextInt(5) > 0));
+        told.addAll(next.partitions().values());
       } else {
         var said = history.get(random.nextInt(history.size()));
         known.learn(List.of(said));
@@ -121,6 +122,24 @@ class PartitionLocationCacheTest {
       }
       check(known.image(), told, where + " shift " + i);
     }
+  }
+
+  private static ClusterImage nextVersion(
+      ClusterImage last, NavigableMap<Bytes, PartitionRecord> partitions, boolean asDelta) {
+    long version = last.version() + 1;
+    if (!asDelta) {
+      return new ClusterImage(last.clusterId(), version, Map.of(), partitions, Map.of());
+    }
+    var changed = new ArrayList<>(partitions.values());
+    changed.removeAll(last.partitions().values());
+    var removed =
+        last.partitions().values().stream()
+            .filter(record -> !partitions.containsValue(record))
+            .map(PartitionRecord::partitionId)
+            .toList();
+    return last.apply(
+        new ClusterImage.Delta(
+            last.version(), version, List.of(), changed, removed, List.of(), List.of(), 0, 0));
   }
 
   private static void check(ClusterImage image, List<PartitionRecord> told, String where) {
