@@ -5,7 +5,6 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.proto.log.LogCommand.IndexSource;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreBatch;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -96,13 +95,7 @@ final class GsiSources {
   }
 
   private List<StoredGsiSource> overlapping(KeyRange range) {
-    var overlapping = new ArrayList<StoredGsiSource>();
-    for (var known : byStart.values()) {
-      if (known.range().overlaps(range)) {
-        overlapping.add(known);
-      }
-    }
-    return overlapping;
+    return range.overlapping(byStart, StoredGsiSource::range);
   }
 
   private static boolean covers(KeyRange range, KeyRange part) {
