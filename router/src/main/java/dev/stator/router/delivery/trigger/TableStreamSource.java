@@ -53,7 +53,7 @@ final class TableStreamSource implements StreamSource {
   @Override
   public List<Shard> shards() {
     return pipeline.execute(
-        new StreamPlan.ListShards(stream(), /* asPrefix= */ false),
+        new StreamPlan.ListShards(stream(), /* page= */ null),
         RequestContext.background(principal));
   }
 

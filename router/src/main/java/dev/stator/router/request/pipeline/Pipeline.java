@@ -204,8 +204,8 @@ public final class Pipeline {
               data.transact(invalid, request, () -> transactions.cancel(invalid, request));
           case IndependentBatchPlan batch -> executeIndependently(batch, deniedParts, request);
           case StreamPlan.ReadRecords read -> readRecords(read, request);
-          case StreamPlan.ListShards(var stream, var asPrefix) ->
-              asPrefix ? streams.shardPrefix(stream) : streams.shards(stream);
+          case StreamPlan.ListShards(var stream, var page) ->
+              page == null ? streams.shards(stream) : streams.shardPage(stream, page);
           case StreamPlan.FindShard(var stream, var id) -> {
             tables.keys().requireAccessible(stream.table());
             yield streams.shard(stream, id, request);

@@ -23,6 +23,7 @@ final class StreamReads {
 
   private final StorageClient storage;
   private final Function<StreamArn, TableStream> streams;
+  private final ShardPages pages = new ShardPages(System::nanoTime);
   private final Cache<StreamShard, Boolean> knownShards =
       Caffeine.newBuilder()
           .maximumSize(MemoryBudget.heapBytes() / HEAP_FRACTION / KNOWN_SHARD_BYTES)
@@ -49,7 +50,15 @@ final class StreamReads {
     return storage.shards(stream.table().schema(), stream.label());
   }
 
-  List<Shard> shardPrefix(TableStream stream) {
+  List<Shard> shardPage(TableStream stream, StreamPlan.ShardPage page) {
+    if (!storage.hasOrderedShardIds()) {
+      return page.select(shardPrefix(stream));
+    }
+    var key = new ShardPages.Key(stream.table().tableUuid(), stream.label(), stream.status());
+    return pages.read(key, page, () -> shardPrefix(stream));
+  }
+
+  private List<Shard> shardPrefix(TableStream stream) {
     return storage.shardPrefix(
         stream.table().schema(), stream.label(), stream.status() == TableStream.Status.ENABLING);
   }

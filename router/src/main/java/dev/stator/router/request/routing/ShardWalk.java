@@ -3,8 +3,6 @@ package dev.stator.router.request.routing;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
-import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.Keyspace;
 import dev.stator.model.stream.Shard;
 import dev.stator.model.stream.ShardId;
 import dev.stator.model.table.TableSchema;
@@ -30,6 +28,7 @@ final class ShardWalk {
   private final long floorMin;
   private final TreeMap<ShardId, Shard> found = new TreeMap<>();
   private final List<StorageReply.Shards> replies = new ArrayList<>();
+  private boolean started;
 
   ShardWalk(StorageClient client, TableSchema schema, String label) {
     this(client, schema, label, client.deadlineNanos(), 0);
@@ -80,34 +79,21 @@ final class ShardWalk {
         .toList();
   }
 
-  /** Returns all shards, sorted by ID. */
+  /** Returns all shards, sorted by ID. A partition answers for all slices of the table at once. */
   List<Shard> run() {
-    var answered = new ArrayList<KeyRange>();
-    for (var slice : Keyspace.tableRanges(schema)) {
-      var rest = slice;
-      while (rest != null) {
-        var end = visit(rest.start(), answered).end();
-        rest = end == null ? null : new KeyRange(end, null).intersection(slice);
+    var cursor = new PartitionCursor(client, schema.rows(), this::retryLoop, this::call);
+    var from = cursor.firstKey(Bytes.EMPTY);
+    while (from != null) {
+      if (!(cursor.replyAt(from) instanceof StorageReply.Shards reply)
+          || !reply.range().contains(from)) {
+        throw new RequestException(
+            ErrorCode.INTERNAL_SERVER_ERROR, "Unexpected reply to a request for shards");
       }
+      replies.add(reply);
+      reply.shards().forEach(this::add);
+      from = cursor.firstKey(reply.range().end());
     }
     return new ArrayList<>(found.values());
-  }
-
-  /**
-   * Collects the shards of the partition that holds {@code key}, and returns its range. A partition
-   * answers for all slices of the table, so each is asked only once.
-   */
-  private KeyRange visit(Bytes key, List<KeyRange> answered) {
-    for (var range : answered) {
-      if (range.contains(key)) {
-        return range;
-      }
-    }
-    var reply = ask(key);
-    replies.add(reply);
-    reply.shards().forEach(this::add);
-    answered.add(reply.range());
-    return reply.range();
   }
 
   private void add(Shard shard) {
@@ -129,20 +115,14 @@ final class ShardWalk {
     return one.end().compareTo(other.end()) <= 0 ? one : other;
   }
 
-  private StorageReply.Shards ask(Bytes from) {
-    boolean first = replies.isEmpty() && floorMin == 0; // Only a second walk has a floor.
-    var attempts =
-        new RetryLoop(client, image -> image.partitionOf(from), false, deadlineNanos)
-            .withPurpose(RetryLoop.Purpose.ofReadStep(first));
-    var reply =
-        attempts.run(
-            partitionId ->
-                new StorageCall.Shards(partitionId, schema.tableId(), label, from, floorMin),
-            true);
-    if (reply instanceof StorageReply.Shards shards && shards.range().contains(from)) {
-      return shards;
-    }
-    throw new RequestException(
-        ErrorCode.INTERNAL_SERVER_ERROR, "Unexpected reply to a request for shards");
+  private RetryLoop retryLoop(Bytes from) {
+    boolean first = !started && floorMin == 0; // Only a second walk has a floor.
+    started = true;
+    return new RetryLoop(client, image -> image.partitionOf(from), false, deadlineNanos)
+        .withPurpose(RetryLoop.Purpose.ofReadStep(first));
+  }
+
+  private StorageCall call(long partitionId, Bytes from) {
+    return new StorageCall.Shards(partitionId, schema.tableId(), label, from, floorMin);
   }
 }

@@ -5,6 +5,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.settings.StreamShardSettings;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.Shard;
 import dev.stator.model.stream.ShardId;
@@ -310,6 +311,11 @@ public final class StorageClient implements AutoCloseable {
   /** Like {@link #shards}, and every shard that is not returned sorts after those that are. */
   public List<Shard> shardPrefix(TableSchema schema, String label, boolean enabling) {
     return new ShardWalk(this, schema, label).runForPrefix(enabling);
+  }
+
+  /** Whether the cluster version supports the order that {@link #shardPrefix} describes. */
+  public boolean hasOrderedShardIds() {
+    return locations.image().clusterVersion() >= StreamShardSettings.SINCE_VERSION;
   }
 
   /**

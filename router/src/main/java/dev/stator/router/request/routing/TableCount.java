@@ -4,14 +4,12 @@ import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.IndexCount;
 import dev.stator.model.table.Slices;
 import dev.stator.model.table.TableSchema;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.table.TableStats;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,24 +26,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableCount {
   private final StorageClient client;
-  private final Call call;
-  private final List<KeyRange> ranges;
+  private final PartitionCursor.Call call;
+  private final Slices rows;
   private final long deadlineNanos;
-
-  /** Creates the call to one partition. */
-  private interface Call {
-    StorageCall to(long partitionId, Bytes from);
-  }
 
   private TableCount(StorageClient client, Slices rows, long deadlineNanos) {
     this(client, rows, (id, from) -> new StorageCall.Count(id, rows.id(), from), deadlineNanos);
   }
 
-  private TableCount(StorageClient client, Slices rows, Call call, long deadlineNanos) {
+  private TableCount(
+      StorageClient client, Slices rows, PartitionCursor.Call call, long deadlineNanos) {
     this.client = client;
     this.call = call;
-    this.ranges =
-        Keyspace.ranges(rows).stream().sorted(Comparator.comparing(KeyRange::start)).toList();
+    this.rows = rows;
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -57,7 +50,7 @@ final class TableCount {
       indexes.put(index.name(), new IndexCount(rows.items(), rows.bytes()));
     }
     for (var index : schema.vectorIndexes()) {
-      Call status =
+      PartitionCursor.Call status =
           (id, from) -> new StorageCall.VectorStatus(id, schema.tableId(), index.id(), from);
       var entries = new TableCount(client, schema.rows(), status, deadlineNanos).run();
       indexes.put(index.name(), new IndexCount(entries.items(), entries.bytes()));
@@ -79,16 +72,17 @@ final class TableCount {
 
   /** Null when a partition answered for keys that were counted before. */
   private @Nullable Sum walk() {
+    var cursor = new PartitionCursor(client, rows, this::retryLoop, call);
     long items = 0;
     long bytes = 0;
     List<IndexCount> indexes = List.of();
     var end = Bytes.EMPTY;
     while (end != null) {
-      var from = firstKey(end);
+      var from = cursor.firstKey(end);
       if (from == null) {
         break;
       }
-      var counted = ask(from);
+      var counted = decode(cursor.replyAt(from), from);
       if (counted.range().start().compareTo(end) < 0) {
         return null;
       }
@@ -100,22 +94,11 @@ final class TableCount {
     return new Sum(items, bytes, indexes);
   }
 
-  /** The first key from {@code bound} on that the table can have; null when there is none. */
-  private @Nullable Bytes firstKey(Bytes bound) {
-    for (var range : ranges) {
-      if (range.start().compareTo(bound) >= 0) {
-        return range.start();
-      }
-      if (range.contains(bound)) {
-        return bound;
-      }
-    }
-    return null;
+  private RetryLoop retryLoop(Bytes from) {
+    return new RetryLoop(client, image -> image.partitionOf(from), false, deadlineNanos);
   }
 
-  private Reply ask(Bytes from) {
-    var attempts = new RetryLoop(client, image -> image.partitionOf(from), false, deadlineNanos);
-    var reply = attempts.run(partitionId -> call.to(partitionId, from), true);
+  private static Reply decode(StorageReply reply, Bytes from) {
     if (reply instanceof StorageReply.VectorStatus(var status) && status.range().contains(from)) {
       return new Reply(new Sum(status.items(), status.bytes(), List.of()), status.range());
     }

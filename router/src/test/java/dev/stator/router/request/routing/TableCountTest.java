@@ -3,6 +3,7 @@ package dev.stator.router.request.routing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.Derived;
@@ -59,7 +60,7 @@ class TableCountTest {
   private final ScriptedNodes nodes = new ScriptedNodes();
   private final StorageClient client =
       new StorageClient(
-          partitions::map, nodes, LIMITS, true, new RoutingMetrics(new CollectorRegistry()));
+          this::map, nodes, LIMITS, true, new RoutingMetrics(new CollectorRegistry()));
 
   TableCountTest() {
     for (int i = 0; i < 300; i++) {
@@ -90,7 +91,11 @@ class TableCountTest {
     };
   }
 
-  private StorageReply answer(StorageCall call) {
+  private synchronized ClusterImage map() {
+    return partitions.map();
+  }
+
+  private synchronized StorageReply answer(StorageCall call) {
     if (random.nextInt(4) == 0) {
       partitions.shift(random, border());
     }

@@ -23,12 +23,8 @@ public final class DescribeStream implements OperationHandler {
     var parent = requestedParent(request.members("ShardFilter"));
     var after = request.text("ExclusiveStartShardId");
     var stream = StreamMembers.stream(call);
-    var shards =
-        call.execute(new StreamPlan.ListShards(stream, /* asPrefix= */ true)).stream()
-            .filter(shard -> after == null || shard.id().toString().compareTo(after) > 0)
-            .filter(shard -> parent == null || isChild(shard, parent))
-            .limit(limit + 1L)
-            .toList();
+    var page = new StreamPlan.ShardPage(after, parent, limit);
+    var shards = call.execute(new StreamPlan.ListShards(stream, page));
     boolean more = shards.size() > limit;
     var out = new JsonOutput(1024).beginObject().name("StreamDescription").beginObject();
     describe(out, stream);
@@ -45,10 +41,6 @@ public final class DescribeStream implements OperationHandler {
       throw StreamMembers.invalid("ShardFilter needs a Type and a ShardId");
     }
     return parent;
-  }
-
-  private static boolean isChild(Shard shard, String parent) {
-    return shard.parent() != null && shard.parent().toString().equals(parent);
   }
 
   private static void describe(JsonOutput out, TableStream stream) {
