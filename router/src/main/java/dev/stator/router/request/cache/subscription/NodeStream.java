@@ -5,6 +5,7 @@ import dev.stator.proto.tail.TailProbe;
 import dev.stator.rpc.tail.TailStreams;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,11 +14,14 @@ import org.slf4j.LoggerFactory;
 /** The stream to one storage node, which is reopened when it fails. Used by one thread. */
 final class NodeStream {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStream.class);
+  private static final long RECENT_PROBES =
+      Invalidations.STALENESS_MAX.dividedBy(TailProbe.INTERVAL);
 
   private final String address;
   private final TailStreams streams;
   private final Consumer<TailBatch> receiver;
   private final AtomicBoolean failureLogged = new AtomicBoolean();
+  private final AtomicLong probesSinceUpdate = new AtomicLong(RECENT_PROBES);
   private TailStreams.@Nullable Connection connection;
   private Set<Integer> sentSlices = Set.of();
 
@@ -29,10 +33,16 @@ final class NodeStream {
 
   /** Sends a probe, with the slices if the node does not have them yet. */
   void probe(long number, Set<Integer> slices) {
+    probesSinceUpdate.incrementAndGet();
     var open = connection();
     if (open.trySend(new TailProbe(number, slices.equals(sentSlices) ? null : slices))) {
       sentSlices = slices;
     }
+  }
+
+  /** Whether the node has recently sent an update, which only a leader of a watched range does. */
+  boolean hasRecentUpdate() {
+    return probesSinceUpdate.get() < RECENT_PROBES;
   }
 
   /** Reconnecting needs no backoff, because a channel without a connection fails calls at once. */
@@ -52,6 +62,9 @@ final class NodeStream {
   }
 
   private void receive(TailBatch batch) {
+    if (!batch.updates().isEmpty()) {
+      probesSinceUpdate.set(0);
+    }
     receiver.accept(batch);
     failureLogged.set(false);
   }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Follows the change tails of all storage nodes for the watched tables. Its thread starts with the
+ * Follows the change tails of the storage nodes for the watched tables. Its thread starts with the
  * first {@link #watch}, and it holds streams only while a table is watched.
  *
  * <p>The router sends numbered probes, and a leader names the last probe that arrived before a
@@ -34,6 +34,12 @@ import java.util.stream.Collectors;
 public final class Subscriptions implements Invalidations, AutoCloseable {
   private static final Duration IDLE_DELAY = Duration.ofDays(1);
 
+  /**
+   * Up to this cluster size, every node is probed. A moved replica then has a tail before the map
+   * shows the move.
+   */
+  private static final int SMALL_CLUSTER_NODES_MAX = 16;
+
   private final Supplier<ClusterImage> map;
   private final TailStreams streams;
   private final InvalidationListener listener;
@@ -41,6 +47,7 @@ public final class Subscriptions implements Invalidations, AutoCloseable {
   private final WatchedTables tables;
   private final SubscriptionMetrics metrics;
   private final Probes probes = new Probes();
+  private final ReplicaNodes replicaNodes = new ReplicaNodes();
   private final Map<Integer, WatchedSlice> slices = new ConcurrentHashMap<>();
   private final Map<String, NodeStream> nodes = new HashMap<>();
   private final BackgroundLoop loop = new BackgroundLoop("cache-subscription", this::probe);
@@ -121,15 +128,29 @@ public final class Subscriptions implements Invalidations, AutoCloseable {
     var now = clock.get();
     var wanted = tables.sliceIds(image, now.nanos());
     watchOnly(wanted);
-    connectOnly(
-        wanted.isEmpty()
-            ? Set.of()
-            : image.nodes().values().stream()
-                .map(NodeRecord::serviceAddress)
-                .collect(Collectors.toSet()));
+    connectOnly(wanted.isEmpty() ? Set.of() : addressesToProbe(image, wanted));
     long number = probes.next(now);
     nodes.values().forEach(node -> node.probe(number, wanted));
     return wanted.isEmpty() ? IDLE_DELAY : TailProbe.INTERVAL;
+  }
+
+  /**
+   * Selects the nodes with replicas of the slices. The map can be outdated, so all nodes are probed
+   * while a range is not current, and a node stays selected while it sends updates.
+   */
+  private Set<String> addressesToProbe(ClusterImage image, Set<Integer> sliceIds) {
+    boolean all =
+        image.nodes().size() <= SMALL_CLUSTER_NODES_MAX || lag().compareTo(STALENESS_MAX) >= 0;
+    var nodeIds = all ? image.nodes().keySet() : replicaNodes.of(image.partitionMap(), sliceIds);
+    return image.nodes().values().stream()
+        .filter(node -> nodeIds.contains(node.nodeId()) || sendsUpdates(node))
+        .map(NodeRecord::serviceAddress)
+        .collect(Collectors.toSet());
+  }
+
+  private boolean sendsUpdates(NodeRecord node) {
+    var stream = nodes.get(node.serviceAddress());
+    return stream != null && stream.hasRecentUpdate();
   }
 
   private void watchOnly(Set<Integer> sliceIds) {

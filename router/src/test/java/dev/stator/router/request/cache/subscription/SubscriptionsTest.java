@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -311,5 +313,75 @@ class SubscriptionsTest {
 
     assertEquals("closed", node.failure);
     assertEquals(0, registry.getSampleValue("stator_cache_watched_tables"));
+  }
+
+  @Test
+  void aLargeClusterIsProbedOnlyWhereTheTableHasReplicas() {
+    useLargeCluster("n1", "n2", "n3");
+    subscriptions.watch(TABLE);
+    leadForFiveSeconds("n1");
+    assertEquals(Set.of("n1", "n2", "n3"), nodes.keySet());
+
+    useLargeCluster("n1", "n2", "n4");
+    subscriptions.probe();
+    assertEquals(Set.of("n1", "n2", "n4"), connectedNodes());
+    assertTrue(subscriptions.isCurrent(ALL));
+  }
+
+  @Test
+  void aLeaderThatTheMapDoesNotShowIsFoundAndFollowedWhileItLeads() {
+    useLargeCluster("n1", "n2", "n3");
+    subscriptions.watch(TABLE);
+    leadForFiveSeconds("n1");
+    advance(Invalidations.STALENESS_MAX.toMillis());
+    assertFalse(subscriptions.isCurrent(ALL));
+
+    leadForFiveSeconds("n77");
+    assertEquals(Set.of("n1", "n2", "n3", "n77"), connectedNodes());
+    assertTrue(subscriptions.isCurrent(ALL));
+
+    leadForFiveSeconds("n2");
+    assertEquals(Set.of("n1", "n2", "n3"), connectedNodes());
+  }
+
+  /** The cluster has 1,000 nodes, and node n0 holds the keys before and after the table. */
+  private void useLargeCluster(String... replicas) {
+    var records = new HashMap<String, NodeRecord>();
+    for (int i = 0; i < 1_000; i++) {
+      var id = "n" + i;
+      records.put(id, new NodeRecord(id, "r", id, "h", "", id, "", null, false));
+    }
+    var ranges = new ArrayList<>(KeyRange.ALL.minus(ALL));
+    ranges.addFirst(ALL);
+    var partitions = new TreeMap<Bytes, PartitionRecord>();
+    for (var range : ranges) {
+      var holders = range.equals(ALL) ? List.of(replicas) : List.of("n0");
+      partitions.put(
+          range.start(),
+          new PartitionRecord(
+              partitions.size() + 1L,
+              range.start(),
+              range.end(),
+              1,
+              holders,
+              holders.getFirst(),
+              true));
+    }
+    map = new ClusterImage("test", map.version() + 1, records, partitions, map.tables());
+  }
+
+  private void leadForFiveSeconds(String leader) {
+    for (int i = 0; i < 20; i++) {
+      advance(TailProbe.INTERVAL.toMillis());
+      subscriptions.probe();
+      assertNull(nodes.get(leader).failure);
+      nodes.get(leader).send(PARENT, ALL, 10, 10);
+    }
+  }
+
+  private Set<String> connectedNodes() {
+    return nodes.keySet().stream()
+        .filter(id -> nodes.get(id).failure == null)
+        .collect(Collectors.toSet());
   }
 }
