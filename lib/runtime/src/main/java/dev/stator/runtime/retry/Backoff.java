@@ -39,7 +39,12 @@ public final class Backoff {
    * failed together do not retry together.
    */
   public Duration nextWithJitter() {
-    long nanos = next().toNanos();
+    return withJitter(next());
+  }
+
+  /** Returns a random duration between half of a delay and all of it. */
+  public static Duration withJitter(Duration delay) {
+    long nanos = delay.toNanos();
     return Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos + 1));
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.trigger;
 
+import dev.stator.runtime.retry.Backoff;
 import java.time.Duration;
 
 /**
@@ -7,7 +8,7 @@ import java.time.Duration;
  *
  * @param firstRetry the first delay after a failed delivery; it grows up to {@code longestRetry}
  * @param firstIdle the first delay before an idle shard is read again; it grows up to {@code
- *     longestIdle}
+ *     longestIdle}, or further with many shards
  * @param shards the interval between checks for new shards, unless a shard has just ended
  */
 record Pace(
@@ -23,4 +24,25 @@ record Pace(
           Duration.ofMillis(20),
           Duration.ofMillis(200),
           Duration.ofSeconds(10));
+
+  /**
+   * With more shards, the longest idle delay grows in proportion, so the rate of reads does not.
+   */
+  private static final int FULL_RATE_SHARDS_MAX = 200;
+
+  /** Limits that growth, and therefore the delay of an idle shard's next record. */
+  private static final int SCALED_SHARDS_MAX = 5_000;
+
+  /**
+   * Returns the delay before an idle shard is read again.
+   *
+   * @param emptyReads the number of the shard's reads since it last had records
+   * @param shardCount the number of shards that the trigger is reading
+   */
+  Duration idleDelay(long emptyReads, int shardCount) {
+    int scaled = Math.clamp(shardCount, FULL_RATE_SHARDS_MAX, SCALED_SHARDS_MAX);
+    long maxNanos = longestIdle.toNanos() / FULL_RATE_SHARDS_MAX * scaled;
+    return Duration.ofNanos(
+        Backoff.delay(firstIdle.toNanos(), maxNanos, Math.clamp(emptyReads, 0, Long.SIZE)));
+  }
 }

@@ -7,6 +7,7 @@ import dev.stator.runtime.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /** Reads a shard from the trigger's checkpoint to its end, and delivers it in batches (T1). */
 final class ShardRun {
@@ -19,19 +20,23 @@ final class ShardRun {
   private final EventReader reader;
   private final Delivery delivery;
   private final int batchSize;
-  private final Backoff idle;
+  private final IntSupplier shardCount;
+  private long emptyReads;
 
   /** Whether the next batch was read before, and has had its window. */
   private boolean resuming;
 
-  ShardRun(TriggerParts parts, ShardId shard) {
+  /**
+   * @param shardCount returns the number of shards that the trigger is reading
+   */
+  ShardRun(TriggerParts parts, ShardId shard, IntSupplier shardCount) {
     this.parts = parts;
     this.tracker = parts.tracker();
     this.shard = shard;
     this.reader = new EventReader(parts, shard);
     this.delivery = new Delivery(parts, shard);
     this.batchSize = parts.trigger().spec().options().batchSize();
-    this.idle = new Backoff(parts.pace().firstIdle(), parts.pace().longestIdle());
+    this.shardCount = shardCount;
   }
 
   /** Returns at the end of the shard. */
@@ -79,7 +84,7 @@ final class ShardRun {
         tracker.waits(shard, batch.getFirst().millis());
       }
       if (next == EventReader.Next.READ_MORE || batch.size() > before) {
-        idle.reset();
+        emptyReads = 0;
       }
       if (next == EventReader.Next.DELIVER
           || (next == EventReader.Next.WAIT_FOR_RECORDS
@@ -94,7 +99,7 @@ final class ShardRun {
   /** Waits until it is worth reading again. Returns false if the batch should go as it is. */
   private boolean await(List<PlacedEvent> batch, long windowEndNanos)
       throws InterruptedException, LeaseEndedException {
-    var pause = idle.nextWithJitter();
+    var pause = Backoff.withJitter(parts.pace().idleDelay(emptyReads++, shardCount.getAsInt()));
     if (batch.isEmpty()) {
       parts.lease().pause(pause);
       return false;

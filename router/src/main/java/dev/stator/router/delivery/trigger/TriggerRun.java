@@ -153,7 +153,7 @@ final class TriggerRun {
           if (!place.getValue().done()
               && !reading.containsKey(shard)
               && readEnd(shard).shard() == null) {
-            new ShardRun(parts, shard).run();
+            new ShardRun(parts, shard, reading::size).run();
           }
         }
       }
@@ -281,7 +281,7 @@ final class TriggerRun {
 
   private void read(ShardId shard) {
     try {
-      new ShardRun(parts, shard).run();
+      new ShardRun(parts, shard, reading::size).run();
     } catch (InterruptedException | LeaseEndedException e) {
       LOG.debug("Trigger {} stopped reading shard {}", parts.trigger().name(), shard);
     } catch (RuntimeException | Error e) {
