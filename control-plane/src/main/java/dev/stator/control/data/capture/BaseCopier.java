@@ -53,7 +53,10 @@ public final class BaseCopier {
       throws IOException, InterruptedException {
     var copied =
         CopiedChunks.load(
-            services.stores().archive(), services.keys().open(key), prefix + "checkpoints/");
+            services.stores().archive(),
+            services.keys().open(key),
+            prefix,
+            services.image().clusterVersion());
     progress.accept(copied.progress());
     var ranges = divide(services.image(), table.schema(), copied.gaps());
     var copy = new Copy(table, key, prefix, copied, progress);
@@ -121,6 +124,7 @@ public final class BaseCopier {
           rest = rest.getFirst().minus(result.chunk().range());
           backoff.reset();
           progress.accept(copied.progress());
+          copied.writePages();
           checkpointIfDue();
         } catch (ObjectStoreException e) {
           throw e;

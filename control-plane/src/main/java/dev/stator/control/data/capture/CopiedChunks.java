@@ -1,6 +1,7 @@
 package dev.stator.control.data.capture;
 
 import dev.stator.archive.cut.Base;
+import dev.stator.archive.cut.BaseBuilder;
 import dev.stator.archive.file.FileKey;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.store.ObjectStore;
@@ -12,10 +13,7 @@ import dev.stator.model.key.RelativeKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A checkpoint lists the chunks since the previous one, and has a unique name. A former leader
  * may have copied the same keys with other boundaries, so {@link #load} skips chunks that overlap.
+ * That includes those that are already in a page.
  */
 final class CopiedChunks {
   private static final double TOKENS = 0x1p64;
@@ -33,26 +32,33 @@ final class CopiedChunks {
   private final ObjectStore store;
   private final FileKey key;
   private final String prefix;
-  private final NavigableMap<Bytes, Base.Chunk> byStart = new TreeMap<>();
+  private final BaseBuilder builder;
   private final List<CopyChunk.Copied> unsaved = new ArrayList<>();
   private long items;
   private long itemBytes;
   private double fraction;
 
-  private CopiedChunks(ObjectStore store, FileKey key, String prefix) {
+  private CopiedChunks(ObjectStore store, FileKey key, String basePrefix, long pageBytes) {
     this.store = store;
     this.key = key;
-    this.prefix = prefix;
+    this.prefix = basePrefix + "checkpoints/";
+    this.builder = new BaseBuilder(store, key, basePrefix, pageBytes);
   }
 
-  static CopiedChunks load(ObjectStore store, FileKey key, String prefix) throws IOException {
-    var copied = new CopiedChunks(store, key, prefix);
+  static CopiedChunks load(ObjectStore store, FileKey key, String basePrefix, int clusterVersion)
+      throws IOException {
+    long pageBytes =
+        clusterVersion >= Base.PAGES_SINCE_VERSION ? BaseBuilder.PAGE_BYTES : Long.MAX_VALUE;
+    var copied = new CopiedChunks(store, key, basePrefix, pageBytes);
+    copied.builder.loadPages(copied::count);
     store.forEach(
-        prefix,
-        object ->
-            ManifestFiles.read(store, object.name(), Checkpoint.class, key)
-                .chunks()
-                .forEach(copied::include));
+        copied.prefix,
+        object -> {
+          ManifestFiles.read(store, object.name(), Checkpoint.class, key)
+              .chunks()
+              .forEach(copied::include);
+          copied.writePages();
+        });
     return copied;
   }
 
@@ -61,18 +67,22 @@ final class CopiedChunks {
     unsaved.add(copied);
   }
 
+  /** See {@link BaseBuilder#writePages}. */
+  synchronized void writePages() throws IOException {
+    builder.writePages();
+  }
+
   private synchronized void include(CopyChunk.Copied copied) {
-    var range = copied.chunk().range();
-    boolean overlaps =
-        Stream.of(byStart.floorEntry(range.start()), byStart.ceilingEntry(range.start()))
-            .anyMatch(
-                neighbour -> neighbour != null && neighbour.getValue().range().overlaps(range));
-    if (!overlaps) {
-      byStart.put(range.start(), copied.chunk());
-      items += copied.chunk().file().count();
-      itemBytes += copied.itemBytes();
-      fraction += position(range.end()) - position(range.start());
+    var chunk = copied.chunk();
+    if (builder.add(chunk, copied.itemBytes())) {
+      count(chunk.range(), chunk.file().count(), copied.itemBytes());
     }
+  }
+
+  private synchronized void count(KeyRange range, long addedItems, long addedBytes) {
+    items += addedItems;
+    itemBytes += addedBytes;
+    fraction += position(range.end()) - position(range.start());
   }
 
   /** Returns the share of all tokens that come before a relative key. */
@@ -94,19 +104,7 @@ final class CopiedChunks {
 
   /** Returns the relative ranges that no chunk covers, in order. */
   synchronized List<KeyRange> gaps() {
-    var gaps = new ArrayList<KeyRange>();
-    var from = Bytes.EMPTY;
-    for (var chunk : byStart.values()) {
-      if (!chunk.range().start().equals(from)) {
-        gaps.add(new KeyRange(from, chunk.range().start()));
-      }
-      from = chunk.range().end();
-      if (from == null) {
-        return gaps;
-      }
-    }
-    gaps.add(new KeyRange(from, null));
-    return gaps;
+    return builder.gaps();
   }
 
   synchronized JobProgress progress() {
@@ -114,6 +112,6 @@ final class CopiedChunks {
   }
 
   synchronized Base base() {
-    return new Base(List.copyOf(byStart.values()));
+    return builder.base();
   }
 }

@@ -3,8 +3,8 @@ package dev.stator.control.data.clusterbackup;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStoreException;
+import dev.stator.archive.tablebackup.FileBatches;
 import dev.stator.archive.tablebackup.FileVerifier;
-import dev.stator.archive.tablebackup.VerifyFiles;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.model.clusterbackup.ClusterBackup;
@@ -59,8 +59,8 @@ public record ClusterBackupVerifier(DataServices services) {
       return null;
     }
     var snapshot = objects.snapshot(table, services.keys());
-    snapshot.base().requireComplete();
-    var damaged = files.firstDamaged(part, VerifyFiles.all(snapshot));
+    var damaged =
+        files.firstDamaged(part, FileBatches.of(snapshot, objects.store(), services.keys()));
     return damaged == null ? null : damaged.problem();
   }
 }

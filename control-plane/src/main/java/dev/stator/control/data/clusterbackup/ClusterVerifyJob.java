@@ -1,6 +1,7 @@
 package dev.stator.control.data.clusterbackup;
 
 import dev.stator.archive.store.ObjectStoreException;
+import dev.stator.archive.tablebackup.FileBatches;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.tablebackup.VerifyFiles;
 import dev.stator.archive.task.DataJobException;
@@ -53,10 +54,11 @@ public final class ClusterVerifyJob implements DataJobHandler {
         i -> {
           var table = tables.get(i).getValue();
           var snapshot = objects.snapshot(table, services.keys());
-          snapshot.base().requireComplete();
+          var batches = FileBatches.of(snapshot, objects.store(), services.keys());
           var ofTable = context.forTable(snapshot.table());
           tally.follow(tables.get(i).getKey(), ofTable::progress);
-          var _ = ofTable.runTasks("verify", VerifyFiles.TASK, VerifyFiles.of(snapshot));
+          ofTable.runBatches(
+              "verify", VerifyFiles.TASK, batches.count(), () -> batches.next().divide());
           tally.finish(tables.get(i).getKey(), table.items(), table.bytes());
         });
   }

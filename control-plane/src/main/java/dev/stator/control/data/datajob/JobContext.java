@@ -126,8 +126,31 @@ public final class JobContext {
    */
   public <Q, R> List<R> runTasks(String stage, TaskType<Q, R> type, List<Q> requests)
       throws IOException, InterruptedException {
-    var tally = new StageProgress(stage, requests.size());
+    var tally = new StageProgress(stage, requests.size(), JobProgress.NONE, 1);
     progress = tally::total;
+    return runNumbered(stage, 0, type, requests, tally);
+  }
+
+  /**
+   * Like {@link #runTasks}, for more tasks than fit in memory. It runs one batch after another, and
+   * returns no results. The progress assumes that later batches are as large as the current one.
+   */
+  public <Q, R> void runBatches(
+      String stage, TaskType<Q, R> type, long batches, Computation<List<Q>> nextBatch)
+      throws IOException, InterruptedException {
+    var earlier = JobProgress.NONE;
+    for (long left = batches; left > 0; left--) {
+      var requests = nextBatch.get();
+      var tally = new StageProgress(stage, requests.size(), earlier, left);
+      progress = tally::total;
+      var _ = runNumbered(stage, earlier.done(), type, requests, tally);
+      earlier = tally.total();
+    }
+  }
+
+  private <Q, R> List<R> runNumbered(
+      String stage, long firstNumber, TaskType<Q, R> type, List<Q> requests, StageProgress tally)
+      throws IOException, InterruptedException {
     var results = new ConcurrentSkipListMap<Integer, R>();
     Parallel.run(
         requests.size(),
@@ -135,7 +158,7 @@ public final class JobContext {
         index -> {
           var finished =
               remember(
-                  stage + "/" + index,
+                  stage + "/" + (firstNumber + index),
                   FinishedTask.class,
                   () -> runTask(type, requests.get(index), tally, index));
           results.put(index, ArchiveJson.read(finished.result().getBytes(UTF_8), type.result()));

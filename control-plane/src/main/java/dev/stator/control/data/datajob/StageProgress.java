@@ -8,10 +8,18 @@ final class StageProgress {
   private final String stage;
   private final long[] items;
   private final long[] bytes;
+  private final JobProgress earlier;
+  private final long batchesLeft;
   private long done;
   private String waitingFor = "";
 
-  StageProgress(String stage, int tasks) {
+  /**
+   * @param earlier the progress of the stage's finished batches
+   * @param batchesLeft includes this batch
+   */
+  StageProgress(String stage, int tasks, JobProgress earlier, long batchesLeft) {
+    this.earlier = earlier;
+    this.batchesLeft = batchesLeft;
     this.stage = stage;
     this.items = new long[tasks];
     this.bytes = new long[tasks];
@@ -41,7 +49,12 @@ final class StageProgress {
 
   synchronized JobProgress total() {
     return new JobProgress(
-            stage, done, items.length, Arrays.stream(items).sum(), Arrays.stream(bytes).sum(), "")
+            stage,
+            earlier.done() + done,
+            earlier.done() + batchesLeft * items.length,
+            earlier.items() + Arrays.stream(items).sum(),
+            earlier.bytes() + Arrays.stream(bytes).sum(),
+            "")
         .waitingFor(waitingFor);
   }
 }

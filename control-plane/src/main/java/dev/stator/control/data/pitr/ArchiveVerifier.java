@@ -4,6 +4,7 @@ import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.archive.store.ObjectStoreException;
+import dev.stator.archive.tablebackup.FileBatches;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.datajob.DataServices;
@@ -262,7 +263,10 @@ public final class ArchiveVerifier {
     private void check(BasePeriod first) throws IOException, InterruptedException {
       var contents = reader.contents(first, head);
       for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        var damaged = files.firstDamaged(first.base(), contents.files());
+        var batches =
+            new FileBatches(
+                first.key(), contents.base(), contents.changeFiles(), store, cluster.keys());
+        var damaged = files.firstDamaged(first.base(), batches);
         String problem = contents.problem();
         if (damaged == null && problem == null) {
           return;
@@ -278,9 +282,12 @@ public final class ArchiveVerifier {
         }
         contents = reader.contents(period, head);
         var window = period.window();
-        if (damaged != null && contents.files().files().contains(damaged.file())) {
+        if (damaged != null && contents.needs(damaged)) {
+          var file = damaged.changeFile();
           long from =
-              contents.fromMillis().getOrDefault(damaged.file().name(), window.fromMillis());
+              file == null
+                  ? window.fromMillis()
+                  : contents.fromMillis().getOrDefault(file.name(), window.fromMillis());
           record(new Window(from, window.toMillis()), damaged.problem());
           return;
         }

@@ -5,7 +5,6 @@ import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.tablebackup.BackupObjects;
 import dev.stator.archive.tablebackup.FileVerifier;
-import dev.stator.archive.tablebackup.VerifyFiles;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.model.cluster.ClusterImage;
@@ -63,9 +62,7 @@ public final class BackupVerifier {
       throws IOException, InterruptedException {
     String problem;
     try {
-      var snapshot = objects.snapshot(backup.id(), keys);
-      snapshot.base().requireComplete();
-      var damaged = files.firstDamaged(0, VerifyFiles.all(snapshot));
+      var damaged = files.firstDamaged(0, objects.files(backup.id(), keys));
       problem = damaged == null ? null : damaged.problem();
     } catch (MissingObjectException | CorruptObjectException e) {
       problem = e.getMessage();

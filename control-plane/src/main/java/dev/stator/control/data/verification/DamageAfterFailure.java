@@ -75,7 +75,7 @@ public final class DamageAfterFailure implements DataJobHandler {
   /** Returns a verifier that reads only the files that an error names. */
   public static FileVerifier filesNamedIn(DataServices services, String problem) {
     return new FileVerifier(
-        (_, all) -> all.only(file -> problem.contains(file.name())),
+        (_, _, all) -> all.only(file -> problem.contains(file.name())),
         (_, task) ->
             services.tasks().runAnywhere(VerifyFiles.TASK, task, DataTaskClient.Listener.NONE),
         1);

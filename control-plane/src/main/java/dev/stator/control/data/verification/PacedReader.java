@@ -38,20 +38,24 @@ final class PacedReader implements FileVerifier.Selection, FileVerifier.Reader {
   }
 
   /** The last file that was read. Everything before it is intact. */
-  record Position(String itemId, long part, String file) {
+  record Position(String itemId, long part, long batch, String file) {
     static @Nullable Position of(ClusterImage image) {
       String text = image.properties().get(BackupSettings.VERIFY_POSITION);
       if (text == null) {
         return null;
       }
       var tree = JsonTree.read(text);
-      return new Position(tree.text("item", ""), tree.number("part"), tree.text("file", ""));
+      return new Position(
+          tree.text("item", ""), tree.number("part"), tree.number("batch"), tree.text("file", ""));
     }
 
     String encode() {
       return JsonText.object(out -> {
         out.writeStringField("item", itemId);
         out.writeNumberField("part", part);
+        if (batch > 0) {
+          out.writeNumberField("batch", batch);
+        }
         out.writeStringField("file", file);
       });
     }
@@ -61,6 +65,7 @@ final class PacedReader implements FileVerifier.Selection, FileVerifier.Reader {
   private final String itemId;
   private final @Nullable Position start;
   private long savedMillis;
+  private long currentBatch;
 
   /**
    * @param resume false if the item has damage, which only a whole pass can clear
@@ -78,13 +83,20 @@ final class PacedReader implements FileVerifier.Selection, FileVerifier.Reader {
   }
 
   @Override
-  public VerifyFiles select(long part, VerifyFiles files) {
-    if (start == null || part > start.part()) {
+  public VerifyFiles select(long part, long batch, VerifyFiles files) {
+    currentBatch = batch;
+    if (start == null) {
+      return files;
+    }
+    int order =
+        part == start.part()
+            ? Long.compare(batch, start.batch())
+            : Long.compare(part, start.part());
+    if (order > 0) {
       return files;
     }
     var names = files.files().stream().map(FileRef::name).toList();
-    var read =
-        Set.copyOf(part < start.part() ? names : names.subList(0, names.indexOf(start.file()) + 1));
+    var read = Set.copyOf(order < 0 ? names : names.subList(0, names.indexOf(start.file()) + 1));
     return files.only(file -> !read.contains(file.name()));
   }
 
@@ -99,7 +111,8 @@ final class PacedReader implements FileVerifier.Selection, FileVerifier.Reader {
     environment.pause(Duration.ofMillis(cost * 1_000 / rate));
     environment.run(task);
     if (environment.monotonicMillis() - savedMillis >= SAVE_INTERVAL_MILLIS) {
-      environment.save(new Position(itemId, part, task.files().getLast().name()).encode());
+      environment.save(
+          new Position(itemId, part, currentBatch, task.files().getLast().name()).encode());
       savedMillis = environment.monotonicMillis();
     }
   }

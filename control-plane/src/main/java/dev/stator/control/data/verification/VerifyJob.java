@@ -1,6 +1,7 @@
 package dev.stator.control.data.verification;
 
 import dev.stator.archive.store.ObjectStoreException;
+import dev.stator.archive.tablebackup.FileBatches;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.tablebackup.VerifyFiles;
 import dev.stator.archive.task.DataJobException;
@@ -63,9 +64,11 @@ public final class VerifyJob implements DataJobHandler {
       throws IOException, InterruptedException {
     var verifier = new BackupVerifier(context.services());
     try {
-      var snapshot = new BackupResolver(context.services()).resolve(backup.id());
-      snapshot.base().requireComplete();
-      var _ = context.runTasks("verify", VerifyFiles.TASK, VerifyFiles.of(snapshot));
+      var services = context.services();
+      var snapshot = new BackupResolver(services).resolve(backup.id());
+      var batches = FileBatches.of(snapshot, services.stores().archive(), services.keys());
+      context.runBatches(
+          "verify", VerifyFiles.TASK, batches.count(), () -> batches.next().divide());
     } catch (ObjectStoreException | DataJobException e) {
       String problem = FileVerifier.damageIn(e);
       if (problem != null) {
@@ -84,7 +87,7 @@ public final class VerifyJob implements DataJobHandler {
     var records = new AtomicLong();
     var files =
         new FileVerifier(
-            (_, all) -> {
+            (_, _, all) -> {
               total.addAndGet(PacedReader.bytes(all));
               return all;
             },

@@ -16,6 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CopiedChunksTest {
   @TempDir Path directory;
@@ -43,8 +45,28 @@ class CopiedChunksTest {
     resumed.base().requireComplete();
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 3, 1", "3, 4, 2", "4, 4, 2"})
+  void aLargeCopyResumesAndHasPagesFromClusterVersion4(
+      int firstVersion, int laterVersion, int format) throws IOException {
+    var store = new DirectoryStore(directory);
+    var first = CopiedChunks.load(store, FileKey.NONE, "base/", firstVersion);
+    for (int i = 1; i < 1_000; i++) {
+      first.add(chunk("%04x".formatted(i), i == 999 ? null : "%04x".formatted(i + 1)));
+      first.writePages();
+    }
+    first.save();
+    var resumed = CopiedChunks.load(store, FileKey.NONE, "base/", laterVersion);
+    assertEquals(List.of(range("", "0001")), resumed.gaps());
+    resumed.add(chunk("", "0001"));
+    resumed.base().requireComplete();
+    assertEquals(new JobProgress("copy", 100, 100, 1_000, 10_000, ""), resumed.progress());
+    assertEquals(1_000, resumed.base().chunkCount());
+    assertEquals(format, resumed.base().format());
+  }
+
   private CopiedChunks load() throws IOException {
-    return CopiedChunks.load(new DirectoryStore(directory), FileKey.NONE, "base/");
+    return CopiedChunks.load(new DirectoryStore(directory), FileKey.NONE, "base/", 4);
   }
 
   private static KeyRange range(String start, @Nullable String end) {

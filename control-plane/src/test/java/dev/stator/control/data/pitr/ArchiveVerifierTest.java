@@ -262,6 +262,26 @@ class ArchiveVerifierTest {
     assertEquals(BackupRecord.Status.AVAILABLE, systemBackup().status());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyPageAndChunkOfAPagedBaseIsVerified(boolean corrupt) throws Exception {
+    pitr.cluster.pagedBases = true;
+    var large = pitr.archivedTable("large", 35);
+    long millis = pitr.writeAndRound(large);
+    var names = store.names(ArchiveLayout.of(pitr.archives(large).getFirst()).root() + "bases/");
+    assertEquals(1 + 3 + 5, names.size());
+    for (String name : names) {
+      byte[] content = damage(name, corrupt);
+      pitr.verify(large);
+      assertEquals(List.of(), pitr.windows(large));
+      assertTrue(
+          pitr.archives(large).getFirst().integrity().damage().getFirst().problem().contains(name));
+      store.objects.put(name, content);
+      pitr.verify(large);
+      pitr.assertRestores(large, millis);
+    }
+  }
+
   @Test
   void theLocatorOfAGrowingArchiveIsWrittenAgain() throws Exception {
     damage(ArchiveLayout.of(archive()).locator(), true);

@@ -2,10 +2,12 @@ package dev.stator.control.data.pitr;
 
 import dev.stator.archive.capture.MergeChanges;
 import dev.stator.archive.cut.Base;
+import dev.stator.archive.cut.BaseBuilder;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.Change;
 import dev.stator.archive.file.ChangeFileWriter;
+import dev.stator.archive.file.FileKey;
 import dev.stator.archive.file.FileRef;
 import dev.stator.archive.file.RowFileWriter;
 import dev.stator.archive.store.ObjectStore;
@@ -50,6 +52,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tables, their change feeds, the map and a clock, all in memory. Background work runs at once. */
@@ -83,6 +86,7 @@ final class FakeCluster implements PitrCluster {
 
   int clusterVersion = ClusterVersion.LATEST;
   boolean mergesFail;
+  boolean pagedBases;
   boolean mergesHang;
 
   /** A small number stands for a table that is written in many partitions. */
@@ -318,12 +322,35 @@ final class FakeCluster implements PitrCluster {
   @Override
   public Base copy(TableRecord table, ArchiveKey key, String prefix) throws IOException {
     long asOf = tick();
+    if (pagedBases) {
+      return copyInPages(table, keys.open(key), prefix, asOf);
+    }
     try (var writer = new RowFileWriter(store, prefix, keys.open(key))) {
       for (var item : itemsBefore(table, Long.MAX_VALUE).entrySet()) {
         writer.add(item.getKey(), asOf, item.getValue());
       }
       return new Base(List.of(new Base.Chunk(KeyRange.ALL, asOf, writer.finish())));
     }
+  }
+
+  /** Writes five chunks, of which four are in two levels of pages. */
+  private Base copyInPages(TableRecord table, FileKey key, String prefix, long asOf)
+      throws IOException {
+    var builder = new BaseBuilder(store, key, prefix, 1_100);
+    var bounds = Stream.of("", "e", "j", "o", "t").map(Bytes::utf8).toList();
+    for (int i = 0; i < bounds.size(); i++) {
+      var range = new KeyRange(bounds.get(i), i + 1 < bounds.size() ? bounds.get(i + 1) : null);
+      try (var writer = new RowFileWriter(store, prefix, key)) {
+        for (var item : itemsBefore(table, Long.MAX_VALUE).entrySet()) {
+          if (range.contains(item.getKey())) {
+            writer.add(item.getKey(), asOf, item.getValue());
+          }
+        }
+        builder.add(new Base.Chunk(range, asOf, writer.finish()), 0);
+        builder.writePages();
+      }
+    }
+    return builder.base();
   }
 
   @Override

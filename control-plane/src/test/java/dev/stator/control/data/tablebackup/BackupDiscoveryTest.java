@@ -4,12 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.archive.cut.Base;
+import dev.stator.archive.cut.BaseBuilder;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.FileKey;
+import dev.stator.archive.file.FileRef;
 import dev.stator.archive.store.DirectoryStore;
 import dev.stator.archive.tablebackup.BackupObjects;
+import dev.stator.model.Bytes;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.RelativeKeys;
 import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.tablebackup.BackupRecords;
@@ -128,6 +134,30 @@ class BackupDiscoveryTest {
         List.of(lost.id()),
         objects.deleteAbandoned("source", running.id()::equals, Long.MAX_VALUE));
     assertEquals(3, store.list("backups/data/").size());
+  }
+
+  @Test
+  void theCleanupOfABackupKeepsItsPagesAndTheirChunks() throws IOException {
+    var backup = source.request("a", "", 1);
+    String prefix = BackupObjects.dataPrefix(backup) + "base/";
+    var builder = new BaseBuilder(store, FileKey.NONE, prefix, 1_100);
+    for (int i = 0; i < 5; i++) {
+      var range =
+          new KeyRange(RelativeKeys.tokenStart(i), i == 4 ? null : RelativeKeys.tokenStart(i + 1L));
+      store.put(prefix + i, new byte[1]);
+      builder.add(
+          new Base.Chunk(range, 1, new FileRef(prefix + i, 1, "", 0, Bytes.EMPTY, Bytes.EMPTY)), 0);
+      builder.writePages();
+    }
+    var snapshot = new Snapshot(backup.table(), ArchiveKey.NONE, builder.base(), List.of(), 1);
+    assertEquals(2, snapshot.format());
+    objects.commit(objects.prepare(backup, snapshot, FileKey.NONE));
+    var needed = store.list("backups/");
+    store.put(prefix + "repeated", new byte[1]);
+    var keys = new ArchiveKeys(Security.NONE, () -> ClusterImage.EMPTY);
+    objects.deleteUnreferenced(backup, keys);
+    assertEquals(needed, store.list("backups/"));
+    assertEquals(5, objects.files(backup.id(), keys).next().rowFiles().size());
   }
 
   private BackupRecord store(BackupRecord backup) throws IOException {

@@ -4,14 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.stator.archive.cut.Base;
+import dev.stator.archive.cut.BaseBuilder;
 import dev.stator.archive.file.ArchiveKey;
+import dev.stator.archive.file.ArchiveKeys;
+import dev.stator.archive.file.FileKey;
 import dev.stator.archive.file.FileRef;
+import dev.stator.archive.store.DirectoryStore;
+import dev.stator.archive.tablebackup.FileBatches;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.tablebackup.VerifyFiles;
-import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableDescriptor;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.RelativeKeys;
 import dev.stator.model.pitr.Damage;
 import dev.stator.model.pitr.Integrity;
 import dev.stator.model.pitr.PitrArchive;
@@ -23,12 +30,16 @@ import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.proto.tablebackup.BackupCodec;
+import dev.stator.runtime.security.Security;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The order, pace and position of the background verification, and its findings. */
 class BackgroundVerificationTest {
@@ -40,6 +51,7 @@ class BackgroundVerificationTest {
           "orders", "000000000000", "r", "uuid", 0, new KeyAttribute("k", KeyType.S), null, "{}");
 
   private final Leader leader = new Leader();
+  @TempDir Path directory;
 
   /** Its time passes only in pauses. */
   private static final class Leader implements PacedReader.Environment {
@@ -88,9 +100,22 @@ class BackgroundVerificationTest {
   }
 
   @Test
+  void theNextLeaderContinuesInALaterBatchOfALargeBase() throws Exception {
+    var base = base(1, 9_000);
+    assertEquals(3, batches(base).count());
+    leader.tasksLeft = 5_000;
+    var first = new PacedReader(leader, "item", true);
+    assertThrows(
+        IOException.class, () -> new FileVerifier(first, first, 1).firstDamaged(1, batches(base)));
+    var next = new PacedReader(leader, "item", true);
+    assertNull(new FileVerifier(next, next, 1).firstDamaged(1, batches(base)));
+    assertEquals(IntStream.range(0, 9_000).mapToObj(i -> "1/" + i).toList(), leader.read);
+  }
+
+  @Test
   void anotherItemAndADamagedOneAreReadCompletely() throws Exception {
     for (String item : List.of("other", "item")) {
-      leader.save(new PacedReader.Position("item", 2, "2/1").encode());
+      leader.save(new PacedReader.Position("item", 2, 0, "2/1").encode());
       assertEquals(9, verify(item, /* resume= */ item.equals("other")).size());
     }
   }
@@ -136,16 +161,36 @@ class BackgroundVerificationTest {
     leader.read.clear();
     var reader = new PacedReader(leader, item, resume);
     for (int part = 1; part <= 3; part++) {
-      var files = new ArrayList<FileRef>();
-      for (int i = 0; i < 3; i++) {
-        files.add(new FileRef(part + "/" + i, 256 << 20, "", 1, Bytes.EMPTY, Bytes.EMPTY));
-      }
-      assertNull(
-          new FileVerifier(reader, reader, 1)
-              .firstDamaged(part, new VerifyFiles(ArchiveKey.NONE, files, List.of())));
+      assertNull(new FileVerifier(reader, reader, 1).firstDamaged(part, batches(base(part, 3))));
     }
     reader.finish();
     return leader.read;
+  }
+
+  private Base base(int part, int chunks) throws IOException {
+    var builder =
+        new BaseBuilder(
+            new DirectoryStore(directory), FileKey.NONE, "base/", BaseBuilder.PAGE_BYTES);
+    for (int i = 0; i < chunks; i++) {
+      var range = new KeyRange(RelativeKeys.tokenStart(i), RelativeKeys.tokenStart(i + 1L));
+      builder.add(
+          new Base.Chunk(
+              range,
+              1,
+              new FileRef(part + "/" + i, 256 << 20, "", 1, range.start(), range.start())),
+          1);
+      builder.writePages();
+    }
+    return builder.base();
+  }
+
+  private FileBatches batches(Base base) throws IOException {
+    return new FileBatches(
+        ArchiveKey.NONE,
+        base,
+        List.of(),
+        new DirectoryStore(directory),
+        new ArchiveKeys(Security.NONE, leader::image));
   }
 
   private static BackupRecord backup(long createdMillis, long verifiedMillis) {

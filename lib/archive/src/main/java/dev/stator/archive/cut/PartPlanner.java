@@ -3,9 +3,12 @@ package dev.stator.archive.cut;
 import dev.stator.archive.file.FileRef;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
+import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -38,15 +41,23 @@ final class PartPlanner {
 
   static long cost(Snapshot snapshot) {
     return snapshot.bytes()
-        + OPEN_COST * (snapshot.base().chunks().size() + snapshot.changes().size());
+        + OPEN_COST * (snapshot.base().chunkCount() + snapshot.changes().size());
   }
 
   private static long cost(Input input) {
     return input.file().bytes() + OPEN_COST;
   }
 
-  static List<Group> divide(Snapshot snapshot, KeyRange range, long partCost) {
-    var groups = new ArrayList<Group>();
+  /** Receives the groups in key order. */
+  interface GroupSink {
+    void accept(Group group) throws IOException;
+  }
+
+  /** Holds the chunks of only one group at a time. */
+  static void divide(
+      ChunkCursor chunks, List<FileRef> changes, KeyRange range, long partCost, GroupSink groups)
+      throws IOException {
+    var inputs = new Inputs(chunks, changes, range);
     var members = new ArrayList<Input>();
     var open =
         new PriorityQueue<Input>(
@@ -57,7 +68,7 @@ final class PartPlanner {
     var previousStart = Bytes.EMPTY;
     long openCost = 0;
     long endedCost = 0;
-    for (var input : inputs(snapshot, range)) {
+    for (var input = inputs.next(); input != null; input = inputs.next()) {
       var start = input.range().start();
       while (!open.isEmpty() && !open.element().range().contains(start)) {
         long cost = cost(open.remove());
@@ -67,7 +78,7 @@ final class PartPlanner {
       if (!start.equals(previousStart)
           && endedCost >= partCost
           && openCost <= SHARED_COST_RATIO_MAX * endedCost) {
-        groups.add(group(new KeyRange(groupStart, start), members));
+        groups.accept(group(new KeyRange(groupStart, start), members));
         members = new ArrayList<>(open);
         groupStart = start;
         endedCost = 0;
@@ -77,24 +88,38 @@ final class PartPlanner {
       openCost += cost(input);
       previousStart = start;
     }
-    groups.add(group(new KeyRange(groupStart, range.end()), members));
-    return groups;
+    groups.accept(group(new KeyRange(groupStart, range.end()), members));
   }
 
-  private static List<Input> inputs(Snapshot snapshot, KeyRange range) {
-    var inputs = new ArrayList<Input>();
-    snapshot
-        .base()
-        .chunks()
-        .forEach(chunk -> inputs.add(new Input(chunk.range(), chunk.file(), chunk)));
-    for (var file : snapshot.changes()) {
-      var afterLast =
-          Bytes.wrap(Arrays.copyOf(file.lastKey().toArray(), file.lastKey().length() + 1));
-      inputs.add(new Input(new KeyRange(file.firstKey(), afterLast), file, null));
+  /** Merges the chunks and the change files by their first keys. */
+  private static final class Inputs {
+    private final ChunkCursor chunks;
+    private final Deque<Input> changes = new ArrayDeque<>();
+    private Base.@Nullable Chunk nextChunk;
+
+    Inputs(ChunkCursor chunks, List<FileRef> files, KeyRange range) throws IOException {
+      this.chunks = chunks;
+      this.nextChunk = chunks.next();
+      for (var file : files.stream().sorted(Comparator.comparing(FileRef::firstKey)).toList()) {
+        var afterLast =
+            Bytes.wrap(Arrays.copyOf(file.lastKey().toArray(), file.lastKey().length() + 1));
+        var keys = new KeyRange(file.firstKey(), afterLast);
+        if (keys.overlaps(range)) {
+          changes.add(new Input(keys, file, null));
+        }
+      }
     }
-    inputs.removeIf(input -> !input.range().overlaps(range));
-    inputs.sort(Comparator.comparing(input -> input.range().start()));
-    return inputs;
+
+    @Nullable Input next() throws IOException {
+      var chunk = nextChunk;
+      var change = changes.peek();
+      if (chunk == null
+          || (change != null && change.range().start().compareTo(chunk.range().start()) < 0)) {
+        return changes.poll();
+      }
+      nextChunk = chunks.next();
+      return new Input(chunk.range(), chunk.file(), chunk);
+    }
   }
 
   private static Group group(KeyRange range, List<Input> members) {

@@ -4,6 +4,7 @@ import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.FileKey;
 import dev.stator.archive.file.FileRef;
+import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.key.KeyRange;
@@ -23,12 +24,18 @@ import java.util.List;
  * @param cut the snapshot holds exactly the changes whose commit version is not higher
  */
 public record Snapshot(
-    TableDescriptor table, ArchiveKey key, Base base, List<FileRef> changes, long cut) {
+    TableDescriptor table, ArchiveKey key, Base base, List<FileRef> changes, long cut)
+    implements ManifestFiles.Versioned {
   private static final long PART_BYTES_MIN = 4 << 20;
   private static final int PARTS_MAX = 2048;
 
   public Snapshot {
     changes = List.copyOf(changes);
+  }
+
+  @Override
+  public int format() {
+    return base.format();
   }
 
   /** Returns the size of all objects. */
@@ -60,18 +67,23 @@ public record Snapshot(
       throws IOException {
     base.requireComplete();
     var parts = new ArrayList<SnapshotPart>();
-    for (var group : PartPlanner.divide(this, range, partBytes)) {
-      var chunks = new Base(group.chunks());
-      parts.add(
-          new SnapshotPart(
-              group.range(),
-              cut,
-              key,
-              chunks.latestAsOf(),
-              chunks.bytes() + group.changes().stream().mapToLong(FileRef::bytes).sum(),
-              FileList.of(chunks.chunks(), store, fileKey, workPrefix),
-              FileList.of(group.changes(), store, fileKey, workPrefix)));
-    }
+    PartPlanner.divide(
+        new ChunkCursor(base, range, store, fileKey),
+        changes,
+        range,
+        partBytes,
+        group -> {
+          var chunks = new Base(group.chunks());
+          parts.add(
+              new SnapshotPart(
+                  group.range(),
+                  cut,
+                  key,
+                  chunks.latestAsOf(),
+                  chunks.bytes() + group.changes().stream().mapToLong(FileRef::bytes).sum(),
+                  FileList.of(chunks.chunks(), store, fileKey, workPrefix),
+                  FileList.of(group.changes(), store, fileKey, workPrefix)));
+        });
     return parts;
   }
 }

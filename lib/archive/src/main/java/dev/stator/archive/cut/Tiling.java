@@ -5,28 +5,28 @@ import dev.stator.model.key.KeyRange;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that chunks, given in key order, cover a range without gaps or overlaps. */
+/** Checks that chunks and pages, given in key order, cover a range without gaps or overlaps. */
 final class Tiling {
   private final KeyRange range;
-  private Base.@Nullable Chunk last;
+  private Base.@Nullable Entry last;
 
   Tiling(KeyRange range) {
     this.range = range;
   }
 
-  void add(Base.Chunk chunk) throws CorruptObjectException {
-    var start = chunk.range().start();
+  void add(Base.Entry entry) throws CorruptObjectException {
+    var start = entry.range().start();
     if (last == null
         ? start.compareTo(range.start()) > 0
         : !Objects.equals(start, last.range().end())) {
-      throw corrupt(chunk, "the manifest has a gap or an overlap before its key range");
+      throw corrupt(entry, "the manifest has a gap or an overlap before its key range");
     }
-    var file = chunk.file();
-    if (file.count() > 0
-        && !(chunk.range().contains(file.firstKey()) && chunk.range().contains(file.lastKey()))) {
-      throw corrupt(chunk, "it has keys outside the range that the manifest gives it");
+    if (entry instanceof Base.Chunk(var keys, _, var file)
+        && file.count() > 0
+        && !(keys.contains(file.firstKey()) && keys.contains(file.lastKey()))) {
+      throw corrupt(entry, "it has keys outside the range that the manifest gives it");
     }
-    last = chunk;
+    last = entry;
   }
 
   void requireCovered() throws CorruptObjectException {
@@ -39,7 +39,7 @@ final class Tiling {
     }
   }
 
-  private static CorruptObjectException corrupt(Base.Chunk chunk, String problem) {
-    return new CorruptObjectException(chunk.file().name(), problem);
+  private static CorruptObjectException corrupt(Base.Entry entry, String problem) {
+    return new CorruptObjectException(entry.name(), problem);
   }
 }

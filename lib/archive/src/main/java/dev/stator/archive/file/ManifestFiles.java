@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * archive's key. The document that contains the {@link ArchiveKey} cannot be.
  */
 public final class ManifestFiles {
-  private static final int FORMAT = 1;
+  private static final int FORMAT_MAX = 2;
   private static final int BYTES_MAX = 64 << 20;
   private static final int HEADER_BYTES_MAX = 200;
   private static final String END = "}\n";
@@ -36,6 +36,15 @@ public final class ManifestFiles {
           "\\{\"format\":(\\p{Nd}),\"encrypted\":(true|false),\"sha256\":\"([0-9a-f]{64})\",\"document\":\n");
 
   private ManifestFiles() {}
+
+  /** A document that can need a later format than 1, which earlier releases refuse to read. */
+  public interface Versioned {
+    int format();
+  }
+
+  private static int formatOf(Object document) {
+    return document instanceof Versioned versioned ? versioned.format() : 1;
+  }
 
   /** Writes or replaces a document that is not encrypted. */
   public static void write(ObjectStore store, String name, Object document) throws IOException {
@@ -85,7 +94,9 @@ public final class ManifestFiles {
   public static <T> T read(ObjectStore store, String name, Class<T> type, FileKey key)
       throws IOException {
     String object = store.describe(name);
-    byte[] body = verifiedBody(object, name, store.read(name, BYTES_MAX), key.encrypted());
+    int formatMax = Versioned.class.isAssignableFrom(type) ? FORMAT_MAX : 1;
+    byte[] body =
+        verifiedBody(object, name, store.read(name, BYTES_MAX), key.encrypted(), formatMax);
     try {
       var secret = key.forFile(name);
       if (secret != null) {
@@ -141,7 +152,7 @@ public final class ManifestFiles {
         String.format(
                 Locale.ROOT,
                 "{\"format\":%d,\"encrypted\":%b,\"sha256\":\"%s\",\"document\":\n",
-                FORMAT,
+                formatOf(document),
                 key.encrypted(),
                 checksum(name, body))
             .getBytes(UTF_8));
@@ -150,11 +161,12 @@ public final class ManifestFiles {
     return file.toByteArray();
   }
 
-  private static byte[] verifiedBody(String object, String name, byte[] file, boolean encrypted)
+  private static byte[] verifiedBody(
+      String object, String name, byte[] file, boolean encrypted, int formatMax)
       throws ObjectStoreException {
     String text = new String(file, 0, Math.min(file.length, HEADER_BYTES_MAX), UTF_8);
     var start = START.matcher(text);
-    if (start.lookingAt() && Integer.parseInt(start.group(1)) > FORMAT) {
+    if (start.lookingAt() && Integer.parseInt(start.group(1)) > formatMax) {
       throw new ObjectStoreException(
           ObjectStoreException.NEWER_FORMAT,
           "The object %s has format %s, which needs a newer release of Stator."
@@ -163,8 +175,9 @@ public final class ManifestFiles {
     var header = HEADER.matcher(text);
     int bodyStart = header.lookingAt() ? header.group().getBytes(UTF_8).length : -1;
     int end = file.length - END.length();
-    if (bodyStart < 0
-        || Character.digit(header.group(1).codePointAt(0), 10) != FORMAT
+    int format = bodyStart < 0 ? 0 : Character.digit(header.group(1).codePointAt(0), 10);
+    if (format < 1
+        || format > formatMax
         || end < bodyStart
         || !new String(file, end, END.length(), ISO_8859_1).equals(END)) {
       throw new CorruptObjectException(object, "it is truncated or is not a manifest");

@@ -1,5 +1,8 @@
 package dev.stator.archive.tablebackup;
 
+import dev.stator.archive.cut.Base;
+import dev.stator.archive.cut.BaseBuilder;
+import dev.stator.archive.cut.ChunkCursor;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
@@ -9,12 +12,15 @@ import dev.stator.archive.store.ListedObject;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.archive.store.ObjectStoreException;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupRecord;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -94,12 +100,16 @@ public final class BackupObjects {
   }
 
   public Snapshot snapshot(String id, ArchiveKeys keys) throws IOException {
-    return contents(manifest(id), keys);
+    var manifest = manifest(id);
+    return contents(manifest, keys.open(manifest.key()));
   }
 
-  private Snapshot contents(BackupManifest manifest, ArchiveKeys keys) throws IOException {
-    return ManifestFiles.read(
-        store, manifest.contents(), Snapshot.class, keys.open(manifest.key()));
+  public FileBatches files(String id, ArchiveKeys keys) throws IOException {
+    return FileBatches.of(snapshot(id, keys), store, keys);
+  }
+
+  private Snapshot contents(BackupManifest manifest, FileKey key) throws IOException {
+    return ManifestFiles.read(store, manifest.contents(), Snapshot.class, key);
   }
 
   /** Stores the list of a backup's files under a new name, and returns the manifest for it. */
@@ -124,20 +134,39 @@ public final class BackupObjects {
     var _ = ManifestFiles.writeIfAbsent(store, manifestName(manifest.id()), manifest);
   }
 
-  /** Deletes the checkpoints of a complete backup, and the files of tasks that were repeated. */
+  /**
+   * Deletes the checkpoints of a complete backup, and the files of tasks that were repeated. Unused
+   * pages, and objects whose names have the hash of a chunk's name, stay until the backup is
+   * deleted.
+   */
   public void deleteUnreferenced(BackupRecord backup, ArchiveKeys keys) throws IOException {
     var manifest = manifest(backup.id());
-    var snapshot = contents(manifest, keys);
+    var key = keys.open(manifest.key());
+    var snapshot = contents(manifest, key);
     var referenced = new HashSet<>(List.of(manifest.contents()));
-    snapshot.base().chunks().forEach(chunk -> referenced.add(chunk.file().name()));
+    int[] chunks = sortedNameHashes(snapshot.base(), key);
     snapshot.changes().forEach(file -> referenced.add(file.name()));
     store.forEach(
         dataPrefix(backup),
         object -> {
-          if (!referenced.contains(object.name())) {
+          if (!referenced.contains(object.name())
+              && !BaseBuilder.isPage(object.name())
+              && Arrays.binarySearch(chunks, object.name().hashCode()) < 0) {
             store.delete(object.name());
           }
         });
+  }
+
+  /** The names themselves would not fit in memory. */
+  private int[] sortedNameHashes(Base base, FileKey key) throws IOException {
+    var hashes = new int[Math.toIntExact(base.chunkCount())];
+    var chunks = new ChunkCursor(base, KeyRange.ALL, store, key);
+    int count = 0;
+    for (var chunk = chunks.next(); chunk != null; chunk = chunks.next()) {
+      hashes[count++] = chunk.name().hashCode();
+    }
+    Arrays.sort(hashes);
+    return hashes;
   }
 
   /** Deletes the manifest first, so that no cluster finds a partial backup. Can be repeated. */
@@ -159,9 +188,10 @@ public final class BackupObjects {
     var deleted = new ArrayList<String>();
     for (String id : store.listDirectories(DATA + clusterId + "/")) {
       if (BackupArn.isId(id) && !isKnown.test(id) && !isComplete(id)) {
-        var objects = store.list(dataPrefix(clusterId, id));
-        if (!objects.isEmpty()
-            && objects.stream().allMatch(each -> each.modifiedMillis() < beforeMillis)) {
+        var modified = new LongSummaryStatistics();
+        store.forEach(
+            dataPrefix(clusterId, id), object -> modified.accept(object.modifiedMillis()));
+        if (modified.getCount() > 0 && modified.getMax() < beforeMillis) {
           store.deleteAll(dataPrefix(clusterId, id));
           deleted.add(id);
         }

@@ -1,12 +1,15 @@
 package dev.stator.archive.tablebackup;
 
+import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.file.FileRef;
+import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param parallelism how many tasks run at once
  */
 public record FileVerifier(Selection selection, Reader reader, int parallelism) {
-  /** Chooses the files that are read. */
+  /** Chooses the files of a batch that are read. They are read before the next call. */
   public interface Selection {
-    Selection ALL = (_, files) -> files;
+    Selection ALL = (_, _, files) -> files;
 
-    VerifyFiles select(long part, VerifyFiles files);
+    VerifyFiles select(long part, long batch, VerifyFiles files);
   }
 
   /** Runs one task, and throws its failure. */
@@ -31,8 +34,13 @@ public record FileVerifier(Selection selection, Reader reader, int parallelism) 
     void read(long part, VerifyFiles task) throws IOException, InterruptedException;
   }
 
-  /** A file, and a sentence that names it and its defect. */
-  public record Damaged(FileRef file, String problem) {}
+  /**
+   * A damaged object.
+   *
+   * @param changeFile null if the object is a chunk or a page of the base
+   * @param problem a sentence that names the object and its defect
+   */
+  public record Damaged(@Nullable FileRef changeFile, String problem) {}
 
   /**
    * Returns the error's message if an object is missing or corrupt, and otherwise null. An
@@ -57,9 +65,23 @@ public record FileVerifier(Selection selection, Reader reader, int parallelism) 
   }
 
   /** Returns null if all selected files are intact. Failures other than damage are thrown. */
-  public @Nullable Damaged firstDamaged(long part, VerifyFiles files)
+  public @Nullable Damaged firstDamaged(long part, FileBatches batches)
       throws IOException, InterruptedException {
-    var tasks = selection.select(part, files).divide();
+    Damaged damaged = null;
+    for (long batch = 0; batch < batches.count() && damaged == null; batch++) {
+      VerifyFiles files;
+      try {
+        files = batches.next();
+      } catch (MissingObjectException | CorruptObjectException e) {
+        return new Damaged(null, String.valueOf(e.getMessage()));
+      }
+      damaged = searchAll(part, selection.select(part, batch, files).divide());
+    }
+    return damaged;
+  }
+
+  private @Nullable Damaged searchAll(long part, List<VerifyFiles> tasks)
+      throws IOException, InterruptedException {
     var found = new ConcurrentSkipListMap<Integer, Damaged>();
     Parallel.run(
         tasks.size(),
@@ -86,7 +108,7 @@ public record FileVerifier(Selection selection, Reader reader, int parallelism) 
         throw e;
       }
       if (files.size() == 1) {
-        return new Damaged(files.getFirst(), problem);
+        return new Damaged(task.rowFiles().isEmpty() ? files.getFirst() : null, problem);
       }
     }
     var firstHalf = Set.copyOf(files.subList(0, (files.size() + 1) / 2));

@@ -1,7 +1,5 @@
 package dev.stator.archive.tablebackup;
 
-import dev.stator.archive.cut.Base;
-import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.FileRef;
 import dev.stator.archive.task.TaskType;
@@ -17,19 +15,6 @@ public record VerifyFiles(ArchiveKey key, List<FileRef> rowFiles, List<FileRef> 
 
   private static final long TASK_BYTES = 16 << 20;
   private static final int TASK_FILES_MAX = 200;
-
-  /** Divides all files of a snapshot among tasks. */
-  public static List<VerifyFiles> of(Snapshot snapshot) {
-    return all(snapshot).divide();
-  }
-
-  /** Returns the files of a snapshot, which can be too many for one task. */
-  public static VerifyFiles all(Snapshot snapshot) {
-    return new VerifyFiles(
-        snapshot.key(),
-        snapshot.base().chunks().stream().map(Base.Chunk::file).toList(),
-        snapshot.changes());
-  }
 
   /** Divides the files among tasks, in order. */
   public List<VerifyFiles> divide() {

@@ -64,7 +64,11 @@ final class History {
   }
 
   static Snapshot snapshot(List<Base.Chunk> chunks, List<FileRef> changes, long cut) {
-    return new Snapshot(TABLE, ArchiveKey.NONE, new Base(chunks), changes, cut);
+    return snapshot(new Base(chunks), changes, cut);
+  }
+
+  static Snapshot snapshot(Base base, List<FileRef> changes, long cut) {
+    return new Snapshot(TABLE, ArchiveKey.NONE, base, changes, cut);
   }
 
   long clock() {

@@ -7,6 +7,7 @@ import dev.stator.archive.store.ObjectUpload;
 import dev.stator.archive.store.PutOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -56,12 +57,22 @@ final class MemoryStore implements ObjectStore {
 
   @Override
   public List<ListedObject> list(String prefix, String after, int limit) {
-    throw new UnsupportedOperationException();
+    return objects.tailMap(prefix).entrySet().stream()
+        .takeWhile(each -> each.getKey().startsWith(prefix))
+        .filter(each -> each.getKey().compareTo(after) > 0)
+        .limit(limit)
+        .map(each -> new ListedObject(each.getKey(), each.getValue().length, 0))
+        .toList();
   }
 
   @Override
-  public List<String> listDirectories(String prefix) {
-    throw new UnsupportedOperationException();
+  public List<String> listDirectories(String prefix) throws IOException {
+    return list(prefix).stream()
+        .map(object -> object.name().substring(prefix.length()))
+        .filter(rest -> rest.contains("/"))
+        .map(rest -> rest.substring(0, rest.indexOf('/')))
+        .distinct()
+        .toList();
   }
 
   @Override

@@ -171,7 +171,16 @@ class SnapshotReaderTest {
 
   private List<SnapshotPart> parts(Snapshot snapshot, KeyRange range) throws IOException {
     long partCost = PartPlanner.OPEN_COST << random.nextInt(6);
-    return snapshot.parts(range, store, key, "work/", partCost).stream()
+    // Pages of two entries, or no pages.
+    var builder =
+        new BaseBuilder(store, key, "base/", random.nextBoolean() ? 1_100 : Long.MAX_VALUE);
+    for (var chunk : snapshot.base().chunks()) {
+      builder.add(chunk, 0);
+      builder.writePages();
+    }
+    return History.snapshot(builder.base(), snapshot.changes(), snapshot.cut())
+        .parts(range, store, key, "work/", partCost)
+        .stream()
         .map(part -> ArchiveJson.read(ArchiveJson.write(part), SnapshotPart.class))
         .toList();
   }

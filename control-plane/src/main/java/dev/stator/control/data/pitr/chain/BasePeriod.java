@@ -1,7 +1,9 @@
 package dev.stator.control.data.pitr.chain;
 
+import dev.stator.archive.cut.Base;
 import dev.stator.archive.file.ArchiveKey;
-import dev.stator.archive.tablebackup.VerifyFiles;
+import dev.stator.archive.file.FileRef;
+import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.model.pitr.Window;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,16 +19,25 @@ public record BasePeriod(ArchiveKey key, long base, Window window) {
   /**
    * The files that a period needs.
    *
+   * @param base empty if it cannot be read
    * @param fromMillis the first instant that needs each change file, by name
    * @param problem names the first manifest that is missing or corrupt, or is null. The files are
    *     those before it.
    * @param problemMillis the first instant that needs that manifest
    */
   public record Contents(
-      VerifyFiles files,
+      Base base,
+      List<FileRef> changeFiles,
       Map<String, Long> fromMillis,
       @Nullable String problem,
-      long problemMillis) {}
+      long problemMillis) {
+    /** Whether the period needs an object that an earlier reading of its contents listed. */
+    public boolean needs(FileVerifier.Damaged damaged) {
+      return damaged.changeFile() == null
+          ? base.chunkCount() > 0
+          : changeFiles.contains(damaged.changeFile());
+    }
+  }
 
   /**
    * Returns the periods of an archive, in the order of their bases.

@@ -9,7 +9,6 @@ import dev.stator.archive.file.FileRef;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStore;
-import dev.stator.archive.tablebackup.VerifyFiles;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.pitr.chain.ManifestChain.Tip;
 import dev.stator.model.error.ErrorCode;
@@ -78,13 +77,13 @@ public final class ChainReader {
   public BasePeriod.Contents contents(BasePeriod period, ChainHead head)
       throws IOException, InterruptedException {
     var key = keys.open(period.key());
-    List<FileRef> rowFiles = List.of();
+    var intactBase = new Base(List.of());
     var links = new ArrayList<LinkFiles>();
     String problem = null;
     try {
       var base = ManifestFiles.read(store, layout.base(period.base()), Base.class, key);
       base.requireComplete();
-      rowFiles = base.chunks().stream().map(Base.Chunk::file).toList();
+      intactBase = base;
       var _ = changes(period.base(), head, period.window().toMillis(), key, links);
     } catch (MissingObjectException | CorruptObjectException e) {
       problem = e.getMessage();
@@ -100,10 +99,7 @@ public final class ChainReader {
       millis = Math.max(millis, link.closedMillis() + 1);
     }
     return new BasePeriod.Contents(
-        new VerifyFiles(period.key(), rowFiles, changeFiles),
-        fromMillis,
-        problem,
-        Math.min(millis, period.window().toMillis()));
+        intactBase, changeFiles, fromMillis, problem, Math.min(millis, period.window().toMillis()));
   }
 
   /**
