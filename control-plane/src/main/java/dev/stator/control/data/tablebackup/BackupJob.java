@@ -148,7 +148,7 @@ public final class BackupJob implements DataJobHandler {
     var job = context.job();
     new FeedRounds(context.services())
         .consumers()
-        .remove(
+        .stopRecording(
             Integer.parseInt(job.attribute(BackupRequests.TABLE_ID)),
             BackupRequests.consumerName(job.id()));
   }

@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +32,7 @@ import java.util.function.Supplier;
 public final class FeedConsumers {
   private static final int CLUSTER_VERSION_MIN = 2;
   private static final int ATTEMPTS_MAX = 10;
+  private static final int PARALLEL_COMMANDS_MAX = 256;
   private static final Duration RETRY_DELAY_STEP = Duration.ofMillis(100);
 
   /** Sends a command to a partition's leader. */
@@ -113,20 +116,29 @@ public final class FeedConsumers {
         ranges);
   }
 
+  /** Like {@link #stopRecording(FeedSubscription)}, and does nothing if the table was deleted. */
+  public void stopRecording(int tableId, String name) throws IOException, InterruptedException {
+    stopRecording(new FeedSubscription(tableId, name, currentRanges(tableId), 0));
+  }
+
   /**
    * Removes a consumer and its records, also after its table was deleted. Any partition may once
    * have had keys of the table, so all get the command, but only the table's current partitions
    * must answer. The others record nothing, and eventually remove an unused consumer by themselves.
    */
   public void remove(int tableId, String name) throws IOException, InterruptedException {
-    var required =
-        images.get().tables().values().stream()
-            .filter(table -> table.schema().tableId() == tableId)
-            .flatMap(table -> Keyspace.tableRanges(table.schema()).stream())
-            .toList();
+    var required = currentRanges(tableId);
     if (images.get().clusterVersion() >= CLUSTER_VERSION_MIN) {
       proposeToAll(new FeedCommand.RemoveConsumer(tableId, name), List.of(KeyRange.ALL), required);
     }
+  }
+
+  /** Returns no ranges if the table has been deleted. */
+  private List<KeyRange> currentRanges(int tableId) {
+    return images.get().tables().values().stream()
+        .filter(table -> table.schema().tableId() == tableId)
+        .flatMap(table -> Keyspace.tableRanges(table.schema()).stream())
+        .toList();
   }
 
   /**
@@ -137,7 +149,7 @@ public final class FeedConsumers {
     var image = images.get();
     var subscription = round.subscription();
     var confirmed =
-        Parallel.map(
+        callAll(
             List.copyOf(round.acknowledgements().entrySet()),
             each -> {
               var partition = image.partitionOrSurvivor(each.getKey());
@@ -169,7 +181,7 @@ public final class FeedConsumers {
                   partition -> overlaps(partition, targets) && !done.contains(new Epoch(partition)))
               .toList();
       var results =
-          Parallel.map(
+          callAll(
               partitions,
               partition ->
                   proposer.propose(
@@ -200,6 +212,15 @@ public final class FeedConsumers {
       }
       Thread.sleep(RETRY_DELAY_STEP.multipliedBy(attempt));
     }
+  }
+
+  /** Makes a limited number of calls at once, and returns all results in order. */
+  private static <T, R> List<R> callAll(List<T> targets, Function<T, R> call)
+      throws InterruptedException {
+    var results = new ConcurrentSkipListMap<Integer, R>();
+    Parallel.<RuntimeException>run(
+        targets.size(), PARALLEL_COMMANDS_MAX, i -> results.put(i, call.apply(targets.get(i))));
+    return List.copyOf(results.values());
   }
 
   private static boolean overlaps(PartitionRecord partition, List<KeyRange> ranges) {

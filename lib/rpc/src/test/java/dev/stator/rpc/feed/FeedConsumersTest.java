@@ -1,6 +1,7 @@
 package dev.stator.rpc.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,36 @@ class FeedConsumersTest {
             new FeedCommand.AddConsumer(TABLE_ID, "backup", true),
             new FeedCommand.CloseTime(TABLE_ID, "backup", 998));
     assertEquals(Map.of(2L, commands, 3L, commands), applied);
+  }
+
+  @Test
+  void theEndOfABackupReachesOnlyThePartitionsOfItsTable() throws Exception {
+    new FeedConsumers(() -> image, this::propose).stopRecording(TABLE_ID, "backup");
+    var commands = List.of(new FeedCommand.RemoveConsumer(TABLE_ID, "backup"));
+    assertEquals(Map.of(2L, commands, 3L, commands), applied);
+  }
+
+  @Test
+  void atMost256CommandsRunAtOnce() throws Exception {
+    var partitions = new PartitionRecord[1_000];
+    Arrays.setAll(
+        partitions,
+        i ->
+            partition(
+                i + 1,
+                i == 0 ? Bytes.EMPTY : Keyspace.tableStart(TABLE_ID + i),
+                i == 999 ? null : Keyspace.tableStart(TABLE_ID + i + 1),
+                1));
+    image = image(partitions);
+    var callers = new ConcurrentHashMap<Long, Thread>();
+    FeedConsumers.Proposer proposer =
+        (_, partition, _) -> {
+          callers.put(partition.partitionId(), Thread.currentThread());
+          return new VersionedResult(new OrderResult.Done(), 1);
+        };
+    new FeedConsumers(() -> image, proposer).remove(TABLE_ID, "pitr");
+    assertEquals(partitions.length, callers.size());
+    assertTrue(Set.copyOf(callers.values()).size() <= 256);
   }
 
   @Test
