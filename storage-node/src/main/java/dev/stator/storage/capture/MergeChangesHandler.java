@@ -1,6 +1,7 @@
 package dev.stator.storage.capture;
 
 import dev.stator.archive.capture.MergeChanges;
+import dev.stator.archive.store.DirectoryStore;
 import dev.stator.archive.task.TaskType;
 import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.datatask.DataTaskHandler;
@@ -24,6 +25,10 @@ public final class MergeChangesHandler
   @Override
   public MergeChanges.Merged run(MergeChanges request, TaskContext context)
       throws IOException, InterruptedException {
-    return request.run(context.stores().archive(), context.keys(), context.work()::pace);
+    return request.run(
+        context.stores().archive(),
+        context.keys(),
+        new DirectoryStore(context.scratch()),
+        context.work()::pace);
   }
 }

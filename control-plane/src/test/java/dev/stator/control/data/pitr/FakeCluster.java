@@ -422,7 +422,7 @@ final class FakeCluster implements PitrCluster {
     }
     var files = new ArrayList<FileRef>();
     for (var task : tasks) {
-      files.addAll(task.run(store, keys, () -> {}).files());
+      files.addAll(task.run(store, keys, new MemoryStore(), () -> {}).files());
     }
     return files;
   }

@@ -56,14 +56,15 @@ public record MergeChanges(List<FileRef> files, ArchiveKey key, String prefix) {
   }
 
   /**
-   * Reads and verifies every file, and writes the new ones.
+   * Reads and verifies every file, and writes new ones with up to about 64 MiB of changes each.
    *
+   * @param scratch holds the changes of one new file, if they do not fit in memory
    * @param pace called after each change
    */
-  public Merged run(ObjectStore store, ArchiveKeys keys, Runnable pace)
+  public Merged run(ObjectStore store, ArchiveKeys keys, ObjectStore scratch, Runnable pace)
       throws IOException, InterruptedException {
     var fileKey = keys.open(key);
-    var merged = new ChangeFiles(store, prefix, fileKey);
+    var merged = new ChangeFiles(store, prefix, fileKey, new BatchMerger(scratch, fileKey, pace));
     for (var file : files) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
