@@ -1,5 +1,8 @@
 package dev.stator.router.request.http;
 
+import java.util.Queue;
+import java.util.PriorityQueue;
+import java.util.Comparator;
 import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -29,10 +32,15 @@ public final class ClientConnections extends Collector {
   /** A connection that was used more recently is probably about to be used again. */
   private static final long EVICTION_IDLE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
+  /** A search visits all connections, so the new ones of this interval share its result. */
+  private static final long IDLE_SEARCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private static final int EXCESS_MAX = 128;
 
   /** Probes and a few clients must get through, however few files are left. */
   private static final int CONNECTIONS_MIN = 8;
+
+  private record Idle(ClientConnection connection, long nanos) {}
 
   private final HttpLimits configured;
   private final MemoryAccount account;
@@ -45,6 +53,8 @@ public final class ClientConnections extends Collector {
   private final LongAdder timedOut = new LongAdder();
   private final LongAdder evicted = new LongAdder();
   private final LongAdder refused = new LongAdder();
+  private final Queue<Idle> evictable = new PriorityQueue<>(Comparator.comparingLong(Idle::nanos).reversed());
+  private long searchedNanos;
   private boolean keepAlive = true;
   private volatile HttpLimits limits;
   private volatile int excessMax = EXCESS_MAX;
@@ -56,6 +66,7 @@ public final class ClientConnections extends Collector {
     this.limits = limits;
     this.account = account;
     this.nanoClock = nanoClock;
+ this.searchedNanos = nanoClock.getAsLong() - IDLE_SEARCH_INTERVAL_NANOS;
   }
 
   /** Limits the connections to half of the files that the rest of the process leaves. */
@@ -101,22 +112,36 @@ public final class ClientConnections extends Collector {
 
   private boolean evictIdlest() {
     long nowNanos = nanoClock.getAsLong();
-    ClientConnection idlest = null;
-    long longestNanos = EVICTION_IDLE_NANOS_MIN;
-    for (var connection : admitted) {
-      long idleNanos = connection.idleNanos(nowNanos);
-      if (idleNanos >= longestNanos) {
-        idlest = connection;
-        longestNanos = idleNanos;
+    if (nowNanos - searchedNanos >= IDLE_SEARCH_INTERVAL_NANOS) {
+      searchedNanos = nowNanos;
+      findEvictable(nowNanos);
+    }
+    while (!evictable.isEmpty()) {
+      var connection = evictable.remove().connection();
+      if (connection.idleNanos(nowNanos) >= EVICTION_IDLE_NANOS_MIN && admitted.remove(connection)) {
+        connection.close();
+        evicted.increment();
+        return true;
       }
     }
-    if (idlest == null) {
-      return false;
+    return false;
+  }
+
+  private void findEvictable(long nowNanos) {
+    evictable.clear();
+    for (var connection : admitted) {
+      long idleNanos = connection.idleNanos(nowNanos);
+      if (idleNanos >= EVICTION_IDLE_NANOS_MIN) {
+        evictable.add(new Idle(connection, idleNanos));
+      }
     }
-    admitted.remove(idlest);
-    idlest.close();
-    evicted.increment();
-    return true;
+  }
+
+  /** The result of an old search would keep the buffers of closed connections in memory. */
+  private synchronized void discardOldSearch(long nowNanos) {
+    if (nowNanos - searchedNanos >= IDLE_SEARCH_INTERVAL_NANOS) {
+      evictable.clear();
+    }
   }
 
   public void closed(ClientConnection connection) {
@@ -154,6 +179,7 @@ public final class ClientConnections extends Collector {
 
   public void enforceDeadlines() {
     long nowNanos = nanoClock.getAsLong();
+    discardOldSearch(nowNanos);
     for (var connections : List.of(admitted, excess)) {
       connections.removeIf(connection -> closeIfOverdue(connection, nowNanos));
     }

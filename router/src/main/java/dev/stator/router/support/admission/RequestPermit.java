@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RequestPermit implements AutoCloseable {
-  /** Looking at the socket takes system calls, so a fast request never does. */
+  /** Looking at the socket takes system calls, so a fast request does it only under overload. */
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final RouterAdmission admission;
@@ -60,8 +60,15 @@ public final class RequestPermit implements AutoCloseable {
     if (resize(cost)) {
       return;
     }
+    // It may have waited in the kernel or the scheduler for longer than its client.
+    if (!checkBlocks && admission.mayReadLate() && checkClient()) {
+      throw throttled();
+    }
     var submitted = admission.controller.submit(tableId, cost, retry);
     boolean waits = !submitted.isDecided();
+    if (waits) {
+      admission.markQueued();
+    }
     long startNanos = waits ? System.nanoTime() : 0;
     boolean admitted = submitted.await();
     if (waits) {
@@ -125,9 +132,13 @@ public final class RequestPermit implements AutoCloseable {
   }
 
   private synchronized boolean hasClientLeft() {
-    long nowNanos = admission.nanoClock.getAsLong();
-    if (!abandoned && !closed && nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS) {
-      checkedNanos = nowNanos;
+    return abandoned || (admission.nanoClock.getAsLong() - checkedNanos >= CHECK_INTERVAL_NANOS && checkClient());
+  }
+
+  /** Looks at the socket, and returns whether the client has left. */
+  private synchronized boolean checkClient() {
+    if (!abandoned && !closed) {
+      checkedNanos = admission.nanoClock.getAsLong();
       abandoned = closedByClient.getAsBoolean();
       if (abandoned) {
         admission.abandoned.increment();

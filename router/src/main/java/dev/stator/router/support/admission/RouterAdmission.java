@@ -29,6 +29,7 @@ public final class RouterAdmission extends Collector {
   final LongSupplier nanoClock;
   final LongAdder abandoned = new LongAdder();
   private volatile long throttledNanos;
+  private volatile long queuedNanos;
   private volatile long freeHandshakeNanos;
 
   public RouterAdmission(AdmissionController controller, LongSupplier nanoClock) {
@@ -36,6 +37,7 @@ public final class RouterAdmission extends Collector {
     this.nanoClock = nanoClock;
     this.freeHandshakeNanos = nanoClock.getAsLong();
     this.throttledNanos = nanoClock.getAsLong() - OVERLOAD_NANOS;
+ this.queuedNanos = throttledNanos;
   }
 
   public static RouterAdmission ofProcess() {
@@ -50,6 +52,18 @@ public final class RouterAdmission extends Collector {
   /** Records that this router or a node was too busy for a request. */
   public void markOverloaded() {
     throttledNanos = nanoClock.getAsLong();
+  }
+
+  void markQueued() {
+    queuedNanos = nanoClock.getAsLong();
+  }
+
+  /**
+   * Whether requests may be old when they are read. Throttling alone does not count, or refusing
+   * clients that close their output early would keep this true.
+   */
+  boolean mayReadLate() {
+    return isOverloaded() && nanoClock.getAsLong() - queuedNanos < OVERLOAD_NANOS;
   }
 
   boolean isOverloaded() {

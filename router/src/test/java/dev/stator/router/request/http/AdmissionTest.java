@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.error.RequestException;
 import dev.stator.model.timing.SlowRequestQuery;
 import dev.stator.router.request.operation.TestRouter;
 import dev.stator.router.security.auth.SignatureV4;
@@ -136,6 +137,28 @@ class AdmissionTest {
 
     assertThrottled(socket);
     assertEquals(1, router.registry.getSampleValue("stator_router_abandoned_requests_total"));
+  }
+
+  @Test
+  void underOverloadARequestWhoseClientLeftBeforeItWasReadGetsNoTurn() throws Exception {
+    var waiting = queue("GetItem " + GET);
+    finishOthers();
+    assertTrue(response(waiting).startsWith("HTTP/1.1 200"));
+    admission.markOverloaded();
+    var permit = new RequestPermit(admission, () -> true, false, RequestTimeline.NONE);
+
+    assertThrows(RequestException.class, () -> permit.acquire(1, Cost.CALL));
+    assertEquals(0, controller.inFlightCost());
+  }
+
+  @Test
+  void refusalsAloneDoNotKeepHalfClosedClientsOut() {
+    finishOthers();
+    admission.markOverloaded();
+
+    new RequestPermit(admission, () -> true, false, RequestTimeline.NONE).acquire(1, Cost.CALL);
+
+    assertEquals(Cost.CALL, controller.inFlightCost());
   }
 
   @Test

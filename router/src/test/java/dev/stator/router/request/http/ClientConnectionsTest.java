@@ -92,6 +92,19 @@ class ClientConnectionsTest {
   }
 
   @Test
+  void aConnectionThatIsUsedAfterTheSearchForIdleOnesIsNotEvicted() {
+    open("idlest");
+    pass(1);
+    var reused = open("reused");
+    pass(5);
+    open("replacement");
+    reused.beginRequest();
+
+    assertTrue(open("excess").isExcess());
+    assertEquals(List.of("idlest"), closed);
+  }
+
+  @Test
   void theLimitAllowsForTheFilesOfTheRestOfTheProcess() {
     var pool =
         new ClientConnections(
