@@ -1,8 +1,6 @@
 package dev.stator.router.request.http;
 
-import java.util.Queue;
-import java.util.PriorityQueue;
-import java.util.Comparator;
+import dev.stator.router.request.http.socket.AcceptQueue;
 import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -10,7 +8,10 @@ import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * <p>At the connection limit, a new connection replaces the one that has been idle longest. If all
  * are in use, the new one gets a throttling error.
  */
-public final class ClientConnections extends Collector {
+public final class ClientConnections extends Collector implements AcceptQueue.Observer {
   /** A connection that was used more recently is probably about to be used again. */
   private static final long EVICTION_IDLE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
@@ -53,7 +54,8 @@ public final class ClientConnections extends Collector {
   private final LongAdder timedOut = new LongAdder();
   private final LongAdder evicted = new LongAdder();
   private final LongAdder refused = new LongAdder();
-  private final Queue<Idle> evictable = new PriorityQueue<>(Comparator.comparingLong(Idle::nanos).reversed());
+  private final Queue<Idle> evictable =
+      new PriorityQueue<>(Comparator.comparingLong(Idle::nanos).reversed());
   private long searchedNanos;
   private boolean keepAlive = true;
   private volatile HttpLimits limits;
@@ -66,7 +68,7 @@ public final class ClientConnections extends Collector {
     this.limits = limits;
     this.account = account;
     this.nanoClock = nanoClock;
- this.searchedNanos = nanoClock.getAsLong() - IDLE_SEARCH_INTERVAL_NANOS;
+    this.searchedNanos = nanoClock.getAsLong() - IDLE_SEARCH_INTERVAL_NANOS;
   }
 
   /** Limits the connections to half of the files that the rest of the process leaves. */
@@ -94,6 +96,16 @@ public final class ClientConnections extends Collector {
     return Math.max(limits.connectionsMax(), admitted.size()) + excessMax;
   }
 
+  @Override
+  public void acceptedLate() {
+    admission.markReadingLate();
+  }
+
+  @Override
+  public void droppedUnread() {
+    refused.increment();
+  }
+
   /** Registers a new connection, which must be passed to {@link #closed} in the end. */
   public synchronized ClientConnection opened(Runnable closeSocket) {
     boolean room = admitted.size() < limits.connectionsMax() || evictIdlest();
@@ -118,7 +130,8 @@ public final class ClientConnections extends Collector {
     }
     while (!evictable.isEmpty()) {
       var connection = evictable.remove().connection();
-      if (connection.idleNanos(nowNanos) >= EVICTION_IDLE_NANOS_MIN && admitted.remove(connection)) {
+      if (connection.idleNanos(nowNanos) >= EVICTION_IDLE_NANOS_MIN
+          && admitted.remove(connection)) {
         connection.close();
         evicted.increment();
         return true;

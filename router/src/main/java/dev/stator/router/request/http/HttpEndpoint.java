@@ -129,7 +129,7 @@ public final class HttpEndpoint implements AutoCloseable {
             .build();
     RetryingListener listener;
     try {
-      listener = RetryingListener.start(server, connections::socketsMax);
+      listener = RetryingListener.start(server, connections);
     } catch (RuntimeException e) {
       throw new IOException("cannot listen on " + host + ":" + port + ": " + bindFailure(e), e);
     }

@@ -1,5 +1,6 @@
 package dev.stator.router.request.http;
 
+import dev.stator.router.request.http.socket.AcceptQueue;
 import dev.stator.runtime.net.Acceptor;
 import io.helidon.webserver.WebServer;
 import java.io.IOException;
@@ -16,12 +17,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps Helidon's listening socket, so that a failed {@code accept} is retried.
+ * Wraps Helidon's listening socket, so that a failed {@code accept} is retried, and connections
+ * pass an {@link AcceptQueue}.
  *
  * <p>Helidon closes its port after any exception from {@code accept}, and its thread then waits for
  * itself forever. Starting another server would leak that thread and reset the waiting clients.
@@ -32,25 +33,23 @@ final class RetryingListener extends ServerSocketChannel {
   /** Helidon's own connection limit. It only counts the sockets, because the real limit changes. */
   static final int PERMITS = 1 << 20;
 
-  private static final long FULL_POLL_NANOS = 5_000_000;
+  private static final long POLL_NANOS = 2_000_000;
 
   private final ServerSocketChannel channel;
-  private final BooleanSupplier full;
+  private final AcceptQueue queue;
   private final Acceptor acceptor;
 
-  private RetryingListener(ServerSocketChannel channel, BooleanSupplier full) {
+  private RetryingListener(
+      ServerSocketChannel channel, IntSupplier room, AcceptQueue.Observer observer) {
     super(channel.provider());
     this.channel = channel;
-    this.full = full;
+    this.queue =
+        new AcceptQueue(channel, room, Thread::startVirtualThread, System::nanoTime, observer);
     this.acceptor = new Acceptor(channel.socket().getLocalPort(), () -> !channel.isOpen());
   }
 
-  /**
-   * Starts a server that was built with {@link #PERMITS}. Returns null if it cannot listen.
-   *
-   * @param socketsMax further connections wait in the backlog
-   */
-  static @Nullable RetryingListener start(WebServer server, IntSupplier socketsMax) {
+  /** Starts a server that was built with {@link #PERMITS}. Returns null if it cannot listen. */
+  static @Nullable RetryingListener start(WebServer server, ClientConnections connections) {
     try {
       Object listener =
           ((Map<?, ?>) field(server, "listeners").get(server)).values().iterator().next();
@@ -63,7 +62,8 @@ final class RetryingListener extends ServerSocketChannel {
       var retrying =
           new RetryingListener(
               (ServerSocketChannel) socket.get(listener),
-              () -> PERMITS - permits.availablePermits() > socketsMax.getAsInt());
+              () -> connections.socketsMax() - (PERMITS - permits.availablePermits() - 1),
+              connections);
       socket.set(listener, retrying);
       permits.release(PERMITS);
       return retrying;
@@ -84,14 +84,22 @@ final class RetryingListener extends ServerSocketChannel {
 
   @Override
   public SocketChannel accept() throws IOException {
-    while (isOpen() && full.getAsBoolean()) {
-      LockSupport.parkNanos(FULL_POLL_NANOS);
-    }
     try {
-      return acceptor.accept(channel::accept);
+      return acceptor.accept(this::next);
     } catch (ClosedChannelException e) {
       throw new AsynchronousCloseException(); // Helidon logs any other type as an error.
     }
+  }
+
+  private SocketChannel next() throws IOException {
+    while (channel.isOpen()) {
+      var socket = queue.next();
+      if (socket != null) {
+        return socket;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    throw new ClosedChannelException();
   }
 
   @Override
@@ -129,6 +137,7 @@ final class RetryingListener extends ServerSocketChannel {
   @Override
   protected void implCloseSelectableChannel() throws IOException {
     channel.close();
+    queue.closeWaiting();
   }
 
   @Override

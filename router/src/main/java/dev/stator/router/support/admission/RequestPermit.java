@@ -66,8 +66,8 @@ public final class RequestPermit implements AutoCloseable {
     }
     var submitted = admission.controller.submit(tableId, cost, retry);
     boolean waits = !submitted.isDecided();
-    if (waits) {
-      admission.markQueued();
+    if (waits && admission.isOverloaded()) {
+      admission.markReadingLate();
     }
     long startNanos = waits ? System.nanoTime() : 0;
     boolean admitted = submitted.await();
@@ -132,7 +132,9 @@ public final class RequestPermit implements AutoCloseable {
   }
 
   private synchronized boolean hasClientLeft() {
-    return abandoned || (admission.nanoClock.getAsLong() - checkedNanos >= CHECK_INTERVAL_NANOS && checkClient());
+    return abandoned
+        || (admission.nanoClock.getAsLong() - checkedNanos >= CHECK_INTERVAL_NANOS
+            && checkClient());
   }
 
   /** Looks at the socket, and returns whether the client has left. */

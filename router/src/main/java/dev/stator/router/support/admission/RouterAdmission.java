@@ -29,7 +29,7 @@ public final class RouterAdmission extends Collector {
   final LongSupplier nanoClock;
   final LongAdder abandoned = new LongAdder();
   private volatile long throttledNanos;
-  private volatile long queuedNanos;
+  private volatile long lateNanos;
   private volatile long freeHandshakeNanos;
 
   public RouterAdmission(AdmissionController controller, LongSupplier nanoClock) {
@@ -37,7 +37,7 @@ public final class RouterAdmission extends Collector {
     this.nanoClock = nanoClock;
     this.freeHandshakeNanos = nanoClock.getAsLong();
     this.throttledNanos = nanoClock.getAsLong() - OVERLOAD_NANOS;
- this.queuedNanos = throttledNanos;
+    this.lateNanos = throttledNanos;
   }
 
   public static RouterAdmission ofProcess() {
@@ -54,16 +54,16 @@ public final class RouterAdmission extends Collector {
     throttledNanos = nanoClock.getAsLong();
   }
 
-  void markQueued() {
-    queuedNanos = nanoClock.getAsLong();
+  /**
+   * Records that requests may be old when they are read. Throttling alone is no reason, or refusing
+   * clients that close their output early would never end.
+   */
+  public void markReadingLate() {
+    lateNanos = nanoClock.getAsLong();
   }
 
-  /**
-   * Whether requests may be old when they are read. Throttling alone does not count, or refusing
-   * clients that close their output early would keep this true.
-   */
   boolean mayReadLate() {
-    return isOverloaded() && nanoClock.getAsLong() - queuedNanos < OVERLOAD_NANOS;
+    return nanoClock.getAsLong() - lateNanos < OVERLOAD_NANOS;
   }
 
   boolean isOverloaded() {

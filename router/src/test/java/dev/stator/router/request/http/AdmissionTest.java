@@ -141,10 +141,10 @@ class AdmissionTest {
 
   @Test
   void underOverloadARequestWhoseClientLeftBeforeItWasReadGetsNoTurn() throws Exception {
+    admission.markOverloaded();
     var waiting = queue("GetItem " + GET);
     finishOthers();
     assertTrue(response(waiting).startsWith("HTTP/1.1 200"));
-    admission.markOverloaded();
     var permit = new RequestPermit(admission, () -> true, false, RequestTimeline.NONE);
 
     assertThrows(RequestException.class, () -> permit.acquire(1, Cost.CALL));
