@@ -224,7 +224,8 @@ final class RoleProcess implements AutoCloseable {
     admission.whenComplete((_, failure) -> {
       var cause = failure instanceof CompletionException ? failure.getCause() : failure;
       if (cause != null && !(cause instanceof CancellationException)) {
-        System.err.println("stator " + (shared == null ? role : "server") + ": " + cause.getMessage());
+        System.err.println(
+            "stator " + (shared == null ? role : "server") + ": " + cause.getMessage());
         lifecycle.fail(1);
       }
     });
