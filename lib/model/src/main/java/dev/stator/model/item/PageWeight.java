@@ -18,67 +18,76 @@ public final class PageWeight {
   private static final int ONE_LENGTH_BYTE_MAX = 127;
   private static final int TWO_LENGTH_BYTES_MAX = 16_383;
 
-  private PageWeight() {}
+  private final byte[] array;
+  private int stored;
+
+  private PageWeight(byte[] array) {
+    this.array = array;
+  }
 
   /**
    * @param size DynamoDB's size of the item
    * @param sortKey name of the table's sort key, if it has one
    */
   public static int of(Bytes item, int size, @Nullable Bytes sortKey) {
-    var reader = new ItemReader(item);
-    int stored = 0;
+    byte[] array = item.array();
+    int count = Varint.readLength(array, item.arrayOffset());
+    var walk = new PageWeight(array);
+    walk.addValues(item.arrayOffset() + Varint.size(count), count, true);
+    int stored = count + walk.stored;
     int sortKeySize = 0;
-    for (int rest = reader.enterItem(); rest > 0; rest--) {
-      reader.readName();
-      if (sortKey != null && reader.contentEquals(sortKey)) {
-        sortKeySize = Items.valueSize(reader.readValue());
-      } else {
-        stored += 1 + storedSize(reader);
-      }
+    var key = sortKey == null ? null : Items.attribute(item, sortKey);
+    if (key != null) {
+      sortKeySize = Items.valueSize(key);
+      stored -= 1 + sortKeySize + (key.get(0) == ValueType.STRING ? lengthBytes(sortKeySize) : 1);
     }
     int segments = 1 + (1 + stored) / SEGMENT_BYTES;
     return Math.max(size, ITEM_OVERHEAD + stored + segments * (SEGMENT_OVERHEAD + sortKeySize));
   }
 
-  /** Skips a value and returns its stored size. */
-  private static int storedSize(ItemReader reader) {
-    return switch (reader.type()) {
-      case S -> {
-        reader.readScalar();
-        int length = reader.contentLength();
-        yield length + lengthBytes(length);
+  /**
+   * Adds the stored sizes of values, and returns the position after them. It runs for every scanned
+   * value, so it keeps the position in a local variable instead of an {@link ItemReader}.
+   */
+  private int addValues(int start, int count, boolean named) {
+    int at = start;
+    int sum = 0;
+    for (int i = 0; i < count; i++) {
+      if (named) {
+        int length = Varint.readLength(array, at);
+        at += Varint.size(length) + length;
       }
-      case B, N -> Items.valueSize(reader.readValue()) + 1;
-      case BOOL -> {
-        reader.skip();
-        yield 1;
+      byte type = array[at++];
+      if (type <= ValueType.BINARY) {
+        int length = Varint.readLength(array, at);
+        at += Varint.size(length);
+        sum +=
+            switch (type) {
+              case ValueType.STRING -> length + lengthBytes(length);
+              case ValueType.NUMBER -> NumberCodec.size(array[at], length) + 1;
+              default -> length + 1;
+            };
+        at += length;
+      } else if (type <= ValueType.NOTHING) {
+        sum += type == ValueType.NOTHING ? 0 : 1;
+      } else {
+        at = addContainer(type, at);
       }
-      case NULL -> {
-        reader.skip();
-        yield 0;
-      }
-      case SS, NS, BS -> {
-        var set = reader.readValue();
-        yield Items.valueSize(set) + Items.elementCount(set) + 1;
-      }
-      case L -> {
-        int count = reader.enter();
-        int stored = 3 + count;
-        for (int i = 0; i < count; i++) {
-          stored += storedSize(reader);
-        }
-        yield stored;
-      }
-      case M -> {
-        int count = reader.enter();
-        int stored = 3 + 2 * count;
-        for (int i = 0; i < count; i++) {
-          reader.readName();
-          stored += storedSize(reader);
-        }
-        yield stored;
-      }
-    };
+    }
+    stored += sum;
+    return at;
+  }
+
+  private int addContainer(byte type, int lengthAt) {
+    int at = lengthAt + Integer.BYTES;
+    int count = Varint.readLength(array, at);
+    if (type == ValueType.LIST || type == ValueType.MAP) {
+      stored += 3 + (type == ValueType.MAP ? 2 * count : count);
+      return addValues(at + Varint.size(count), count, type == ValueType.MAP);
+    }
+    int end = at + Varint.fixed32(array, lengthAt);
+    stored += Items.valueSize(Bytes.wrap(array, lengthAt - 1, end - lengthAt + 1)) + count + 1;
+    return end;
   }
 
   private static int lengthBytes(int length) {

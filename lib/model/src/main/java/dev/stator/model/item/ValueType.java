@@ -16,17 +16,17 @@ public enum ValueType {
   NS(10),
   BS(11);
 
-  static final byte STRING = 1;
-  static final byte NUMBER = 2;
-  static final byte BINARY = 3;
-  static final byte FALSE = 4;
-  static final byte TRUE = 5;
-  static final byte NOTHING = 6;
-  static final byte LIST = 7;
-  static final byte MAP = 8;
-  static final byte STRING_SET = 9;
-  static final byte NUMBER_SET = 10;
-  static final byte BINARY_SET = 11;
+  public static final byte STRING = 1;
+  public static final byte NUMBER = 2;
+  public static final byte BINARY = 3;
+  public static final byte FALSE = 4;
+  public static final byte TRUE = 5;
+  public static final byte NOTHING = 6;
+  public static final byte LIST = 7;
+  public static final byte MAP = 8;
+  public static final byte STRING_SET = 9;
+  public static final byte NUMBER_SET = 10;
+  public static final byte BINARY_SET = 11;
 
   private static final ValueType[] OF_CODE = {null, S, N, B, BOOL, BOOL, NULL, L, M, SS, NS, BS};
 

@@ -8,14 +8,18 @@ import java.nio.ByteOrder;
  * Encodes lengths and counts as minimal varints (seven bits per byte, lowest first), or in four
  * fixed bytes.
  */
-final class Varint {
+public final class Varint {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
   private Varint() {}
 
-  static int size(int value) {
-    return value < 0 ? 5 : Math.max(1, (38 - Integer.numberOfLeadingZeros(value)) / 7);
+  /** Returns the length of a value's encoding. */
+  public static int size(int value) {
+    if ((value & ~0x7f) == 0) {
+      return 1;
+    }
+    return value < 0 ? 5 : (38 - Integer.numberOfLeadingZeros(value)) / 7;
   }
 
   /** Writes {@code value} and returns the position after it. */
@@ -28,6 +32,20 @@ final class Varint {
     }
     array[position++] = (byte) rest;
     return position;
+  }
+
+  /** Reads a length or count. The result is never negative. */
+  public static int readLength(byte[] array, int at) {
+    int first = array[at];
+    return first >= 0 ? first : readLongLength(array, at);
+  }
+
+  private static int readLongLength(byte[] array, int at) {
+    int length = read(array, at);
+    if (length < 0 || length > array.length - at) {
+      throw new IllegalStateException("The encoded item is broken at byte " + at);
+    }
+    return length;
   }
 
   static int read(byte[] array, int at) {

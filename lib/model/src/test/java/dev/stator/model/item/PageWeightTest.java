@@ -74,4 +74,85 @@ class PageWeightTest {
     // names 4, true 1, nothing 0, number 2 + 1, list 3 + 1 + 2 + 1; and 2 + 18 for the item
     assertEquals(20 + 4 + 1 + 3 + 7, PageWeight.of(item, 0, null));
   }
+
+  @Test
+  void randomItemsWeighTheSameAsWithAnItemReader() {
+    var random = new Random(Seeds.get());
+    var sortKey = Bytes.utf8("sort");
+    for (int i = 0; i < 2_000; i++) {
+      var writer =
+          new ItemWriter().beginItem().name(LONG_NAME).string("x".repeat(random.nextInt(20_000)));
+      var text = "k".repeat(random.nextInt(1, 300));
+      switch (i % 4) {
+        case 0 -> writer.name("sort").string(text);
+        case 1 -> writer.name("sort").binary(Bytes.utf8(text));
+        case 2 -> writer.name("sort").number(Long.toString(random.nextLong()));
+        default -> {}
+      }
+      var tree = new ItemReader(Trees.encode(new RandomTrees(random).item(4), random));
+      for (int rest = tree.enterItem(); rest > 0; rest--) {
+        tree.readName();
+        writer.name("a" + rest).value(tree.readValue());
+      }
+      var item = writer.endItem().take();
+      assertEquals(reference(item, sortKey), PageWeight.of(item, 0, sortKey));
+    }
+  }
+
+  private static int reference(Bytes item, Bytes sortKey) {
+    var reader = new ItemReader(item);
+    int stored = 0;
+    int sortKeySize = 0;
+    for (int rest = reader.enterItem(); rest > 0; rest--) {
+      reader.readName();
+      if (reader.contentEquals(sortKey)) {
+        sortKeySize = Items.valueSize(reader.readValue());
+      } else {
+        stored += 1 + storedSize(reader);
+      }
+    }
+    int segments = 1 + (1 + stored) / 3072;
+    return 2 + stored + segments * (18 + sortKeySize);
+  }
+
+  /** Skips a value and returns its stored size. */
+  private static int storedSize(ItemReader reader) {
+    return switch (reader.type()) {
+      case S -> {
+        reader.readScalar();
+        int length = reader.contentLength();
+        yield length + Varint.size(length);
+      }
+      case B, N -> Items.valueSize(reader.readValue()) + 1;
+      case BOOL -> {
+        reader.skip();
+        yield 1;
+      }
+      case NULL -> {
+        reader.skip();
+        yield 0;
+      }
+      case SS, NS, BS -> {
+        var set = reader.readValue();
+        yield Items.valueSize(set) + Items.elementCount(set) + 1;
+      }
+      case L -> {
+        int count = reader.enter();
+        int stored = 3 + count;
+        for (int i = 0; i < count; i++) {
+          stored += storedSize(reader);
+        }
+        yield stored;
+      }
+      case M -> {
+        int count = reader.enter();
+        int stored = 3 + 2 * count;
+        for (int i = 0; i < count; i++) {
+          reader.readName();
+          stored += storedSize(reader);
+        }
+        yield stored;
+      }
+    };
+  }
 }

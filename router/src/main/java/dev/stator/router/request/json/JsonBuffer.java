@@ -4,7 +4,10 @@ import dev.stator.model.item.NumberCodec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -19,6 +22,19 @@ final class JsonBuffer {
 
   /** A multiple of three, so that only the last slice is padded. */
   private static final int BASE64_SLICE_BYTES = 3 * 1024;
+
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long EACH_BYTE = 0x0101010101010101L;
+
+  /** Up to eight ASCII characters, which are written with one store. */
+  record Literal(long word, int length) {
+    static Literal of(String text) {
+      var bytes = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+      return new Literal(
+          bytes.put(text.getBytes(StandardCharsets.US_ASCII)).getLong(0), text.length());
+    }
+  }
 
   private final @Nullable OutputStream sink;
   private byte[] buffer;
@@ -62,21 +78,100 @@ final class JsonBuffer {
     length += count;
   }
 
+  void literal(Literal text) {
+    reserve(Long.BYTES);
+    length = put(text, buffer, length);
+  }
+
+  private static int put(Literal text, byte[] out, int at) {
+    WORD.set(out, at, text.word);
+    return at + text.length;
+  }
+
+  /** Removes the byte that was written last. The sink never has it yet. */
+  void removeLast() {
+    length--;
+  }
+
   /** Writes a JSON string. */
   void quoted(byte[] utf8, int offset, int count) {
     raw('"');
-    int end = offset + count;
-    int from = offset;
-    for (int i = offset; i < end; i++) {
-      byte c = utf8[i];
-      if (c == '"' || c == '\\' || (c >= 0 && c < 0x20)) {
-        raw(utf8, from, i - from);
-        escape(c);
-        from = i + 1;
+    escaped(utf8, offset, count);
+    raw('"');
+  }
+
+  /**
+   * Writes the escaped content of a string between two literals. Most strings are short and need no
+   * escapes, so this copies whole words first, and starts again if it finds a special character.
+   */
+  void string(Literal before, byte[] utf8, int offset, int count, Literal after) {
+    byte[] out = buffer;
+    if (count <= out.length - length - 2 * Long.BYTES
+        && count <= utf8.length - offset - Long.BYTES) {
+      int at = put(before, out, length);
+      if (copyPlain(utf8, offset, count, out, at)) {
+        length = put(after, out, at + count);
+        return;
       }
     }
-    raw(utf8, from, end - from);
-    raw('"');
+    literal(before);
+    escaped(utf8, offset, count);
+    literal(after);
+  }
+
+  /** Returns false if a byte needs an escape. Both arrays need one more word after the text. */
+  private static boolean copyPlain(byte[] utf8, int offset, int count, byte[] out, int at) {
+    int done = 0;
+    while (true) {
+      long word = (long) WORD.get(utf8, offset + done);
+      WORD.set(out, at + done, word);
+      int plain = plainBytes(word);
+      if (done + plain >= count) {
+        return true;
+      }
+      if (plain < Long.BYTES) {
+        return false;
+      }
+      done += Long.BYTES;
+    }
+  }
+
+  /** Returns how many bytes at the start of a word need no escape. */
+  private static int plainBytes(long word) {
+    // XOR with 2 turns a quote into 0x20, next to the control characters. Each subtraction sets the
+    // high bit of a smaller byte. Its borrow affects only later bytes.
+    long controlOrQuote = (word ^ (2 * EACH_BYTE)) - 0x21 * EACH_BYTE;
+    long backslash = (word ^ ('\\' * EACH_BYTE)) - EACH_BYTE;
+    return Long.numberOfTrailingZeros((controlOrQuote | backslash) & ~word & (EACH_BYTE << 7))
+        >>> 3;
+  }
+
+  private void escaped(byte[] utf8, int offset, int count) {
+    int end = offset + count;
+    int from = offset;
+    while (from < end) {
+      int special = nextSpecial(utf8, from, end);
+      raw(utf8, from, special - from);
+      if (special < end) {
+        escape(utf8[special]);
+      }
+      from = special + 1;
+    }
+  }
+
+  /** Returns the position of the first byte that needs an escape, or {@code end}. */
+  private static int nextSpecial(byte[] utf8, int from, int end) {
+    int at = from;
+    for (; at <= end - Long.BYTES; at += Long.BYTES) {
+      int plain = plainBytes((long) WORD.get(utf8, at));
+      if (plain < Long.BYTES) {
+        return at + plain;
+      }
+    }
+    while (at < end && utf8[at] != '"' && utf8[at] != '\\' && (utf8[at] & 0xff) >= 0x20) {
+      at++;
+    }
+    return at;
   }
 
   private void escape(byte c) {
@@ -99,12 +194,15 @@ final class JsonBuffer {
     }
   }
 
-  /** Writes an encoded number as a JSON string. */
-  void number(byte[] encoded, int offset, int count) {
-    reserve(NumberCodec.TEXT_CHARS_MAX + 2);
-    buffer[length++] = '"';
-    length = NumberCodec.writeText(encoded, offset, count, buffer, length);
-    buffer[length++] = '"';
+  /** Writes the text of an encoded number between two literals. */
+  void number(Literal before, byte[] encoded, int offset, int count, Literal after) {
+    reserve(NumberCodec.TEXT_CHARS_MAX + 2 * Long.BYTES);
+    byte[] out = buffer;
+    length =
+        put(
+            after,
+            out,
+            NumberCodec.writeText(encoded, offset, count, out, put(before, out, length)));
   }
 
   /** Writes bytes as a JSON string in Base64. */
@@ -120,8 +218,12 @@ final class JsonBuffer {
 
   private void reserve(int more) {
     if (buffer.length - length < more) {
-      flush();
+      makeRoom(more);
     }
+  }
+
+  private void makeRoom(int more) {
+    flush();
     if (buffer.length - length < more) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + more + 64));
     }

@@ -19,14 +19,22 @@ public final class JsonOutput {
   private static final int INLINE_ITEM_BYTES_MAX = 4 << 10;
 
   private static final int INLINE_TEXT_BYTES_MAX = 32 << 10;
-  private static final int RENDER_BUFFER_BYTES = 16 << 10;
+  private static final int PIECE_BYTES_MIN = 16 << 10;
+  private static final int PIECE_BYTES_MAX = 64 << 10;
   private static final int DEFERRED_OVERHEAD_BYTES = 64;
 
   /** An item whose JSON belongs before the byte at {@code position}. */
   private record Deferred(int position, Bytes item) {}
 
+  /** Which items stay encoded until {@link #writeTo}. */
+  private enum Deferral {
+    NONE,
+    BEYOND_INLINE_LIMITS,
+    ALL
+  }
+
   private final JsonBuffer out;
-  private final boolean defersItems;
+  private final Deferral deferral;
   private final List<Deferred> deferred = new ArrayList<>(0);
 
   public JsonOutput() {
@@ -34,12 +42,12 @@ public final class JsonOutput {
   }
 
   public JsonOutput(int bytesExpected) {
-    this(bytesExpected, false);
+    this(bytesExpected, Deferral.NONE);
   }
 
-  private JsonOutput(int bytesExpected, boolean defersItems) {
+  private JsonOutput(int bytesExpected, Deferral deferral) {
     this.out = new JsonBuffer(Math.max(64, bytesExpected), null);
-    this.defersItems = defersItems;
+    this.deferral = deferral;
   }
 
   /**
@@ -49,7 +57,12 @@ public final class JsonOutput {
    * @param itemBytes the size of the items that the response will contain
    */
   public static JsonOutput forItems(long itemBytes) {
-    return new JsonOutput(256 + (int) Math.min(2 * itemBytes, 2 * INLINE_ITEM_BYTES_MAX), true);
+    if (itemBytes > INLINE_TEXT_BYTES_MAX) {
+      return new JsonOutput(512, Deferral.ALL);
+    }
+    return new JsonOutput(
+        256 + (int) Math.min(2 * itemBytes, 2 * INLINE_ITEM_BYTES_MAX),
+        Deferral.BEYOND_INLINE_LIMITS);
   }
 
   /** Whether {@link #buffer} holds the whole text. Otherwise only {@link #writeTo} produces it. */
@@ -71,21 +84,29 @@ public final class JsonOutput {
 
   /** Returns the memory that this output holds, including that for {@link #writeTo}. */
   public long heapBytes() {
-    long bytes = out.array().length + (isRendered() ? 0L : RENDER_BUFFER_BYTES);
+    return out.array().length + (isRendered() ? 0 : deferredBytes() + pieceBytes());
+  }
+
+  private long deferredBytes() {
+    long bytes = 0;
     for (var each : deferred) {
       bytes += DEFERRED_OVERHEAD_BYTES + each.item.length();
     }
     return bytes;
   }
 
+  /** Sending a piece takes a system call, so a larger response has larger pieces. */
+  private int pieceBytes() {
+    return Math.clamp(deferredBytes(), PIECE_BYTES_MIN, PIECE_BYTES_MAX);
+  }
+
   /** Writes the text in small pieces. Every call produces the same pieces. */
   public void writeTo(OutputStream sink) {
-    var pieces = new JsonBuffer(RENDER_BUFFER_BYTES, sink);
-    var items = new ItemJsonWriter(pieces);
+    var pieces = new JsonBuffer(pieceBytes(), sink);
     int from = 0;
     for (var each : deferred) {
       pieces.raw(out.array(), from, each.position - from);
-      items.item(each.item);
+      ItemJsonWriter.item(each.item, pieces);
       from = each.position;
     }
     pieces.raw(out.array(), from, out.length() - from);
@@ -151,11 +172,11 @@ public final class JsonOutput {
   /** An encoded item as a map of attribute values. */
   public JsonOutput item(Bytes item) {
     separate();
-    if (defersItems
-        && (item.length() > INLINE_ITEM_BYTES_MAX || out.length() > INLINE_TEXT_BYTES_MAX)) {
+    boolean fits = item.length() <= INLINE_ITEM_BYTES_MAX && out.length() <= INLINE_TEXT_BYTES_MAX;
+    if (deferral == Deferral.ALL || (deferral == Deferral.BEYOND_INLINE_LIMITS && !fits)) {
       deferred.add(new Deferred(out.length(), item));
     } else {
-      new ItemJsonWriter(out).item(item);
+      ItemJsonWriter.item(item, out);
     }
     return this;
   }
@@ -163,7 +184,7 @@ public final class JsonOutput {
   /** An encoded attribute value. */
   public JsonOutput value(Bytes value) {
     separate();
-    new ItemJsonWriter(out).value(value);
+    ItemJsonWriter.value(value, out);
     return this;
   }
 
