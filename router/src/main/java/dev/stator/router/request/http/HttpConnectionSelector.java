@@ -1,5 +1,6 @@
 package dev.stator.router.request.http;
 
+import dev.stator.router.request.http.socket.ChannelWriter;
 import dev.stator.router.request.http.socket.SocketInput;
 import dev.stator.runtime.security.tls.ProcessTls;
 import io.helidon.common.Builder;
@@ -76,7 +77,7 @@ final class HttpConnectionSelector implements ServerConnectionSelector {
     var https = tls == null ? null : new HttpsSocket(socket, input, tls.apiEngine(), client);
     var stream = https == null ? socket : https;
     var reader = new Http10Reader(https == null ? input::next : https::get, client);
-    var writer = https == null ? context.dataWriter() : SocketWriter.create(https);
+    var writer = https == null ? new ChannelWriter(socket) : SocketWriter.create(https);
     var http = http11.connection(new ContextWithStreams(context, router, stream, reader, writer));
     return new TrackedConnection(http, client, connections, https);
   }

@@ -2,6 +2,7 @@ package dev.stator.router.request.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.stator.router.request.http.socket.ChannelWriter;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.buffers.DataWriter;
 import io.helidon.common.socket.SocketWriterException;
@@ -38,6 +39,7 @@ final class HttpResponse {
   private static final byte[] LENGTH = ascii("\r\nContent-Length: ");
   private static final byte[] END = ascii("\r\n\r\n");
   private static final int HEAD_BYTES_EXPECTED = 288;
+  private static final int HELIDON_BUFFER_BYTES = 8 << 10;
 
   /** The CRC of a response that has no such header. */
   static final long NO_CRC = -1;
@@ -99,7 +101,17 @@ final class HttpResponse {
     int length = Math.toIntExact(head.length);
     var buffer = encode(head, length);
     buffer.write(body, 0, length);
-    write(buffer);
+    if (length > HELIDON_BUFFER_BYTES && writer instanceof ChannelWriter channel) {
+      started = true;
+      byte[] bytes = buffer.readBytes();
+      try {
+        channel.writeArray(bytes, 0, bytes.length);
+      } catch (IOException e) {
+        throw new ServerConnectionException("Cannot write to the client", e);
+      }
+    } else {
+      write(buffer);
+    }
   }
 
   /** Returns the stream for the body of a response. The caller must write all of it and flush. */
@@ -153,13 +165,17 @@ final class HttpResponse {
 
   private final class SocketOutput extends OutputStream {
     @Override
-    public void write(int oneByte) {
+    public void write(int oneByte) throws IOException {
       write(new byte[] {(byte) oneByte}, 0, 1);
     }
 
     @Override
-    public void write(byte[] bytes, int offset, int count) {
-      HttpResponse.this.write(BufferData.createReadOnly(bytes, offset, count));
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      if (writer instanceof ChannelWriter channel) {
+        channel.writeArray(bytes, offset, count);
+      } else {
+        HttpResponse.this.write(BufferData.createReadOnly(bytes, offset, count));
+      }
     }
   }
 }

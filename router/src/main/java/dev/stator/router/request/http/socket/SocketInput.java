@@ -55,7 +55,7 @@ public final class SocketInput {
       ahead = buffer;
     }
     try {
-      var channel = (SocketChannel) CHANNEL.get(socket);
+      var channel = channelOf(socket);
       channel.configureBlocking(false);
       try {
         int count;
@@ -71,6 +71,12 @@ public final class SocketInput {
       }
     } catch (IOException e) {
       return true; // reset or closed
+    }
+  }
+
+  static SocketChannel channelOf(HelidonSocket socket) {
+    try {
+      return (SocketChannel) CHANNEL.get(socket);
     } catch (IllegalAccessException e) {
       throw new LinkageError("Cannot access Helidon's channel", e);
     }
