@@ -39,7 +39,7 @@ public final class RangeReader {
   public record StepLimits(int rowsMax, long bytesMax, long nanosMax, boolean brief) {
     /** For the threads that serve point reads. */
     public static final StepLimits BRIEF =
-        new StepLimits(100, 64 << 10, TimeUnit.MILLISECONDS.toNanos(1), true);
+        new StepLimits(100, 128 << 10, TimeUnit.MILLISECONDS.toNanos(1), true);
 
     /** For the scan threads. */
     public static final StepLimits LONG =
