@@ -26,6 +26,8 @@ public final class MessageSizes {
           case StorageCall.Write write -> write.command().length();
           case StorageCall.Observe observe -> observe.rowKey().length();
           case StorageCall.Get get -> get.rowKey().length();
+          case StorageCall.GetMany get ->
+              elements(get.rowKeys()) + get.rowKeys().stream().mapToLong(Bytes::length).sum();
           case StorageCall.Range(_, var read) -> of(read);
           case StorageCall.SearchVectors(_, var search) -> VectorCallCodec.encodedBytes(search);
           case StorageCall.Count _, StorageCall.AwaitShipped _, StorageCall.VectorStatus _ -> 0;
@@ -46,6 +48,10 @@ public final class MessageSizes {
           case StorageReply.Written(var outcome) -> of(outcome);
           case StorageReply.Observed(var seen) -> length(seen.item());
           case StorageReply.Found found -> length(found.item());
+          case StorageReply.FoundMany(var results) ->
+              results.stream()
+                  .mapToLong(each -> OVERHEAD_BYTES + length(each.found().item()))
+                  .sum();
           case StorageReply.Ranged(var page) ->
               page.itemBytes() + elements(page.items()) + length(page.lastKey());
           case StorageReply.Changes(var page) -> page.bytes() + 2 * elements(page.changes());

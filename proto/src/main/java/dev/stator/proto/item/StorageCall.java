@@ -5,6 +5,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.model.stream.ShardId;
 import dev.stator.proto.vector.VectorSearch;
+import java.util.List;
 
 /** What a router asks of a replica. */
 public sealed interface StorageCall {
@@ -13,6 +14,7 @@ public sealed interface StorageCall {
   /** Whether the call reads items for a client. */
   default boolean readsItems() {
     return this instanceof Get
+        || this instanceof GetMany
         || this instanceof Range
         || this instanceof Observe
         || this instanceof SearchVectors
@@ -26,6 +28,7 @@ public sealed interface StorageCall {
   default long tenant() {
     return switch (this) {
       case Get get -> get.tableId;
+      case GetMany get -> get.tableId;
       case Range range -> range.read.tableId();
       case SearchVectors call -> call.search.tableId();
       case Limited limited -> limited.call.tenant();
@@ -39,6 +42,26 @@ public sealed interface StorageCall {
   /** Reads one item by its row key. */
   record Get(long partitionId, int tableId, Bytes rowKey, boolean consistent)
       implements StorageCall {}
+
+  /**
+   * Reads items of one table that the replica has in memory. The reply may omit any key, which the
+   * caller then reads with {@link Get}. Capacity limits do not apply.
+   *
+   * @param rowKeys at least one; the reply is Moved if the partition does not hold the first
+   */
+  record GetMany(long partitionId, int tableId, List<Bytes> rowKeys, boolean consistent)
+      implements StorageCall {
+    public static final int CLUSTER_VERSION_MIN = 4;
+
+    public GetMany {
+      rowKeys = List.copyOf(rowKeys);
+    }
+
+    /** Returns the call that reads only the key at a position. */
+    public Get get(int position) {
+      return new Get(partitionId, tableId, rowKeys.get(position), consistent);
+    }
+  }
 
   /** Reads items in the order of their keys, as far as this partition holds the range. */
   record Range(long partitionId, RangeRead read) implements StorageCall {}

@@ -38,6 +38,10 @@ public final class StorageCallCodec {
                   .setTableId(tableId)
                   .setRowKey(Wire.string(rowKey))
                   .setConsistent(consistent));
+      case StorageCall.GetMany(_, var tableId, var rowKeys, var consistent) -> {
+        var get = message.getGetManyBuilder().setTableId(tableId).setConsistent(consistent);
+        rowKeys.forEach(rowKey -> get.addRowKeys(Wire.string(rowKey)));
+      }
       case StorageCall.Range(var partitionId, var read) ->
           message.setRange(RangeCodec.encode(read));
       case StorageCall.Count(var partitionId, var tableId, var from) ->
@@ -85,6 +89,14 @@ public final class StorageCallCodec {
             message.getPartitionId(),
             get.getTableId(),
             Wire.bytes(get.getRowKey()),
+            get.getConsistent());
+      }
+      case GET_MANY -> {
+        var get = message.getGetMany();
+        yield new StorageCall.GetMany(
+            message.getPartitionId(),
+            get.getTableId(),
+            get.getRowKeysList().stream().map(Wire::bytes).toList(),
             get.getConsistent());
       }
       case RANGE ->

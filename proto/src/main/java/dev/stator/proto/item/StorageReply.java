@@ -25,6 +25,19 @@ public sealed interface StorageReply {
    */
   record Found(@Nullable Bytes item, int size, long version) implements StorageReply {}
 
+  /** The answer to {@link StorageCall.GetMany}, with a result for each key that was read. */
+  record FoundMany(List<Result> results) implements StorageReply {
+    /** Makes the caller read each key separately. */
+    public static final FoundMany NONE = new FoundMany(List.of());
+
+    /** The result for the call's key at a position. */
+    public record Result(int position, Found found) {}
+
+    public FoundMany {
+      results = List.copyOf(results);
+    }
+  }
+
   /** The items of a range. */
   record Ranged(RangePage page) implements StorageReply {}
 

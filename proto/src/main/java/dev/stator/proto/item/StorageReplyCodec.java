@@ -10,6 +10,7 @@ import dev.stator.proto.log.UnreadableMessageException;
 import dev.stator.proto.log.Wire;
 import dev.stator.proto.vector.VectorCallCodec;
 import dev.stator.proto.wire.StorageReplyMessage;
+import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Replies of storage nodes as messages. */
@@ -28,13 +29,8 @@ public final class StorageReplyCodec {
     }
     switch (numbered.reply()) {
       case StorageReply.Written(var outcome) -> message.setWritten(OutcomeCodec.toMessage(outcome));
-      case StorageReply.Found(var item, var size, var version) -> {
-        var found = StorageReplyMessage.Found.newBuilder().setSize(size).setVersion(version);
-        if (item != null) {
-          found.setItem(Wire.string(item));
-        }
-        message.setFound(found);
-      }
+      case StorageReply.Found found -> message.setFound(toMessage(found));
+      case StorageReply.FoundMany found -> message.setFoundMany(toMessage(found));
       case StorageReply.Ranged(var page) -> message.setRanged(RangeCodec.toMessage(page));
       case StorageReply.Counted counted -> message.setCounted(toMessage(counted));
       case StorageReply.Observed(var observation) -> message.setObserved(toMessage(observation));
@@ -83,13 +79,8 @@ public final class StorageReplyCodec {
   public static StorageReply fromMessage(StorageReplyMessage message) {
     return switch (message.getReplyCase()) {
       case WRITTEN -> new StorageReply.Written(OutcomeCodec.fromMessage(message.getWritten()));
-      case FOUND -> {
-        var found = message.getFound();
-        yield new StorageReply.Found(
-            found.hasItem() ? Wire.bytes(found.getItem()) : null,
-            found.getSize(),
-            found.getVersion());
-      }
+      case FOUND -> fromMessage(message.getFound());
+      case FOUND_MANY -> fromMessage(message.getFoundMany());
       case RANGED -> new StorageReply.Ranged(RangeCodec.fromMessage(message.getRanged()));
       case COUNTED -> {
         var counted = message.getCounted();
@@ -128,6 +119,44 @@ public final class StorageReplyCodec {
       case REPLY_NOT_SET ->
           throw new UnreadableMessageException("The kind of reply is unknown to this version");
     };
+  }
+
+  private static StorageReplyMessage.Found toMessage(StorageReply.Found found) {
+    var message =
+        StorageReplyMessage.Found.newBuilder().setSize(found.size()).setVersion(found.version());
+    var item = found.item();
+    if (item != null) {
+      message.setItem(Wire.string(item));
+    }
+    return message.build();
+  }
+
+  private static StorageReply.Found fromMessage(StorageReplyMessage.Found message) {
+    return new StorageReply.Found(
+        message.hasItem() ? Wire.bytes(message.getItem()) : null,
+        message.getSize(),
+        message.getVersion());
+  }
+
+  private static StorageReplyMessage.FoundMany toMessage(StorageReply.FoundMany found) {
+    var message = StorageReplyMessage.FoundMany.newBuilder();
+    for (var result : found.results()) {
+      message.addPositions(result.position()).addResults(toMessage(result.found()));
+    }
+    return message.build();
+  }
+
+  private static StorageReply.FoundMany fromMessage(StorageReplyMessage.FoundMany message) {
+    if (message.getPositionsCount() != message.getResultsCount()) {
+      throw new UnreadableMessageException("The reply needs one position for each result");
+    }
+    var results = new ArrayList<StorageReply.FoundMany.Result>(message.getResultsCount());
+    for (int i = 0; i < message.getResultsCount(); i++) {
+      results.add(
+          new StorageReply.FoundMany.Result(
+              message.getPositions(i), fromMessage(message.getResults(i))));
+    }
+    return new StorageReply.FoundMany(results);
   }
 
   private static StorageReplyMessage.Counted toMessage(StorageReply.Counted counted) {

@@ -89,6 +89,7 @@ class StorageCallGoldenTest {
             new VectorSearch(
                 TABLE_ID, 2, List.of(KeyRange.ALL), vector, 3, null, null, null, null, 4, false)));
     check("vector status", new StorageCall.VectorStatus(1, TABLE_ID, 2, START));
+    check("get many", new StorageCall.GetMany(1, TABLE_ID, List.of(START, END), true));
     golden.requireEveryCaseOf(StorageCall.class);
     golden.verify();
   }
@@ -128,6 +129,13 @@ class StorageCallGoldenTest {
     check("matched", new StorageReply.Matched(new VectorMatches(matches, 3, RANGE)));
     check("vector status", new StorageReply.VectorStatus(new VectorIndexStatus(true, 1, 2, RANGE)));
     check("index incomplete", new StorageReply.IndexIncomplete());
+    check(
+        "found many",
+        new StorageReply.FoundMany(
+            List.of(
+                new StorageReply.FoundMany.Result(0, new StorageReply.Found(ITEM, 1, 2)),
+                new StorageReply.FoundMany.Result(3, new StorageReply.Found(null, 0, 0)))));
+    check("found none of many", StorageReply.FoundMany.NONE);
     golden.requireEveryCaseOf(StorageReply.class);
     golden.verify();
   }

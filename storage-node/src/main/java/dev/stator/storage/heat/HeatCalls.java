@@ -65,6 +65,11 @@ final class HeatCalls implements CallHandler {
   }
 
   private StorageReply measure(StorageCall call, StorageReply reply) {
+    if (call instanceof StorageCall.GetMany get
+        && reply instanceof StorageReply.FoundMany(var results)) {
+      results.forEach(result -> measure(get.get(result.position()), result.found()));
+      return reply;
+    }
     if (reply instanceof StorageReply.Written(Outcome.Each(var outcomes))) {
       var accesses = Access.of(call, reader);
       if (accesses.isEmpty()) {

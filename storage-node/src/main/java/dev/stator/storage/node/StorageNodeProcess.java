@@ -441,7 +441,8 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
       return CompletableFuture.completedFuture(new StorageReply.NoPartition());
     }
     if (call.readsItems()) {
-      pacer.countRequests(1); // Writes are counted by apply, which includes followers.
+      // Writes are counted by apply, which includes followers.
+      pacer.countRequests(call instanceof StorageCall.GetMany get ? get.rowKeys().size() : 1);
     }
     var refusal = node.recovery().refusal(call);
     return refusal == null

@@ -24,6 +24,7 @@ final class MissingItems {
       return switch (call) {
         case StorageCall.Limited(var inner) -> affects(inner);
         case StorageCall.Get get -> contains(get.rowKey());
+        case StorageCall.GetMany get -> get.rowKeys().stream().anyMatch(this::contains);
         case StorageCall.Observe observe -> contains(observe.rowKey());
         // Any partition of a global index can lack rows of the missing items.
         case StorageCall.Range(_, var read) ->
@@ -63,6 +64,9 @@ final class MissingItems {
     }
     for (var range : lost) {
       if (range.affects(call)) {
+        if (call instanceof StorageCall.GetMany) {
+          return StorageReply.FoundMany.NONE; // Separate calls can read the keys that are not lost.
+        }
         return new StorageReply.Overloaded(
             "This region has lost items of table %s, and refuses reads that could miss them until the other regions have copied them back. Read in another region, or try again later."
                 .formatted(range.table.name()));

@@ -51,6 +51,7 @@ public final class Partition implements CallHandler {
     return switch (call) {
       case StorageCall.Write write -> writes.write(write.command(), context);
       case StorageCall.Get get -> reads.get(get, context);
+      case StorageCall.GetMany get -> reads.getMany(get, context);
       case StorageCall.Range range -> reads.range(range.read(), context);
       case StorageCall.Count count -> reads.count(count, context);
       default ->

@@ -19,6 +19,7 @@ import dev.stator.storage.read.RowResult;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.CacheMissException;
 import dev.stator.storage.store.StoreClosedException;
+import java.util.ArrayList;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -40,6 +41,12 @@ public final class PartitionReads {
 
   /** The scan threads have a backlog if each has this many reads of one tenant and kind. */
   private static final int BACKLOG_READS_PER_THREAD = 16;
+
+  /** A GetMany runs on the event loop, so it ends with the item that reaches this size. */
+  private static final int GET_MANY_BYTES = 256 << 10;
+
+  /** A GetMany ends once it has this many more misses than hits, because misses are read again. */
+  private static final int GET_MANY_EXCESS_MISSES = 4;
 
   private static final StorageReply CACHE_MISS = new StorageReply.Unavailable("not in memory");
 
@@ -67,6 +74,33 @@ public final class PartitionReads {
         reply.equals(CACHE_MISS)
             ? submit(resources.diskReads, source, get.consistent(), () -> localRead(get, false))
             : cached);
+  }
+
+  /** Omits the rows that need the disk. Their separate calls then read it in parallel. */
+  CompletableFuture<StorageReply> getMany(StorageCall.GetMany get, CallContext context) {
+    var source = new ReadPool.Source(get.tableId(), ReadPool.Kind.ITEM, context);
+    return readHere(source, get.consistent(), () -> cachedRows(get));
+  }
+
+  private StorageReply cachedRows(StorageCall.GetMany get) {
+    int keys = get.rowKeys().size();
+    var results = new ArrayList<StorageReply.FoundMany.Result>(keys);
+    long bytes = 0;
+    int misses = 0;
+    for (int i = 0;
+        i < keys && bytes < GET_MANY_BYTES && misses - results.size() < GET_MANY_EXCESS_MISSES;
+        i++) {
+      var reply = localRead(get.get(i), resources.triesCacheFirst);
+      if (reply instanceof StorageReply.Found found) {
+        results.add(new StorageReply.FoundMany.Result(i, found));
+        bytes += found.item() == null ? 0 : found.item().length();
+      } else if (reply.equals(CACHE_MISS) || (i > 0 && reply instanceof StorageReply.Moved)) {
+        misses++;
+      } else {
+        return reply;
+      }
+    }
+    return new StorageReply.FoundMany(results);
   }
 
   CompletableFuture<StorageReply> count(StorageCall.Count count, CallContext context) {

@@ -308,4 +308,23 @@ class HeatCallsTest {
     now.addAndGet(SECOND);
     assertInstanceOf(StorageReply.Written.class, limited(put(INDEXED, "a")));
   }
+
+  @Test
+  void aGroupCountsEachKeyThatWasRead() {
+    call(command(new LogCommand.WriteItem(Commands.putRandom("large", 5_000, random))));
+    var elsewhere = Commands.row(Commands.table(0x07000000, 1), "a");
+    var keys =
+        List.of(
+            Commands.row(Commands.TABLE, "large"),
+            Commands.row(Commands.TABLE, "absent"),
+            elsewhere);
+    call(new StorageCall.GetMany(TestReplica.ID, TABLE_ID, keys, true));
+    assertEquals(3, sampler.totals().readUnits());
+    call(new StorageCall.GetMany(TestReplica.ID, TABLE_ID, keys, false));
+    assertEquals(4.5, sampler.totals().readUnits());
+    assertInstanceOf(
+        StorageReply.Moved.class,
+        call(new StorageCall.GetMany(TestReplica.ID, TABLE_ID, keys.reversed(), true)));
+    assertEquals(4.5, sampler.totals().readUnits());
+  }
 }

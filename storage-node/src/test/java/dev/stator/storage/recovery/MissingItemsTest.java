@@ -1,5 +1,6 @@
 package dev.stator.storage.recovery;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -95,5 +96,11 @@ class MissingItemsTest {
     var recovery = new PartitionRecovery(1, PartitionRecovery.Phase.DONE, 100, "n1", 3, List.of());
     var items = new MissingItems(IMAGE, List.of(CopyBack.ofFloors(TABLE, recovery, ITEMS)));
     reads(ID, ROW, ITEMS).forEach(read -> assertNull(items.refusal(read)));
+  }
+
+  @Test
+  void aGroupWithALostKeyMustBeReadSeparately() {
+    var get = new StorageCall.GetMany(1, ID, List.of(ITEMS.start(), ROW), true);
+    assertEquals(StorageReply.FoundMany.NONE, refilled(FROM_ROW).refusal(get));
   }
 }

@@ -300,4 +300,44 @@ class PartitionCallsTest {
     log.fallBehind(513);
     assertInstanceOf(StorageReply.Unavailable.class, partition.call(get).getNow(null));
   }
+
+  private StorageReply getMany(boolean consistent, String... ids) {
+    var keys = Stream.of(ids).map(id -> Commands.row(Commands.TABLE, id)).toList();
+    return partition
+        .call(new StorageCall.GetMany(TestReplica.ID, Commands.TABLE.tableId(), keys, consistent))
+        .getNow(null);
+  }
+
+  private List<Integer> positionsRead(String... ids) {
+    return assertInstanceOf(StorageReply.FoundMany.class, getMany(true, ids)).results().stream()
+        .map(StorageReply.FoundMany.Result::position)
+        .toList();
+  }
+
+  @Test
+  void aGroupOmitsRowsThatNeedTheDisk() {
+    var cold =
+        IntStream.range(0, OWN_BLOCK_ITEMS)
+            .mapToObj(i -> "block" + i)
+            .filter(id -> !get(id).isDone())
+            .findFirst()
+            .orElseThrow();
+    var hot = assertInstanceOf(StorageReply.Found.class, get("hot").join());
+    assertEquals(
+        new StorageReply.FoundMany(List.of(new StorageReply.FoundMany.Result(1, hot))),
+        getMany(true, cold, "hot"));
+    assertEquals(List.of(), positionsRead(cold, cold, cold, cold, "hot"));
+  }
+
+  @Test
+  void aGroupEndsAtItsSizeLimit() {
+    write(Commands.putRandom("new", 300_000, new Random(1)));
+    assertEquals(List.of(0, 1), positionsRead("hot", "new", "hot"));
+  }
+
+  @Test
+  void aReplicaThatIsFarBehindItsLeaderRefusesAGroup() {
+    log.fallBehind(513);
+    assertInstanceOf(StorageReply.Unavailable.class, getMany(false, "hot", "cold"));
+  }
 }

@@ -3,7 +3,10 @@ package dev.stator.router.request.pipeline;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.plan.GetPlan;
+import dev.stator.router.request.routing.GroupedReads;
+import dev.stator.router.request.routing.StorageClient;
 import dev.stator.router.support.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -33,21 +36,30 @@ final class BatchReader {
   /** The largest item of the last batch, by hashed table ID, or 0 before the first batch. */
   private final AtomicIntegerArray itemBytesByTable = new AtomicIntegerArray(1024);
 
+  private final StorageClient storage;
+  private final DataAccess data;
+
+  BatchReader(StorageClient storage, DataAccess data) {
+    this.storage = storage;
+    this.data = data;
+  }
+
   /** Exactly one of the components is null. */
   private record Attempt(GetPlan.@Nullable Result found, @Nullable RequestException failure) {}
 
   /**
    * Returns the result of each key, in order; null for a key that was not processed.
    *
-   * @param cached returns the result of a key if that needs no storage call, or null
-   * @param executePart reads the key at a position
+   * @param executePart reads the key at a position separately
+   * @param onGroupFailure is called for each key of a grouped call that failed
    * @throws RequestException if no key could be read, or if a retry would not help
    */
   List<GetPlan.@Nullable Result> read(
       List<GetPlan> keys,
-      RequestMemory memory,
-      Function<GetPlan, GetPlan.@Nullable Result> cached,
-      IntFunction<GetPlan.Result> executePart) {
+      RequestContext request,
+      IntFunction<GetPlan.Result> executePart,
+      BiConsumer<GetPlan, RequestException> onGroupFailure) {
+    var memory = request.memory();
     var results = new ArrayList<GetPlan.@Nullable Result>(keys.size());
     var largestByTable = new HashMap<Integer, Integer>();
     RequestException failure = null;
@@ -57,7 +69,8 @@ final class BatchReader {
     while (results.size() < keys.size() && !failed && !full) {
       var round = nextRound(memory, keys, results.size(), Limits.BATCH_GET_BYTES_MAX - bytes);
       full = round.isEmpty();
-      var answers = readRound(round, results.size(), cached, executePart);
+      var answers =
+          readRemaining(readTogether(round, request, onGroupFailure), results.size(), executePart);
       for (int i = 0; i < round.size(); i++) {
         var found = answers.get(i).found;
         if (found == null) {
@@ -109,24 +122,53 @@ final class BatchReader {
     return Math.floorMod(key.table().schema().tableId(), itemBytesByTable.length());
   }
 
-  /** Starts threads only for the keys that are not cached. */
-  private static List<Attempt> readRound(
+  /** Reads from the cache, and with one call for each partition. Unread keys have null. */
+  private Attempt[] readTogether(
       List<GetPlan> round,
-      int from,
-      Function<GetPlan, GetPlan.@Nullable Result> cached,
-      IntFunction<GetPlan.Result> executePart) {
+      RequestContext request,
+      BiConsumer<GetPlan, RequestException> onFailure) {
     var answers = new Attempt[round.size()];
-    var misses = new ArrayList<Integer>();
+    var grouped = new GroupedReads(storage);
     for (int i = 0; i < round.size(); i++) {
+      var key = round.get(i);
+      if (request.fault(key) != null) {
+        continue;
+      }
       try {
-        var hit = cached.apply(round.get(i));
-        if (hit == null) {
-          misses.add(from + i);
-        } else {
+        var hit = data.getIfCached(key, request);
+        if (hit != null) {
           answers[i] = new Attempt(hit, null);
+        } else if (data.isPlainRead(key, request)) {
+          grouped.add(i, key.table().schema().tableId(), key.rowKey(), key.consistent());
         }
       } catch (RequestException e) {
         answers[i] = new Attempt(null, e);
+      }
+    }
+    grouped.run(
+        request.memory(),
+        new GroupedReads.Listener() {
+          @Override
+          public void found(int i, StorageReply.Found found) {
+            answers[i] = new Attempt(data.completePlainRead(round.get(i), found), null);
+          }
+
+          @Override
+          public void failed(int i, RequestException failure) {
+            onFailure.accept(round.get(i), failure);
+            answers[i] = new Attempt(null, failure);
+          }
+        });
+    return answers;
+  }
+
+  /** Starts a thread for each key that has no answer yet. */
+  private static List<Attempt> readRemaining(
+      Attempt[] answers, int from, IntFunction<GetPlan.Result> executePart) {
+    var misses = new ArrayList<Integer>();
+    for (int i = 0; i < answers.length; i++) {
+      if (answers[i] == null) {
+        misses.add(from + i);
       }
     }
     var fetched = readConcurrently(executePart, misses);

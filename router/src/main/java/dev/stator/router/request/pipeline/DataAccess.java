@@ -3,6 +3,7 @@ package dev.stator.router.request.pipeline;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.write.ItemWrite;
+import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.cache.ReadCache;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.capacity.Reservation;
@@ -66,6 +67,19 @@ final class DataAccess {
     return !plan.consistent() && isCached(plan, request)
         ? cache.getIfPresent(plan, request.memory())
         : null;
+  }
+
+  /** Whether a read needs neither the cache, nor lag, nor a check of capacity. */
+  boolean isPlainRead(GetPlan plan, RequestContext request) {
+    return (plan.consistent() || !(request.isStrict() || isCached(plan, request)))
+        && !capacity.isEnforced(plan.table());
+  }
+
+  /** Returns the result of a plain read that was sent with others, and counts its capacity. */
+  GetPlan.Result completePlainRead(GetPlan plan, StorageReply.Found found) {
+    var result = ItemReads.result(plan, found.item(), found.size());
+    capacity.reserve(plan, false).settle(result.units(), false);
+    return result;
   }
 
   /**

@@ -47,6 +47,11 @@ final class ItemReads {
       size = item == null ? 0 : Items.size(item);
       memory.use(size);
     }
+    return result(plan, item, size);
+  }
+
+  /** Projects a whole item of this size, and computes the cost of reading it. */
+  static GetPlan.Result result(GetPlan plan, @Nullable Bytes item, int size) {
     var projection = plan.projection();
     return new GetPlan.Result(
         item == null || projection == null ? item : ProjectionEvaluator.project(projection, item),

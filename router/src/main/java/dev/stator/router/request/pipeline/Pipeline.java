@@ -48,9 +48,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No plan reaches storage without passing {@link #execute}, which sees the whole plan, and every
  * read or write of items outside a transaction also passes {@link #executePart}, except for the
- * cache hits of a batch. So authorization, and any other check of the whole request, is at the
- * start of the former. A check for each table access, such as throttling, belongs in the latter
- * ({@link DataAccess}): in a batch, its retryable error leaves only that part unprocessed.
+ * cache hits and {@linkplain DataAccess#isPlainRead plain reads} of a batch. So authorization, and
+ * any other check of the whole request, is at the start of the former. A check for each table
+ * access, such as throttling, belongs in the latter ({@link DataAccess}): in a batch, its retryable
+ * error leaves only that part unprocessed.
  */
 public final class Pipeline {
   private final Tables tables;
@@ -59,7 +60,7 @@ public final class Pipeline {
   private final ItemHistory history;
   private final ExpiredItems expired;
   private final InjectedFaults faults;
-  private final BatchReader batchReader = new BatchReader();
+  private final BatchReader batchReader;
   private final Transactions transactions;
   private final StreamReads streams;
   private final TableStatsReader stats;
@@ -89,6 +90,7 @@ public final class Pipeline {
     this.history = new ItemHistory(authorizer.clock());
     this.expired = new ExpiredItems(storage, history);
     this.data = new DataAccess(storage, capacity, cache, history);
+    this.batchReader = new BatchReader(storage, data);
     this.faults = new InjectedFaults(storage, capacity);
     this.traffic = traffic;
     this.admission = admission.register(registry);
@@ -179,9 +181,9 @@ public final class Pipeline {
             var done =
                 batchReader.read(
                     parts,
-                    request.memory(),
-                    part -> request.fault(part) == null ? data.getIfCached(part, request) : null,
-                    i -> executePart(parts.get(i), request, i));
+                    request,
+                    i -> executePart(parts.get(i), request, i),
+                    (part, failure) -> countThrottle(part, failure, request));
             account(parts, done, request);
             yield done;
           }
@@ -234,17 +236,22 @@ public final class Pipeline {
           ? data.execute(plan, request, position)
           : (R) faults.execute(plan, fault, request, each -> data.execute(each, request, position));
     } catch (RequestException e) {
-      if (e.code().isThrottling()) {
-        request.markThrottleCounted();
-        if (e.throttlingReasons().isEmpty()) { // CapacityLimiter counts the other reasons.
-          var index = plan instanceof RangePlan range ? range.order().index() : null;
-          throttles.record(
-              plan.table(), index == null ? "" : index.name(), write, e.overloadCause(), request);
-        } else {
-          request.memory().timeline().setThrottleReason("capacity_limit");
-        }
-      }
+      countThrottle(plan, e, request);
       throw e;
+    }
+  }
+
+  private void countThrottle(DataPlan<?> plan, RequestException e, RequestContext request) {
+    if (e.code().isThrottling()) {
+      boolean write = plan instanceof WritePlan;
+      request.markThrottleCounted();
+      if (e.throttlingReasons().isEmpty()) { // CapacityLimiter counts the other reasons.
+        var index = plan instanceof RangePlan range ? range.order().index() : null;
+        throttles.record(
+            plan.table(), index == null ? "" : index.name(), write, e.overloadCause(), request);
+      } else {
+        request.memory().timeline().setThrottleReason("capacity_limit");
+      }
     }
   }
 

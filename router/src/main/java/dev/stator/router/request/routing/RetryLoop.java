@@ -9,6 +9,7 @@ import dev.stator.model.error.RequestException;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.router.request.routing.exchange.ReplyMeter;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.request.routing.replica.ReplicaRead;
 import dev.stator.router.request.routing.replica.ReplicaSelector;
@@ -265,7 +266,7 @@ final class RetryLoop {
     return switch (reply) {
       case StorageReply.Written(var outcome) -> !(outcome instanceof Outcome.Moved);
       case StorageReply.Found _, StorageReply.Ranged _, StorageReply.Observed _ -> true;
-      case StorageReply.Counted _, StorageReply.Shipped _ -> true;
+      case StorageReply.FoundMany _, StorageReply.Counted _, StorageReply.Shipped _ -> true;
       case StorageReply.Shards _, StorageReply.Changes _, StorageReply.ReplicaRows _ -> true;
       case StorageReply.Matched _, StorageReply.VectorStatus _ -> true;
       case StorageReply.Throttled _, StorageReply.IndexIncomplete _ -> false;
@@ -365,7 +366,7 @@ final class RetryLoop {
       case StorageReply.Written _, StorageReply.Found _, StorageReply.Observed _ -> null;
       case StorageReply.Ranged _, StorageReply.Counted _, StorageReply.Shipped _ -> null;
       case StorageReply.Shards _, StorageReply.Changes _, StorageReply.ReplicaRows _ -> null;
-      case StorageReply.Matched _, StorageReply.VectorStatus _ -> null;
+      case StorageReply.Matched _, StorageReply.VectorStatus _, StorageReply.FoundMany _ -> null;
       case StorageReply.IndexIncomplete _ -> {
         indexIncomplete = true;
         yield null;

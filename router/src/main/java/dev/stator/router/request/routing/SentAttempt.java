@@ -2,6 +2,7 @@ package dev.stator.router.request.routing;
 
 import dev.stator.model.timing.SlowRequest;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.router.request.routing.exchange.ReplyMeter;
 import dev.stator.router.support.timing.Attempt;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.NodeTimer;

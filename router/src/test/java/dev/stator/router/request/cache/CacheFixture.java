@@ -36,7 +36,9 @@ final class CacheFixture implements AutoCloseable {
   void script(Function<StorageCall, @Nullable StorageReply> replies) {
     router.cluster.script(call -> {
       var inner = call instanceof StorageCall.Limited(var limited) ? limited : call;
-      if (inner instanceof StorageCall.Get || inner instanceof StorageCall.Range) {
+      if (inner instanceof StorageCall.Get
+          || inner instanceof StorageCall.GetMany
+          || inner instanceof StorageCall.Range) {
         storageReads.incrementAndGet();
       }
       return replies.apply(inner);

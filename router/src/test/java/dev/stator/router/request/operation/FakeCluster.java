@@ -157,6 +157,7 @@ public final class FakeCluster implements ItemExchange, ItemExchanges, TableChan
         var item = rows.get(get.rowKey());
         yield new StorageReply.Found(item, item == null ? 0 : Items.size(item), version);
       }
+      case StorageCall.GetMany get -> getMany(get, held);
       case StorageCall.Range(_, var read) ->
           new StorageReply.Ranged(FakeRanges.page(schema(read.tableId()), read, held, rows));
       case StorageCall.Count(_, var id, _) -> count(id, held);
@@ -172,6 +173,17 @@ public final class FakeCluster implements ItemExchange, ItemExchanges, TableChan
           new StorageReply.Shards(shard == null ? List.of() : List.of(shard), held);
       case StorageCall.Changes read -> new StorageReply.Changes(changes(read));
     };
+  }
+
+  private StorageReply getMany(StorageCall.GetMany get, KeyRange held) {
+    var results = new ArrayList<StorageReply.FoundMany.Result>();
+    for (int i = 0; i < get.rowKeys().size(); i++) {
+      if (held.contains(get.rowKeys().get(i))
+          && answer(get.get(i)) instanceof StorageReply.Found found) {
+        results.add(new StorageReply.FoundMany.Result(i, found));
+      }
+    }
+    return new StorageReply.FoundMany(results);
   }
 
   /** From now on each table's stream has this shard alone, which has no changes. */

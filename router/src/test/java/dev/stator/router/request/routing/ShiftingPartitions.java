@@ -149,6 +149,7 @@ public final class ShiftingPartitions {
       case StorageCall.Limited(var inner) -> holder(inner);
       case StorageCall.Write(_, var command) -> held.floorEntry(rowKey(command)).getValue();
       case StorageCall.Get get -> held.floorEntry(get.rowKey()).getValue();
+      case StorageCall.GetMany get -> holder(get.get(0));
       case StorageCall.AwaitShipped await -> held.floorEntry(await.range().start()).getValue();
       case StorageCall.Count count -> held.floorEntry(count.from()).getValue();
       case StorageCall.SearchVectors(_, var search) ->

@@ -40,6 +40,7 @@ final class TimedRead {
     endNanos = nanoClock.getAsLong();
     served =
         reply instanceof StorageReply.Found
+            || reply instanceof StorageReply.FoundMany
             || reply instanceof StorageReply.Ranged
             || reply instanceof StorageReply.Matched;
     if (served) {

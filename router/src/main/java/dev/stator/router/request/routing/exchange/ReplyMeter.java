@@ -1,4 +1,4 @@
-package dev.stator.router.request.routing;
+package dev.stator.router.request.routing.exchange;
 
 import dev.stator.model.error.OverloadCause;
 import dev.stator.proto.item.MessageSizes;
@@ -12,18 +12,21 @@ import dev.stator.router.support.memory.RequestMemory;
  * read wait like a large one. So a reply that does not fit is dropped. The request then waits for
  * that much memory and reads again. A write's reply is always kept.
  */
-final class ReplyMeter {
+public final class ReplyMeter {
   private final RequestMemory memory;
   private volatile long droppedBytes;
 
-  ReplyMeter(RequestMemory memory) {
+  public ReplyMeter(RequestMemory memory) {
     this.memory = memory;
   }
 
-  /** Returns the reply, or Overloaded if it was dropped. Never blocks. */
-  StorageReply admit(StorageReply reply) {
+  /** Returns the reply, or a reply without items if it was dropped. Never blocks. */
+  public StorageReply admit(StorageReply reply) {
     if (reply instanceof StorageReply.Written) {
       memory.charge(MessageSizes.of(reply));
+    } else if (reply instanceof StorageReply.FoundMany) {
+      // Some of the items may fit when they are read separately.
+      return memory.tryUse(MessageSizes.of(reply)) ? reply : StorageReply.FoundMany.NONE;
     } else if (reply instanceof StorageReply.Found
         || reply instanceof StorageReply.Observed
         || reply instanceof StorageReply.Ranged
@@ -43,7 +46,7 @@ final class ReplyMeter {
    *
    * @throws RequestException a throttling error if the memory does not become free in time
    */
-  void reserveForDroppedReply() {
+  public void reserveForDroppedReply() {
     long bytes = droppedBytes;
     if (bytes > 0) {
       droppedBytes = 0;
@@ -51,7 +54,7 @@ final class ReplyMeter {
     }
   }
 
-  boolean isOverBudget() {
+  public boolean isOverBudget() {
     return memory.isOverBudget();
   }
 }
