@@ -1,5 +1,6 @@
 package dev.stator.control.core.nodes;
 
+import java.util.ArrayList;
 import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.node.NodeReport;
@@ -37,6 +38,9 @@ public final class NodeReports {
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
   private final Map<String, LastContact> contacts = new HashMap<>();
+
+/** By partition ID, the nodes whose latest report says that they serve it. Usually just one. */
+private final Map<Long, List<String>> servingNodes = new HashMap<>();
 
   public NodeReports(LongSupplier nanoTime, LongSupplier physicalMillis) {
     this(nanoTime, physicalMillis, Duration.ofSeconds(1));
@@ -82,8 +86,7 @@ public final class NodeReports {
    * obsolete.
    */
   public synchronized void registered(String nodeId) {
-    contacts.put(
-        nodeId,
+    store(nodeId,
         new LastContact(
             nanoTime.getAsLong(), ClockSamples.NONE, null, Map.of(), replicasMax(nodeId), false));
   }
@@ -99,15 +102,44 @@ public final class NodeReports {
     boolean wasTrusted = report.clock().trusted() || (known != null && known.wasTrusted());
     var replicas = new HashMap<Long, ReplicaReport>();
     report.replicas().forEach(replica -> replicas.putIfAbsent(replica.partitionId(), replica));
-    contacts.put(
-        report.nodeId(),
+    store(report.nodeId(),
         new LastContact(
             nanoTime.getAsLong(), clock, report, replicas, report.replicasMax(), wasTrusted));
     compareLatencies();
     return clock.aheadMillis() - medianAheadMillis();
   }
 
-  private void compareLatencies() {
+  private void store(String nodeId, LastContact contact) {
+var before = contacts.put(nodeId, contact);
+updateServingNodes(nodeId, before == null ? Map.of() : before.replicas(), contact.replicas());
+}
+
+  private void updateServingNodes(
+      String nodeId, Map<Long, ReplicaReport> before, Map<Long, ReplicaReport> after) {
+    before.forEach((partitionId, replica) -> {
+      if (replica.serving() && !isServing(after.get(partitionId))) {
+        var nodeIds = Objects.requireNonNull(servingNodes.get(partitionId));
+        nodeIds.remove(nodeId);
+        if (nodeIds.isEmpty()) {
+          servingNodes.remove(partitionId);
+        }
+      }
+    });
+    after.forEach((partitionId, replica) -> {
+      if (replica.serving() && !isServing(before.get(partitionId))) {
+        var nodeIds = servingNodes.computeIfAbsent(partitionId, _ -> new ArrayList<>(1));
+        nodeIds.add(nodeId);
+        // The leader must not depend on the order in which reports arrive.
+        nodeIds.sort(Comparator.naturalOrder());
+      }
+    });
+  }
+
+private static boolean isServing(@Nullable ReplicaReport replica) {
+return replica != null && replica.serving();
+}
+
+private void compareLatencies() {
     long now = nanoTime.getAsLong();
     if (now - comparedNanos < COMPARISON_INTERVAL.toNanos()) {
       return;
@@ -250,7 +282,10 @@ public final class NodeReports {
 
   /** Forgets all other nodes, which have been removed from the cluster. */
   public synchronized void retain(Set<String> nodeIds) {
-    contacts.keySet().retainAll(nodeIds);
+    contacts.forEach((nodeId, contact) -> {
+if (!nodeIds.contains(nodeId)) { updateServingNodes(nodeId, contact.replicas(), Map.of()); }
+});
+contacts.keySet().retainAll(nodeIds);
   }
 
   public synchronized long aliveCount() {
@@ -264,10 +299,10 @@ public final class NodeReports {
   public synchronized @Nullable String servingLeader(long partitionId) {
     String leader = null;
     long term = -1;
-    for (var node : contacts.values()) {
-      var replica = isAlive(node) ? node.replicas().get(partitionId) : null;
-      if (node.report() != null && replica != null && replica.serving() && replica.term() > term) {
-        leader = node.report().nodeId();
+    for (var nodeId : servingNodes.getOrDefault(partitionId, List.of())) {
+var replica = replica(nodeId, partitionId);
+if (replica != null && replica.term() > term && alive(nodeId)) {
+leader = nodeId;
         term = replica.term();
       }
     }

@@ -119,7 +119,22 @@ class NodeReportsTest {
     assertNull(reports.servingLeader(2));
   }
 
-  private static NodeReport report(String nodeId, long millis, ReplicaReport... replicas) {
+  @Test
+void aLeaderThatResignsIsRemovedOrFallsSilentNoLongerServes() {
+for (int i = 1; i <= 4; i++) { reports.reported(report("n" + i, 0, replica(1, true, i))); }
+reports.reported(report("n4", 0, replica(1, false, 4)));
+assertEquals("n3", reports.servingLeader(1));
+reports.reported(report("n3", 0));
+assertEquals("n2", reports.servingLeader(1));
+reports.retain(Set.of("n1", "n3", "n4"));
+assertEquals("n1", reports.servingLeader(1));
+nanos.addAndGet(NodeReports.SILENCE_MAX.toNanos() + 1);
+assertNull(reports.servingLeader(1));
+reports.reported(report("n1", 0, replica(1, true, 1)));
+assertEquals("n1", reports.servingLeader(1));
+}
+
+private static NodeReport report(String nodeId, long millis, ReplicaReport... replicas) {
     return new NodeReport(nodeId, millis, List.of(replicas));
   }
 

@@ -101,12 +101,13 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     var work = new ArrayList<Work>();
     var unhealthy = new HashMap<Replica, Long>();
     for (var partition : image.partitions().values()) {
-      if (isMoving(metadata, partition)) {
+      var leader = reports.servingLeader(partition.partitionId());
+      if (isMoving(metadata, partition, leader)) {
         continue;
       }
       for (var nodeId : partition.replicas()) {
         var node = image.nodes().get(nodeId);
-        var need = node == null ? Need.NOTHING : need(image, partition, node);
+        var need = node == null ? Need.NOTHING : need(image, partition, node, leader);
         var replica = new Replica(partition.partitionId(), nodeId);
         if (node != null && need != Need.NOTHING) {
           long since = unhealthySinceNanos.getOrDefault(replica, nanoTime.getAsLong());
@@ -133,22 +134,21 @@ public final class ReplicaRebuildReconciler implements Reconciler {
    * During a move, the group can have a voter that the map lacks. Restoring the map's voters would
    * undo the move.
    */
-  private boolean isMoving(Metadata metadata, PartitionRecord partition) {
+  private boolean isMoving(Metadata metadata, PartitionRecord partition, @Nullable String leader) {
     long id = partition.partitionId();
-    var leader = reports.servingLeader(id);
     var leading = leader == null ? null : reports.replica(leader, id);
     return leading != null
-        && metadata.touchedByJob(id)
-        && !partition.replicas().containsAll(leading.voters());
+        && !partition.replicas().containsAll(leading.voters())
+        && metadata.touchedByJob(id);
   }
 
   private static Duration grace(Need need) {
     return need == Need.JOIN || need == Need.SEED ? MISSING_GRACE : STOPPED_GRACE;
   }
 
-  private Need need(ClusterImage image, PartitionRecord partition, NodeRecord node) {
+  private Need need(
+      ClusterImage image, PartitionRecord partition, NodeRecord node, @Nullable String leader) {
     var replica = reports.replica(node.nodeId(), partition.partitionId());
-    var leader = reports.servingLeader(partition.partitionId());
     if (!partition.active() || node.replacedBy() != null || !reports.alive(node.nodeId())) {
       return Need.NOTHING;
     }

@@ -36,9 +36,8 @@ public final class ReplicaRepairReconciler implements Reconciler {
     var work = new ArrayList<Work>();
     var image = metadata.image();
     for (var partition : image.partitions().values()) {
-      boolean waits = !partition.active() || metadata.isMoved(partition.partitionId());
-      var lost = waits ? null : lostReplica(image, partition);
-      if (lost != null) {
+      var lost = lostReplica(image, partition);
+      if (lost != null && partition.active() && !metadata.isMoved(partition.partitionId())) {
         var successor = successor(image, lost);
         work.add(
             new Work(

@@ -45,14 +45,12 @@ public final class StrayReplicaReconciler implements Reconciler {
   @Override
   public synchronized List<Work> due(Metadata metadata) {
     var image = metadata.image();
-    var partitions = new HashMap<Long, PartitionRecord>();
-    image.partitions().values().forEach(each -> partitions.put(each.partitionId(), each));
     var strays = new HashMap<Stray, Long>();
     var work = new ArrayList<Work>();
     for (var report : reports.latest()) {
       var node = image.nodes().get(report.nodeId());
       for (var replica : report.replicas()) {
-        var partition = partitions.get(replica.partitionId());
+        var partition = image.partition(replica.partitionId());
         if (node == null
             || !(partition == null
                 ? merged(metadata, node, replica)
@@ -92,13 +90,15 @@ public final class StrayReplicaReconciler implements Reconciler {
 
   private boolean stray(
       Metadata metadata, PartitionRecord partition, NodeRecord node, ReplicaReport replica) {
+    if (partition.replicas().contains(node.nodeId())) {
+      return false;
+    }
     long partitionId = partition.partitionId();
     var leader = reports.servingLeader(partitionId);
     var leading = leader == null ? null : reports.replica(leader, partitionId);
     return partition.active()
         && node.replacedBy() == null
         && !replica.role().equals(ReplicaReport.REMOVED)
-        && !partition.replicas().contains(node.nodeId())
         && !ReplicaRepairReconciler.hasLostReplica(metadata.image(), partition)
         && !PartitionRecovery.isAbandoned(
             metadata.image().propertySet(), partitionId, node.nodeId())
