@@ -27,6 +27,7 @@ import org.pcollections.OrderedPMap;
  * @param nextTrigger id of the next trigger
  * @param triggers by id
  * @param remembered results of recent requests, oldest first, for deduplication
+ * @param replicas the replica counts of {@code image}
  */
 public record Metadata(
     ClusterImage image,
@@ -38,7 +39,8 @@ public record Metadata(
     SortedMap<Long, JobRecord> jobs,
     long nextTrigger,
     SortedMap<Long, TriggerRecord> triggers,
-    OrderedPMap<Bytes, Remembered> remembered) {
+    OrderedPMap<Bytes, Remembered> remembered,
+    ReplicasByNode replicas) {
 
   public static final Metadata EMPTY =
       new Metadata(
@@ -57,6 +59,32 @@ public record Metadata(
     members = Map.copyOf(members);
     jobs = Collections.unmodifiableSortedMap(new TreeMap<>(jobs));
     triggers = Collections.unmodifiableSortedMap(new TreeMap<>(triggers));
+  }
+
+  /** Counts the replicas of the whole map. */
+  public Metadata(
+      ClusterImage image,
+      long millis,
+      Map<String, String> members,
+      long nextNode,
+      long nextPartition,
+      long nextJob,
+      SortedMap<Long, JobRecord> jobs,
+      long nextTrigger,
+      SortedMap<Long, TriggerRecord> triggers,
+      OrderedPMap<Bytes, Remembered> remembered) {
+    this(
+        image,
+        millis,
+        members,
+        nextNode,
+        nextPartition,
+        nextJob,
+        jobs,
+        nextTrigger,
+        triggers,
+        remembered,
+        ReplicasByNode.count(image));
   }
 
   /** The running and queued jobs, ordered by ID. */

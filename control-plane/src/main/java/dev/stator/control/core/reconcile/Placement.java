@@ -105,7 +105,7 @@ public final class Placement {
   public static @Nullable NodeRecord target(
       Metadata metadata, PartitionRecord partition, String leaving, NodeReports reports) {
     var image = metadata.image();
-    var load = load(metadata);
+    var pending = pendingChanges(metadata);
     var counts = new ReplicaCounts(metadata, reports);
     var recovery = PartitionRecovery.of(image.propertySet(), partition.partitionId());
     var abandoned = recovery == null ? List.<String>of() : recovery.abandoned();
@@ -119,7 +119,8 @@ public final class Placement {
             Comparator.comparingInt(
                     (NodeRecord node) -> zonePeers(image, partition, leaving, node).size())
                 .thenComparing(node -> counts.isFull(node.nodeId()))
-                .thenComparing(node -> load.getOrDefault(node.nodeId(), 0))
+                .thenComparingInt(node ->
+                    metadata.replicas().of(node.nodeId()) + pending.getOrDefault(node.nodeId(), 0))
                 .thenComparing(NodeRecord::nodeId))
         .filter(node -> !counts.isFull(node.nodeId()))
         .orElse(null);
@@ -147,26 +148,24 @@ public final class Placement {
       if (node != null
           && !nodeId.equals(leaving)
           && !nodeId.equals(target.nodeId())
-          && zone(node).equals(zone(target))) {
+          && node.az().equals(target.az())
+          && node.region().equals(target.region())) {
         peers.add(nodeId);
       }
     }
     return peers;
   }
 
-  /** The number of replicas on each node after all pending moves. */
-  private static Map<String, Integer> load(Metadata metadata) {
-    var load = new HashMap<String, Integer>();
-    for (var partition : metadata.image().partitions().values()) {
-      partition.replicas().forEach(nodeId -> load.merge(nodeId, 1, Integer::sum));
-    }
+  /** Returns how the pending moves change the number of replicas on each node. */
+  private static Map<String, Integer> pendingChanges(Metadata metadata) {
+    var changes = new HashMap<String, Integer>();
     for (var job : metadata.runningJobs()) {
       if (job.spec() instanceof JobSpec.Move(_, var from, var to)) {
-        load.merge(from, -1, Integer::sum);
-        load.merge(to, 1, Integer::sum);
+        changes.merge(from, -1, Integer::sum);
+        changes.merge(to, 1, Integer::sum);
       }
     }
-    return load;
+    return changes;
   }
 
   /** Identifies the node's availability zone across regions. */

@@ -101,9 +101,7 @@ public final class Presplit {
             .filter(NodeRecord::takesReplicas)
             .mapToLong(node -> reports.replicasMax(node.nodeId()))
             .sum();
-    long replicas =
-        image.partitions().values().stream().mapToLong(each -> each.replicas().size()).sum();
-    return replicas < limits / 2;
+    return metadata.replicas().total() < limits / 2;
   }
 
   private static long failures(Metadata metadata, TableRecord table, Bytes cut) {

@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaCounts {
   private final Metadata metadata;
   private final NodeReports reports;
-  private final Map<String, Integer> counts = new HashMap<>();
+  private final Map<String, Integer> added = new HashMap<>();
 
   public ReplicaCounts(Metadata metadata, NodeReports reports) {
     this.metadata = metadata;
     this.reports = reports;
-    metadata.image().partitions().values().forEach(partition -> add(partition.replicas()));
     metadata.runningJobs().forEach(job -> add(receivers(job.spec())));
   }
 
@@ -43,11 +42,11 @@ public final class ReplicaCounts {
 
   /** Counts one more replica on each of the nodes. */
   void add(List<String> nodeIds) {
-    nodeIds.forEach(nodeId -> counts.merge(nodeId, 1, Integer::sum));
+    nodeIds.forEach(nodeId -> added.merge(nodeId, 1, Integer::sum));
   }
 
   public int of(String nodeId) {
-    return counts.getOrDefault(nodeId, 0);
+    return metadata.replicas().of(nodeId) + added.getOrDefault(nodeId, 0);
   }
 
   boolean isFull(String nodeId) {

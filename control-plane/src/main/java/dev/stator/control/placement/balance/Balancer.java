@@ -111,6 +111,8 @@ public final class Balancer {
     var refused = new ArrayList<JobSpec>();
     try {
       for (var action : actions) {
+        // A round with many actions must not look like a suspended process.
+        listening.observe(term);
         if (maySubmit(term) && !submit(action)) {
           refused.add(action.job());
         }

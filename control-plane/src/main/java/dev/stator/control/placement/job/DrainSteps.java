@@ -40,7 +40,8 @@ final class DrainSteps {
         metadata.image().partitions().values().stream()
             .filter(partition -> partition.replicas().contains(drain.nodeId()))
             .toList();
-    var waiting = held.stream().filter(each -> !moves(metadata, each, drain.nodeId())).toList();
+    var moving = movesFrom(metadata, drain.nodeId()).stream().map(JobSpec.Move::partitionId).toList();
+var waiting = held.stream().filter(each -> !moving.contains(each.partitionId())).toList();
     if (held.isEmpty() && receivesReplica(metadata, drain.nodeId())) {
       return null;
     }
@@ -58,12 +59,12 @@ final class DrainSteps {
         .anyMatch(job -> job.spec() instanceof JobSpec.Move move && move.to().equals(nodeId));
   }
 
-  private static boolean moves(Metadata metadata, PartitionRecord partition, String from) {
-    return metadata.runningJobs().stream()
-        .anyMatch(job ->
-            job.spec() instanceof JobSpec.Move move
-                && move.partitionId() == partition.partitionId()
-                && move.from().equals(from));
+  private static List<JobSpec.Move> movesFrom(Metadata metadata, String nodeId) {
+var moves = new ArrayList<JobSpec.Move>();
+for (var job : metadata.runningJobs()) {
+if (job.spec() instanceof JobSpec.Move move && move.from().equals(nodeId)) { moves.add(move); }
+}
+return moves;
   }
 
   private boolean step(
@@ -80,8 +81,9 @@ final class DrainSteps {
     }
     var moves = new ArrayList<JobSpec.Move>();
     for (var partition : waiting) {
+if (moves.size() == room) { break; }
       var target = Placement.target(metadata, partition, drain.nodeId(), reports);
-      if (target != null && moves.size() < room) {
+      if (target != null) {
         moves.add(new JobSpec.Move(partition.partitionId(), drain.nodeId(), target.nodeId()));
       }
     }

@@ -30,6 +30,7 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
   final Map<String, NodeHeat> machines = new HashMap<>();
 
   long term = 1;
+  Duration proposalTime = Duration.ZERO;
   Balancer balancer;
 
   @SuppressWarnings("NullAway.Init")
@@ -65,6 +66,7 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
 
   @Override
   public MetadataResult propose(SubmitJob command) {
+    control.pass(proposalTime);
     return control.commit(command);
   }
 

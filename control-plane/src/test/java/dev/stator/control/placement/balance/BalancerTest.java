@@ -81,6 +81,17 @@ class BalancerTest extends BalancerFixture {
   }
 
   @Test
+  void aLongRoundDoesNotRestartTheNodeTimeout() throws InterruptedException {
+    start("az3");
+    proposalTime = Duration.ofSeconds(3);
+    nodes.stop("n3", true);
+    runUntil("the rebuild starts", () -> !jobs("REBUILD").isEmpty());
+    assertEquals(2, jobs("REBUILD").size());
+    run(3);
+    assertEquals(3, jobs("REBUILD").size());
+  }
+
+  @Test
   void replicasAreRebuiltWhenAReplacementNodeDiesToo() throws InterruptedException {
     start("az3", "az3");
     nodes.wipe("n3");

@@ -352,7 +352,10 @@ final class MetadataDraft {
         jobs,
         nextTrigger,
         triggers,
-        remembered);
+        remembered,
+        delta == null
+            ? before.replicas()
+            : before.replicas().updated(before.image(), delta, image));
   }
 
   private void forgetOld() {

@@ -2,12 +2,14 @@ package dev.stator.control.core.metadata.apply;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.clock.ClusterTime;
 import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.MetadataCodec;
 import dev.stator.control.core.metadata.MetadataResult;
+import dev.stator.control.core.metadata.ReplicasByNode;
 import dev.stator.control.core.metadata.StateSource;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.cluster.ClusterCodec;
@@ -59,6 +61,22 @@ class MetadataStateTest {
       }
       assertEquals(first.metadata(), second.metadata(), "seed " + seed);
       assertArrayEquals(bytes(first), bytes(second), "seed " + seed);
+    }
+  }
+
+  @Test
+  void replicaCountsFollowTheMapAndAreKeptWhileItIsUnchanged() throws IOException {
+    for (long seed : new Random(Seeds.get()).longs(RANDOM_LOGS).toArray()) {
+      var state = state("counts" + seed, NOWHERE, new MapHistory());
+      for (var entry : randomLog(seed)) {
+        var before = state.metadata();
+        entry.applyTo(state);
+        var after = state.metadata();
+        assertEquals(ReplicasByNode.count(after.image()), after.replicas(), "seed " + seed);
+        if (after.image().version() == before.image().version()) {
+          assertSame(before.replicas(), after.replicas(), "seed " + seed);
+        }
+      }
     }
   }
 
