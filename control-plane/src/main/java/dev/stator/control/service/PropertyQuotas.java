@@ -197,7 +197,7 @@ final class PropertyQuotas {
       for (var other : proposed) {
         bytes += other.bytes().getOrDefault(family, 0L);
       }
-      long quota = family.quotaBytes();
+      long quota = family.quotaBytes(metadata.get().image());
       boolean limited =
           isDocuments(family) || (origin != Origin.PITR && growth.withNewKeys().contains(family));
       if (limited

@@ -17,8 +17,10 @@ import dev.stator.control.core.metadata.MetadataCommand.CreateTable;
 import dev.stator.control.core.metadata.MetadataCommand.FormCluster;
 import dev.stator.control.core.metadata.MetadataCommand.RaiseClusterVersion;
 import dev.stator.control.core.metadata.MetadataResult;
+import dev.stator.control.core.metadata.TestMetadata;
 import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.control.core.metadata.apply.PropertyRules;
+import dev.stator.control.core.reconcile.LargeCluster;
 import dev.stator.coordination.tablebackup.ClusterBackupRequests;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterProperties;
@@ -29,6 +31,7 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
 import dev.stator.replication.LogPosition;
+import dev.stator.rpc.map.MapFindings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -92,6 +95,22 @@ class PropertyQuotasTest {
         PropertyFamily.DATA_JOBS.quotaBytes(), properties().heapBytes(PropertyFamily.DATA_JOBS));
     assertEquals(DONE, request(put("trigger-authorization/0", "shorter")));
     assertEquals(refusal, request(put("trigger-authorization/0", "a little longer")));
+  }
+
+  @Test
+  void theScrubHasRoomForEveryPartition() throws InterruptedException {
+    form(3);
+    fill("stream-policy/");
+    int partitions = 10_000;
+    var stored = properties();
+    for (int id = 2; id <= partitions; id++) {
+      stored = stored.with("scrub/partition/" + id, "1800000000000");
+    }
+    var image = new LargeCluster(3, partitions).metadata.image().withProperties(stored);
+    var large = TestMetadata.of(image);
+    var last = change(put("scrub/partition/1", "1800000000000"));
+    assertEquals(DONE, new PropertyQuotas(() -> large).propose(Bytes.EMPTY, last, _ -> DONE));
+    assertEquals(1, MapFindings.ofQuotas(image).size(), "only the policies are nearly full");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.stator.control.cluster.scrub;
 
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand;
+import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.nodes.OrderClient;
@@ -119,7 +120,13 @@ public final class ScrubReconciler implements Reconciler {
       var result = comparison.run(context).result();
       results.merge(result, 1L, Long::sum);
       if (result == DigestTally.Result.EQUAL) {
-        context.propose(new MetadataCommand.ChangeProperties(schedule.completed(map.get(), key)));
+        var recorded =
+            context.propose(
+                new MetadataCommand.ChangeProperties(schedule.completed(map.get(), key)));
+        if (recorded instanceof MetadataResult.Refused(var reason)) {
+          LOG.warn(
+              "The result of {} was not recorded, so the scrub will be repeated: {}", key, reason);
+        }
       }
       return true;
     } finally {

@@ -9,9 +9,12 @@ import dev.stator.control.core.reconcile.Reconciler.Work;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.JobSpec.Drain;
+import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.settings.BalancerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +23,11 @@ import org.jspecify.annotations.Nullable;
  * placement currently prefers. A failed move is submitted again.
  */
 final class DrainSteps {
-  /** More concurrent copies would slow down foreground traffic. */
-  private static final int MOVES_MAX = 2;
+  /** More concurrent copies to one node would slow down its foreground traffic. */
+  private static final int MOVES_PER_TARGET_MAX = 2;
+
+  /** All drains together run one move for this many nodes. Each drain can run at least two. */
+  private static final int NODES_PER_MOVE = 4;
 
   /** How long to wait for a node that can receive replicas. */
   private static final Duration NO_TARGET_TIMEOUT = Duration.ofMinutes(1);
@@ -40,17 +46,29 @@ final class DrainSteps {
         metadata.image().partitions().values().stream()
             .filter(partition -> partition.replicas().contains(drain.nodeId()))
             .toList();
-    var moving = movesFrom(metadata, drain.nodeId()).stream().map(JobSpec.Move::partitionId).toList();
-var waiting = held.stream().filter(each -> !moving.contains(each.partitionId())).toList();
+    var moving =
+        movesFrom(metadata, drain.nodeId()).stream().map(JobSpec.Move::partitionId).toList();
+    var waiting = held.stream().filter(each -> !moving.contains(each.partitionId())).toList();
     if (held.isEmpty() && receivesReplica(metadata, drain.nodeId())) {
       return null;
     }
-    int room = MOVES_MAX - (held.size() - waiting.size());
+    // The moves of one step are chosen from the same replica counts, so they share a target.
+    int room = Math.min(MOVES_PER_TARGET_MAX, movesMax(metadata) - (held.size() - waiting.size()));
     if (!held.isEmpty() && (waiting.isEmpty() || room <= 0)) {
       return null;
     }
     return new Work(
         "job/" + job.jobId(), context -> step(context, metadata, job, drain, held, waiting, room));
+  }
+
+  /** Drains count towards the balancer's limit of moves, and leave half of it to the balancer. */
+  private static int movesMax(Metadata metadata) {
+    var image = metadata.image();
+    long nodes = image.nodes().values().stream().filter(NodeRecord::takesReplicas).count();
+    long drains =
+        metadata.runningJobs().stream().filter(job -> job.spec() instanceof Drain).count();
+    long total = Math.min(nodes / NODES_PER_MOVE, BalancerSettings.JOBS_MAX.get(image) / 2);
+    return (int) Math.max(MOVES_PER_TARGET_MAX, total / drains);
   }
 
   /** A move that began before the drain may still bring a replica. */
@@ -60,11 +78,13 @@ var waiting = held.stream().filter(each -> !moving.contains(each.partitionId()))
   }
 
   private static List<JobSpec.Move> movesFrom(Metadata metadata, String nodeId) {
-var moves = new ArrayList<JobSpec.Move>();
-for (var job : metadata.runningJobs()) {
-if (job.spec() instanceof JobSpec.Move move && move.from().equals(nodeId)) { moves.add(move); }
-}
-return moves;
+    var moves = new ArrayList<JobSpec.Move>();
+    for (var job : metadata.runningJobs()) {
+      if (job.spec() instanceof JobSpec.Move move && move.from().equals(nodeId)) {
+        moves.add(move);
+      }
+    }
+    return moves;
   }
 
   private boolean step(
@@ -81,7 +101,9 @@ return moves;
     }
     var moves = new ArrayList<JobSpec.Move>();
     for (var partition : waiting) {
-if (moves.size() == room) { break; }
+      if (moves.size() == room) {
+        break;
+      }
       var target = Placement.target(metadata, partition, drain.nodeId(), reports);
       if (target != null) {
         moves.add(new JobSpec.Move(partition.partitionId(), drain.nodeId(), target.nodeId()));
@@ -95,9 +117,31 @@ if (moves.size() == room) { break; }
     stalls.clear(job.jobId());
     JobUpdates.progress(
         context, job, held.size() + (held.size() == 1 ? " replica left" : " replicas left"));
-    for (var move : moves) {
-      context.propose(new SubmitJob(move, "job " + job.jobId()));
+    return submit(context, metadata, job, drain, moves);
+  }
+
+  /** Submits the moves whose target is not busy with this drain. Returns whether there was one. */
+  private static boolean submit(
+      ReconcileContext context,
+      Metadata metadata,
+      JobRecord job,
+      Drain drain,
+      List<JobSpec.Move> moves)
+      throws InterruptedException {
+    var copiesByTarget = new HashMap<String, Integer>();
+    for (var move : movesFrom(metadata, drain.nodeId())) {
+      var partition = metadata.image().partition(move.partitionId());
+      if (partition != null && partition.replicas().contains(move.from())) {
+        copiesByTarget.merge(move.to(), 1, Integer::sum);
+      }
     }
-    return true;
+    boolean submitted = false;
+    for (var move : moves) {
+      if (copiesByTarget.merge(move.to(), 1, Integer::sum) <= MOVES_PER_TARGET_MAX) {
+        context.propose(new SubmitJob(move, "job " + job.jobId()));
+        submitted = true;
+      }
+    }
+    return submitted;
   }
 }

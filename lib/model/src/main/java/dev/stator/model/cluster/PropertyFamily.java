@@ -196,6 +196,9 @@ public enum PropertyFamily {
     STATE
   }
 
+  /** An entry takes under 80% of this, the share at which the health check warns. */
+  private static final long SCRUB_BYTES_PER_PARTITION = 256;
+
   private static final List<PropertyFamily> ALL = List.of(values());
 
   private final Content content;
@@ -249,6 +252,12 @@ public enum PropertyFamily {
   /** Returns the limit of {@link ClusterProperties#heapBytes(PropertyFamily)} for requests. */
   public long quotaBytes() {
     return (long) quotaMegabytes << 20;
+  }
+
+  /** Like {@link #quotaBytes()}, but the scrub's quota grows with the number of partitions. */
+  public long quotaBytes(ClusterImage image) {
+    return quotaBytes()
+        + (this == SCRUB ? SCRUB_BYTES_PER_PARTITION * image.partitions().size() : 0);
   }
 
   /** Returns a sentence that says how to free space. */

@@ -42,13 +42,13 @@ public final class MapFindings {
     var findings = new ArrayList<Finding>();
     for (var family : PropertyFamily.values()) {
       long bytes = image.propertySet().heapBytes(family);
-      if (isNearlyFull(bytes, family.quotaBytes())) {
+      long quota = family.quotaBytes(image);
+      if (isNearlyFull(bytes, quota)) {
         findings.add(
             QUOTAS.warning(
                 List.of("metadata family " + family.id()),
                 "It uses %d%% of its quota of %s. Additions beyond the quota are refused."
-                    .formatted(
-                        100 * bytes / family.quotaBytes(), Figures.size(family.quotaBytes())),
+                    .formatted(100 * bytes / quota, Figures.size(quota)),
                 family.remedy()));
       }
     }
