@@ -117,7 +117,7 @@ public final class NodeCodec {
         LatencyReport.decode(message.getLatency()));
   }
 
-  private static ReplicaStatus encode(ReplicaReport replica) {
+  static ReplicaStatus encode(ReplicaReport replica) {
     var end = replica.end();
     var progress = replica.progress();
     var message = ReplicaStatus.newBuilder();
@@ -151,7 +151,7 @@ public final class NodeCodec {
         .build();
   }
 
-  private static ReplicaReport decode(ReplicaStatus message) {
+  static ReplicaReport decode(ReplicaStatus message) {
     return new ReplicaReport(
         message.getPartitionId(),
         message.getRole(),

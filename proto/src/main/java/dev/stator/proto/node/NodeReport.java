@@ -67,4 +67,16 @@ public record NodeReport(
     replicas = List.copyOf(replicas);
     plantedBugs = List.copyOf(plantedBugs);
   }
+
+  NodeReport with(String nodeId, List<ReplicaReport> replicas) {
+    return new NodeReport(
+        nodeId,
+        physicalMillis,
+        replicas,
+        supportedVersions,
+        plantedBugs,
+        clock,
+        replicasMax,
+        latency);
+  }
 }

@@ -1,11 +1,11 @@
 package dev.stator.control.core.nodes;
 
-import java.util.ArrayList;
 import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaReport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,16 +31,21 @@ public final class NodeReports {
 
   private static final Duration COMPARISON_INTERVAL = Duration.ofMillis(500);
   private static final Duration LATENCY_AGE_MAX = Duration.ofSeconds(4);
+  private static final long MEDIAN_AGE_MILLIS_MAX = 100;
+  private static final int NODES_PER_MEDIAN_REUSE = 16;
 
   private final SlownessDetector slowness = new SlownessDetector();
   private long comparedNanos;
+  private long recentMedianMillis;
+  private long medianAtMillis;
+  private int medianReuses;
   private final Duration electionTimeout;
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
   private final Map<String, LastContact> contacts = new HashMap<>();
 
-/** By partition ID, the nodes whose latest report says that they serve it. Usually just one. */
-private final Map<Long, List<String>> servingNodes = new HashMap<>();
+  /** By partition ID, the nodes whose latest report says that they serve it. Usually just one. */
+  private final Map<Long, List<String>> servingNodes = new HashMap<>();
 
   public NodeReports(LongSupplier nanoTime, LongSupplier physicalMillis) {
     this(nanoTime, physicalMillis, Duration.ofSeconds(1));
@@ -69,6 +74,7 @@ private final Map<Long, List<String>> servingNodes = new HashMap<>();
       long atNanos,
       ClockSamples clock,
       @Nullable NodeReport report,
+      long reportId,
       Map<Long, ReplicaReport> replicas,
       int replicasMax,
       boolean wasTrusted) {
@@ -86,33 +92,75 @@ private final Map<Long, List<String>> servingNodes = new HashMap<>();
    * obsolete.
    */
   public synchronized void registered(String nodeId) {
-    store(nodeId,
+    store(
+        nodeId,
         new LastContact(
-            nanoTime.getAsLong(), ClockSamples.NONE, null, Map.of(), replicasMax(nodeId), false));
+            nanoTime.getAsLong(),
+            ClockSamples.NONE,
+            null,
+            0,
+            Map.of(),
+            replicasMax(nodeId),
+            false));
   }
 
   /**
    * Stores a report; returns how many milliseconds the node's clock is ahead of the median of all
    * live nodes.
    */
-  public synchronized long reported(NodeReport report) {
+  public long reported(NodeReport report) {
+    return reported(report, 0);
+  }
+
+  /** Like {@link #reported(NodeReport)}, with an ID for {@link #latestWithId}. */
+  public long reported(NodeReport report, long reportId) {
+    Map<Long, ReplicaReport> replicas = HashMap.newHashMap(report.replicas().size());
+    report.replicas().forEach(replica -> replicas.putIfAbsent(replica.partitionId(), replica));
+    return reported(report, reportId, replicas);
+  }
+
+  private synchronized long reported(
+      NodeReport report, long reportId, Map<Long, ReplicaReport> replicas) {
     var known = contacts.get(report.nodeId());
     long ahead = report.physicalMillis() - monotonicMillis();
     var clock = (known == null || !isAlive(known) ? ClockSamples.NONE : known.clock()).with(ahead);
     boolean wasTrusted = report.clock().trusted() || (known != null && known.wasTrusted());
-    var replicas = new HashMap<Long, ReplicaReport>();
-    report.replicas().forEach(replica -> replicas.putIfAbsent(replica.partitionId(), replica));
-    store(report.nodeId(),
+    store(
+        report.nodeId(),
         new LastContact(
-            nanoTime.getAsLong(), clock, report, replicas, report.replicasMax(), wasTrusted));
+            nanoTime.getAsLong(),
+            clock,
+            report,
+            reportId,
+            replicas,
+            report.replicasMax(),
+            wasTrusted));
     compareLatencies();
-    return clock.aheadMillis() - medianAheadMillis();
+    return clock.aheadMillis() - recentMedianAheadMillis();
+  }
+
+  /** Returns the node's latest report if it has this ID, and otherwise null. */
+  public synchronized @Nullable NodeReport latestWithId(String nodeId, long reportId) {
+    var known = contacts.get(nodeId);
+    return known != null && known.reportId() == reportId ? known.report() : null;
+  }
+
+  /** Computing the median sorts all clocks, so in a large cluster several heartbeats share one. */
+  private long recentMedianAheadMillis() {
+    if (medianReuses > 0 && monotonicMillis() - medianAtMillis < MEDIAN_AGE_MILLIS_MAX) {
+      medianReuses--;
+    } else {
+      recentMedianMillis = medianAheadMillis();
+      medianAtMillis = monotonicMillis();
+      medianReuses = reporting().size() / NODES_PER_MEDIAN_REUSE;
+    }
+    return recentMedianMillis;
   }
 
   private void store(String nodeId, LastContact contact) {
-var before = contacts.put(nodeId, contact);
-updateServingNodes(nodeId, before == null ? Map.of() : before.replicas(), contact.replicas());
-}
+    var before = contacts.put(nodeId, contact);
+    updateServingNodes(nodeId, before == null ? Map.of() : before.replicas(), contact.replicas());
+  }
 
   private void updateServingNodes(
       String nodeId, Map<Long, ReplicaReport> before, Map<Long, ReplicaReport> after) {
@@ -135,11 +183,11 @@ updateServingNodes(nodeId, before == null ? Map.of() : before.replicas(), contac
     });
   }
 
-private static boolean isServing(@Nullable ReplicaReport replica) {
-return replica != null && replica.serving();
-}
+  private static boolean isServing(@Nullable ReplicaReport replica) {
+    return replica != null && replica.serving();
+  }
 
-private void compareLatencies() {
+  private void compareLatencies() {
     long now = nanoTime.getAsLong();
     if (now - comparedNanos < COMPARISON_INTERVAL.toNanos()) {
       return;
@@ -283,9 +331,11 @@ private void compareLatencies() {
   /** Forgets all other nodes, which have been removed from the cluster. */
   public synchronized void retain(Set<String> nodeIds) {
     contacts.forEach((nodeId, contact) -> {
-if (!nodeIds.contains(nodeId)) { updateServingNodes(nodeId, contact.replicas(), Map.of()); }
-});
-contacts.keySet().retainAll(nodeIds);
+      if (!nodeIds.contains(nodeId)) {
+        updateServingNodes(nodeId, contact.replicas(), Map.of());
+      }
+    });
+    contacts.keySet().retainAll(nodeIds);
   }
 
   public synchronized long aliveCount() {
@@ -300,9 +350,9 @@ contacts.keySet().retainAll(nodeIds);
     String leader = null;
     long term = -1;
     for (var nodeId : servingNodes.getOrDefault(partitionId, List.of())) {
-var replica = replica(nodeId, partitionId);
-if (replica != null && replica.term() > term && alive(nodeId)) {
-leader = nodeId;
+      var replica = replica(nodeId, partitionId);
+      if (replica != null && replica.term() > term && alive(nodeId)) {
+        leader = nodeId;
         term = replica.term();
       }
     }

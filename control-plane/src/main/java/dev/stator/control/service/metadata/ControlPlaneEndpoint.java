@@ -125,7 +125,12 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
 
   @Override
   public void members(MembersRequest request, StreamObserver<MembersReply> observer) {
-    responder.onAnyMember(observer, nodes::members);
+    if (request.getAfterNodeId().isEmpty()) {
+      responder.onAnyMember(observer, () -> nodes.members(request));
+    } else {
+      // A follower has no reports, so its reply would end the list early.
+      responder.onLeader(observer, () -> nodes.members(request));
+    }
   }
 
   @Override

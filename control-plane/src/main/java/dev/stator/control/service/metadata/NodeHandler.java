@@ -10,19 +10,26 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.node.NodeCodec;
+import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.RegistrationCodec;
+import dev.stator.proto.node.ReportChangesCodec;
 import dev.stator.proto.upgrade.VersionCodec;
 import dev.stator.proto.wire.HeartbeatReply;
 import dev.stator.proto.wire.HeartbeatRequest;
 import dev.stator.proto.wire.MembersReply;
+import dev.stator.proto.wire.MembersRequest;
 import dev.stator.proto.wire.RegisterNodeReply;
 import dev.stator.proto.wire.RegisterNodeRequest;
 import dev.stator.replication.Peer;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /** Handles membership RPCs: node registration, heartbeats and the member list. */
 final class NodeHandler {
+  /** A page ends with the report that reaches this size. */
+  private static final int PAGE_BYTES = 1 << 20;
+
   private final Leadership leadership;
   private final Supplier<List<Peer>> members;
   private final MapHistory history;
@@ -60,14 +67,21 @@ final class NodeHandler {
   }
 
   HeartbeatReply heartbeat(HeartbeatRequest request) {
-    if (!history.latest().nodes().containsKey(request.getNodeId())) {
-      throw Responder.refused("There is no node " + request.getNodeId() + " in this cluster.");
+    var report = decode(request);
+    if (!history.latest().nodes().containsKey(report.nodeId())) {
+      throw Responder.refused("There is no node " + report.nodeId() + " in this cluster.");
     }
-    long offset = reports.reported(NodeCodec.decode(request));
+    // Random, so that an ID from another member or an earlier process does not match.
+    long reportId =
+        history.latest().clusterVersion() >= ReportChangesCodec.SINCE_VERSION
+            ? ThreadLocalRandom.current().nextLong()
+            : 0;
+    long offset = reports.reported(report, reportId);
     var reply =
         HeartbeatReply.newBuilder()
             .setClockOffsetMillis(offset)
-            .setSlow(reports.slowness().isSlow(request.getNodeId()));
+            .setSlow(reports.slowness().isSlow(report.nodeId()))
+            .setReportId(reportId);
     var status = leadership.status();
     if (status.serving()) {
       reply.setFencingTerm(RestorePoint.of(history.latest()).fencingTerm(status.term()));
@@ -75,8 +89,20 @@ final class NodeHandler {
     return reply.build();
   }
 
+  private NodeReport decode(HeartbeatRequest request) {
+    if (!request.hasChanges()) {
+      return NodeCodec.decode(request);
+    }
+    var changes = request.getChanges();
+    var base = reports.latestWithId(changes.getNodeId(), changes.getBaseReportId());
+    if (base == null) {
+      throw Responder.refused("The leader lacks the previous report. Send a complete heartbeat.");
+    }
+    return ReportChangesCodec.decode(request, base);
+  }
+
   /** Every member answers, but only the leader has the nodes' latest reports. */
-  MembersReply members() {
+  MembersReply members(MembersRequest request) {
     var status = leadership.status();
     var leader = status.leader();
     var reply =
@@ -91,9 +117,25 @@ final class NodeHandler {
           .setServiceAddress(member.serviceAddress())
           .setRaftAddress(member.raftAddress());
     }
-    if (status.serving()) {
-      reports.latest().forEach(report -> reply.addReports(NodeCodec.encode(report)));
+    if (status.serving() || !request.getAfterNodeId().isEmpty()) {
+      addReports(request, reply);
     }
     return reply.build();
+  }
+
+  private void addReports(MembersRequest request, MembersReply.Builder reply) {
+    long bytes = 0;
+    for (var report : reports.latest()) {
+      if (report.nodeId().compareTo(request.getAfterNodeId()) <= 0) {
+        continue;
+      }
+      if (request.getPaged() && bytes >= PAGE_BYTES) {
+        reply.setMoreReports(true);
+        return;
+      }
+      var message = NodeCodec.encode(report);
+      bytes += message.getSerializedSize();
+      reply.addReports(message);
+    }
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.core.reconcile.LargeCluster;
 import dev.stator.model.Bytes;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.node.ClockReport;
@@ -120,21 +121,43 @@ class NodeReportsTest {
   }
 
   @Test
-void aLeaderThatResignsIsRemovedOrFallsSilentNoLongerServes() {
-for (int i = 1; i <= 4; i++) { reports.reported(report("n" + i, 0, replica(1, true, i))); }
-reports.reported(report("n4", 0, replica(1, false, 4)));
-assertEquals("n3", reports.servingLeader(1));
-reports.reported(report("n3", 0));
-assertEquals("n2", reports.servingLeader(1));
-reports.retain(Set.of("n1", "n3", "n4"));
-assertEquals("n1", reports.servingLeader(1));
-nanos.addAndGet(NodeReports.SILENCE_MAX.toNanos() + 1);
-assertNull(reports.servingLeader(1));
-reports.reported(report("n1", 0, replica(1, true, 1)));
-assertEquals("n1", reports.servingLeader(1));
-}
+  void aLeaderThatResignsIsRemovedOrFallsSilentNoLongerServes() {
+    for (int i = 1; i <= 4; i++) {
+      reports.reported(report("n" + i, 0, replica(1, true, i)));
+    }
+    reports.reported(report("n4", 0, replica(1, false, 4)));
+    assertEquals("n3", reports.servingLeader(1));
+    reports.reported(report("n3", 0));
+    assertEquals("n2", reports.servingLeader(1));
+    reports.retain(Set.of("n1", "n3", "n4"));
+    assertEquals("n1", reports.servingLeader(1));
+    nanos.addAndGet(NodeReports.SILENCE_MAX.toNanos() + 1);
+    assertNull(reports.servingLeader(1));
+    reports.reported(report("n1", 0, replica(1, true, 1)));
+    assertEquals("n1", reports.servingLeader(1));
+  }
 
-private static NodeReport report(String nodeId, long millis, ReplicaReport... replicas) {
+  @Test
+  void aHeartbeatDoesNotExamineEveryNode() {
+    var cluster = new LargeCluster(600, 1);
+    long visits =
+        cluster.nodeVisits(() -> cluster.reports.latest().forEach(cluster.reports::reported));
+    assertTrue(visits < 50 * 600, visits + " visits");
+  }
+
+  @Test
+  void theMedianOfALargeClusterFollowsItsClocks() {
+    for (int i = 0; i < 100; i++) {
+      reports.reported(report("n" + i, 1_000_000));
+    }
+    assertEquals(5_000, reports.reported(report("n0", 1_005_000)));
+    for (int i = 1; i < 60; i++) {
+      reports.reported(report("n" + i, 1_005_000));
+    }
+    assertEquals(0, reports.reported(report("n0", 1_005_000)));
+  }
+
+  private static NodeReport report(String nodeId, long millis, ReplicaReport... replicas) {
     return new NodeReport(nodeId, millis, List.of(replicas));
   }
 

@@ -38,6 +38,7 @@ import dev.stator.rpc.map.MapWatch;
 import io.grpc.Channel;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,12 +57,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControlPlaneClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
 
   private final List<String> configured;
   private volatile List<String> addresses;
   private final Function<String, Channel> channels;
   private final LeaderCalls calls;
+  private final NodeHeartbeats heartbeats;
   private final SecureRandom random = new SecureRandom();
   private final Set<MapWatch> watches = ConcurrentHashMap.newKeySet();
 
@@ -85,6 +86,7 @@ public final class ControlPlaneClient implements AutoCloseable {
     this.addresses = configured;
     this.channels = channels;
     this.calls = new LeaderCalls(this::addresses, toLeader);
+    this.heartbeats = new NodeHeartbeats(calls);
   }
 
   /**
@@ -117,18 +119,7 @@ public final class ControlPlaneClient implements AutoCloseable {
 
   /** Sends a node's report to the leader. */
   public HeartbeatResult heartbeat(NodeReport report) {
-    var request = NodeCodec.encode(report).toBuilder();
-    long startNanos = System.nanoTime();
-    var reply =
-        leader(
-            HEARTBEAT_TIMEOUT,
-            stub -> {
-              // A retry with the first attempt's time would skew the median, and nodes with correct
-              // clocks would reject writes.
-              long elapsedMillis = (System.nanoTime() - startNanos) / 1_000_000;
-              return stub.heartbeat(
-                  request.setPhysicalMillis(report.physicalMillis() + elapsedMillis).build());
-            });
+    var reply = heartbeats.send(report);
     return new HeartbeatResult(
         reply.getClockOffsetMillis(), reply.getFencingTerm(), reply.getSlow());
   }
@@ -269,7 +260,19 @@ public final class ControlPlaneClient implements AutoCloseable {
   }
 
   public Membership members(Duration timeout) {
-    return membership(leader(timeout, stub -> stub.members(MembersRequest.getDefaultInstance())));
+    long startNanos = System.nanoTime();
+    var request = MembersRequest.newBuilder().setPaged(true);
+    var reports = new ArrayList<NodeReport>();
+    var remaining = timeout;
+    while (true) {
+      var page = leader(remaining, stub -> stub.members(request.build()));
+      page.getReportsList().forEach(report -> reports.add(NodeCodec.decode(report)));
+      if (!page.getMoreReports()) {
+        return membership(page, List.copyOf(reports));
+      }
+      request.setAfterNodeId(reports.getLast().nodeId());
+      remaining = timeout.minusNanos(System.nanoTime() - startNanos);
+    }
   }
 
   /** Returns the progress of index builds, or an empty list if no leader answers in time. */
@@ -335,7 +338,7 @@ public final class ControlPlaneClient implements AutoCloseable {
     return UnsafeByteOperations.unsafeWrap(id);
   }
 
-  private static Membership membership(MembersReply reply) {
+  private static Membership membership(MembersReply reply, List<NodeReport> reports) {
     return new Membership(
         reply.getClusterId(),
         reply.getLeader().isEmpty() ? null : reply.getLeader(),
@@ -344,7 +347,7 @@ public final class ControlPlaneClient implements AutoCloseable {
                 new Membership.Member(
                     each.getMemberId(), each.getServiceAddress(), each.getRaftAddress()))
             .toList(),
-        reply.getReportsList().stream().map(NodeCodec::decode).toList(),
+        reports,
         VersionCodec.decode(reply.getSupportedVersions()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.rpc.control;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,5 +40,33 @@ class HeartbeatRetryTest {
           RefusedException.class, () -> client.heartbeat(new NodeReport("n1", 1_000, List.of())));
     }
     assertTrue(times.get(1) > times.get(0), times::toString);
+  }
+
+  @Test
+  void aLeaderOfAnEarlierReleaseRefusesChangesAndGetsCompleteReports() throws IOException {
+    var hadChanges = new CopyOnWriteArrayList<Boolean>();
+    var member =
+        new ControlPlaneServiceGrpc.ControlPlaneServiceImplBase() {
+          @Override
+          public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> reply) {
+            hadChanges.add(request.hasChanges());
+            boolean earlierRelease = hadChanges.size() > 2;
+            if (earlierRelease && !request.getNodeId().equals("n1")) {
+              reply.onError(Status.FAILED_PRECONDITION.asRuntimeException());
+              return;
+            }
+            reply.onNext(HeartbeatReply.newBuilder().setReportId(earlierRelease ? 0 : 7).build());
+            reply.onCompleted();
+          }
+        };
+    try (var server = GrpcServer.start("127.0.0.1", 0, member);
+        var channels = new GrpcChannels();
+        var client = new ControlPlaneClient(List.of("127.0.0.1:" + server.port()), channels::to)) {
+      assertThrows(RefusedException.class, client::jobs);
+      for (int i = 0; i < 4; i++) {
+        client.heartbeat(new NodeReport("n1", 1_000, List.of()));
+      }
+    }
+    assertEquals(List.of(false, true, true, false, false), hadChanges);
   }
 }
