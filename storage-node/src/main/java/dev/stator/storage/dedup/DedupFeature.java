@@ -70,6 +70,7 @@ public final class DedupFeature implements PartitionFeature {
       table = DedupTable.of(core.store(), inherited, environment);
     }
     var opened = table();
+    core.prefetchKeys().registerForCommands(opened::addPrefetchKeys);
     commands.intercept(LogCommand.WriteItem.class, new WriteDeduplicator(opened));
     commands.intercept(PutItems.class, new PutItemsDeduplicator(opened));
     commands.atEntryEnd(entry -> {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,6 +143,23 @@ final class DedupTable implements AutoCloseable {
   /** Returns an independent index of all finished entries. The caller must close it. */
   OutcomeIndex forkIndex() {
     return index.fork();
+  }
+
+  /** Adds the rows with the known outcomes of a repeated write, or of a merge's page. */
+  void addPrefetchKeys(LogCommand command, Set<Bytes> keys) {
+    if (command.requestId().length() == REQUEST_ID_BYTES) {
+      addPrefetchKey(Id.of(command.requestId()), keys);
+    } else if (command.body() instanceof LogCommand.MergeOutcomes(_, _, var page)
+        && !LogCommand.MergeOutcomes.holdsReceipts(page)) {
+      OutcomeRow.decode(page.toArray()).forEach(outcome -> addPrefetchKey(Id.of(outcome), keys));
+    }
+  }
+
+  private void addPrefetchKey(Id id, Set<Bytes> keys) {
+    long logIndex = index.find(id.fingerprint(), _ -> true);
+    if (logIndex != OutcomeIndex.ABSENT) {
+      keys.add(Bytes.wrap(DedupFeature.OUTCOMES.key(logIndex)));
+    }
   }
 
   /** Returns the answer to a command that must not be applied, or null if it is a new write. */

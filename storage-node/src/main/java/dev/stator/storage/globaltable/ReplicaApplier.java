@@ -1,10 +1,12 @@
 package dev.stator.storage.globaltable;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.global.Stamp;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.write.Outcome;
+import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.ReplicaCommand;
 import dev.stator.proto.log.ReplicaCommand.RaiseBounds;
 import dev.stator.proto.log.ReplicaCommand.RemoveTombstones;
@@ -19,6 +21,7 @@ import dev.stator.storage.partition.Refusals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link ReplicaCommand}s. Used by the apply thread only. */
@@ -47,6 +50,12 @@ final class ReplicaApplier {
     commands.add(CommandSpec.of(RaiseBounds.class, (_, raise, entry) -> raise(raise, entry)));
     commands.add(
         CommandSpec.of(RemoveTombstones.class, (_, remove, entry) -> remove(remove, entry)));
+  }
+
+  static void addPrefetchKeys(LogCommand command, Set<Bytes> keys) {
+    if (command.body() instanceof RemoveTombstones remove) {
+      remove.rowKeys().forEach(key -> keys.add(Bytes.wrap(StampRows.TOMBSTONE.key(key))));
+    }
   }
 
   /** A command whose first row is skipped is rejected whole, so each repetition makes progress. */

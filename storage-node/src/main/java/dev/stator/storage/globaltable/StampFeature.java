@@ -23,6 +23,7 @@ import dev.stator.storage.table.TableRows;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,16 @@ public final class StampFeature implements PartitionFeature {
     stamps = new StampStore(core.store());
     new ReplicaApplier(core, stamps).register(commands);
     commands.atEntryEnd(_ -> stamps.endEntry());
+    core.prefetchKeys().registerForItems(StampFeature::addPrefetchKeys);
+    core.prefetchKeys().registerForCommands(ReplicaApplier::addPrefetchKeys);
+  }
+
+  /** Apply reads one of the two rows, depending on whether the item exists. */
+  private static void addPrefetchKeys(TableSchema table, Bytes itemKey, Set<Bytes> keys) {
+    if (table.replica() != null) {
+      keys.add(Bytes.wrap(StampRows.STAMP.key(itemKey)));
+      keys.add(Bytes.wrap(StampRows.TOMBSTONE.key(itemKey)));
+    }
   }
 
   @Override

@@ -1,12 +1,9 @@
 package dev.stator.storage.health;
 
-import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.Keyspace;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.read.ReplicaEmptyException;
+import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.Replicas;
-import dev.stator.storage.row.CoreFamilies;
-import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.store.StoreClosedException;
 import java.time.Duration;
 import java.util.List;
@@ -14,8 +11,8 @@ import java.util.function.Predicate;
 
 /**
  * Checks the node twice a second. It measures free disk space, reopens replicas that ran out of it
- * or had an I/O error, frees the space of dropped tables when it is needed, and transfers
- * leaderships away while the clock is not trusted or the disk is exhausted.
+ * or had an I/O error, frees the space of dropped tables, and transfers leaderships away while the
+ * clock is not trusted or the disk is exhausted.
  */
 public final class NodeMonitor implements AutoCloseable {
 
@@ -38,8 +35,7 @@ public final class NodeMonitor implements AutoCloseable {
   private final BackgroundLoop loop = new BackgroundLoop("node-monitor", this::check);
   private final BackgroundLoop reopenLoop = new BackgroundLoop("replica-reopener", this::reopen);
   private final BackgroundLoop reclaimLoop = new BackgroundLoop("space-reclaimer", this::reclaim);
-  private final SpaceReclaimer reclaimer =
-      new SpaceReclaimer(CoreFamilies.ITEM, new KeyRange(RowFamily.START_OF_KEYSPACE, null));
+  private final DroppedTableReclaimer reclaimer = new DroppedTableReclaimer();
   private long revivedNanos = System.nanoTime();
   private long nextDiskTransferNanos = System.nanoTime();
   private long attempts;
@@ -91,21 +87,15 @@ public final class NodeMonitor implements AutoCloseable {
   }
 
   private Duration reclaim() {
-    if (!disk.isUnderPressure()) {
-      return RECLAIM_PERIOD;
-    }
-    for (var replica : replicas.all()) {
-      try {
-        var live =
-            replica.state().reader().tables().stream()
-                .flatMap(table -> Keyspace.allRanges(table).stream())
-                .toList();
-        reclaimer.reclaim(replica.partition().partitionId(), replica.state().store(), live, 0);
-      } catch (StoreClosedException | ReplicaEmptyException e) {
-        // The replica is being opened or closed.
-      }
-    }
+    reclaimer.reclaim(
+        replicas.all().stream().map(NodeMonitor::reclaimable).toList(), disk.isUnderPressure());
     return RECLAIM_PERIOD;
+  }
+
+  private static DroppedTableReclaimer.Replica reclaimable(OpenReplica replica) {
+    var partition = replica.partition();
+    return new DroppedTableReclaimer.Replica(
+        partition.partitionId(), replica.state(), partition.log()::purgeThrough);
   }
 
   /** Has its own thread, because an attempt on a failing disk takes seconds. */

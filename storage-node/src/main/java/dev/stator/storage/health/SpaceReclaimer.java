@@ -45,8 +45,9 @@ public final class SpaceReclaimer {
    * Compacts the ranges between the live ones, if they take enough space. Blocks.
    *
    * @param live disjoint ranges. An omission costs time, but deletes nothing
+   * @return the estimated bytes that were freed
    */
-  public void reclaim(long partitionId, PartitionStore store, List<KeyRange> live, long bytesMin) {
+  public long reclaim(long partitionId, PartitionStore store, List<KeyRange> live, long bytesMin) {
     long now = System.nanoTime();
     attempts.values().removeIf(attempt -> now - attempt.atNanos > RETRY_NANOS);
     var dead =
@@ -58,7 +59,7 @@ public final class SpaceReclaimer {
     if (dead.isEmpty()
         || bytes < bytesMin
         || (last != null && bytes < last.remainingBytes + RANGE_BYTES_MIN)) {
-      return;
+      return 0;
     }
     try {
       store.compact(family, dead);
@@ -67,11 +68,15 @@ public final class SpaceReclaimer {
     }
     long remaining = bytes(store, dead);
     attempts.put(partitionId, new Attempt(remaining, System.nanoTime()));
+    long freed = Math.max(0, bytes - remaining);
     LOG.info(
-        "Freed {} of deleted {} rows in partition {}",
-        Figures.size(Math.max(0, bytes - remaining)),
-        family,
-        partitionId);
+        "Freed {} of deleted {} rows in partition {}", Figures.size(freed), family, partitionId);
+    return freed;
+  }
+
+  /** Lets the next attempt run at once, because more rows can be freed than at the last. */
+  void resetRetryDelay(long partitionId) {
+    attempts.remove(partitionId);
   }
 
   private long bytes(PartitionStore store, List<KeyRange> ranges) {

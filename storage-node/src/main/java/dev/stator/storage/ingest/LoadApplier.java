@@ -14,7 +14,9 @@ import dev.stator.storage.partition.PartitionCore;
 import dev.stator.storage.partition.Refusals;
 import dev.stator.storage.row.CoreFamilies;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -113,14 +115,29 @@ final class LoadApplier {
   private void insert(TableSchema table, List<Row> rows, Mutation.Cause cause, ApplyContext entry) {
     boolean empty = isEmpty(rows.getFirst().key(), rows.getLast().key());
     var filter = filters.of(table.tableId(), core.store());
+    var mayExist = new BitSet(rows.size());
+    for (int i = 0; i < rows.size(); i++) {
+      boolean unseen = filter.add(rows.get(i).key());
+      mayExist.set(i, !empty && !unseen);
+    }
+    if (core.store().prefetcher().isActive()) {
+      prefetch(rows, mayExist);
+    }
     var reads = core.store().pointReads();
-    for (var row : rows) {
-      boolean unseen = filter.add(row.key());
+    for (int i = 0; i < rows.size(); i++) {
+      var row = rows.get(i);
       if (isFirstInEntry(row.key(), entry)
-          && (empty || unseen || reads.length(row.key(), false) == 0)) {
+          && (!mayExist.get(i) || reads.length(row.key(), false) == 0)) {
         core.mutations().load(table, row.key(), row.item(), cause, entry);
       }
     }
+  }
+
+  private void prefetch(List<Row> rows, BitSet mayExist) {
+    var keys = new LinkedHashSet<Bytes>();
+    mayExist.stream().forEach(i -> keys.add(rows.get(i).key()));
+    rows.forEach(row -> core.prefetchKeys().addRelated(row.key(), keys));
+    core.store().prefetcher().prefetch(keys);
   }
 
   private boolean isEmpty(Bytes first, Bytes last) {

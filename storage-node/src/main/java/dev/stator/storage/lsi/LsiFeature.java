@@ -25,6 +25,7 @@ import dev.stator.storage.table.IndexCache;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,13 @@ public final class LsiFeature implements PartitionFeature {
     indexes = new IndexCache(SecondaryIndex::local);
     writtenSizes.clear();
     commands.atEntryEnd(_ -> writtenSizes.clear());
+    core.prefetchKeys().registerForItems(LsiFeature::addPrefetchKeys);
+  }
+
+  private static void addPrefetchKeys(TableSchema table, Bytes itemKey, Set<Bytes> keys) {
+    if (table.hasLocalIndexes()) {
+      keys.add(CollectionBounds.sizeRow(table, itemKey));
+    }
   }
 
   @Override

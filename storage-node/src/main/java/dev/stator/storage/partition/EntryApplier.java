@@ -125,7 +125,7 @@ final class EntryApplier {
     if (stamp.afterJump()) {
       entry.recordClockJump();
     }
-    var outcomes = applyCommands(entryCommands, entry);
+    var outcomes = prefetchAndApply(entryCommands, entry);
     var batch = entry.batch();
     boolean rangeChanged = entry.range().rangeEpoch() != start.range().rangeEpoch();
     if (rangeChanged) {
@@ -150,6 +150,19 @@ final class EntryApplier {
       environment.onReshape().run();
     }
     return outcomes;
+  }
+
+  private List<Outcome> prefetchAndApply(List<LogCommand> entryCommands, ApplyContext entry) {
+    var prefetcher = core.store().prefetcher();
+    if (prefetcher.isActive()) {
+      prefetcher.prefetch(core.prefetchKeys().of(entryCommands, commands::rowKeys));
+    }
+    prefetcher.beginEntry();
+    try {
+      return applyCommands(entryCommands, entry);
+    } finally {
+      prefetcher.endEntry();
+    }
   }
 
   private List<Outcome> applyCommands(List<LogCommand> entryCommands, ApplyContext entry) {

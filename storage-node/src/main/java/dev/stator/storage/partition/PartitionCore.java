@@ -1,5 +1,6 @@
 package dev.stator.storage.partition;
 
+import dev.stator.storage.partition.prefetch.PrefetchKeys;
 import dev.stator.storage.range.RangeOwnership;
 import dev.stator.storage.read.PartitionReader;
 import dev.stator.storage.row.StoredRange;
@@ -22,6 +23,7 @@ public final class PartitionCore {
   private final MutationCommitter mutations;
   private final ItemWriteApplier itemWrites;
   private final TableApplier tableApplier;
+  private final PrefetchKeys prefetchKeys;
   private final ClosedVersions closedVersions = new ClosedVersions();
   private @Nullable FeatureSet parent;
   private RangeOwnership ownership = RangeOwnership.NONE;
@@ -33,6 +35,7 @@ public final class PartitionCore {
     this.reader = reader;
     this.tables = PartitionTables.load(store);
     store.resolveTablesWith(tables::ownerId);
+    this.prefetchKeys = new PrefetchKeys(tables);
     this.counters = TableCounters.load(store);
     this.mutations = new MutationCommitter(features, counters);
     this.itemWrites = new ItemWriteApplier(tables, mutations);
@@ -92,6 +95,10 @@ public final class PartitionCore {
 
   public TableApplier tableApplier() {
     return tableApplier;
+  }
+
+  public PrefetchKeys prefetchKeys() {
+    return prefetchKeys;
   }
 
   public ClosedVersions closedVersions() {

@@ -25,6 +25,20 @@ record Database(
     return family.isQueue() ? queues : rows;
   }
 
+  /** Whether a reader's snapshot is older than a sequence number. */
+  boolean hasSnapshotBefore(long sequence) {
+    users.enter();
+    try {
+      // The count is read first: the sequence number is 0 both without snapshots and for the first.
+      return rocks.getLongProperty("rocksdb.num-snapshots") > 0
+          && rocks.getLongProperty("rocksdb.oldest-snapshot-sequence") < sequence;
+    } catch (RocksDBException e) {
+      throw new StoreException("the snapshots of the store cannot be read", e);
+    } finally {
+      users.leave();
+    }
+  }
+
   /** Reads a row of the main column family. */
   byte @Nullable [] get(ReadOptions options, byte[] key) {
     try {

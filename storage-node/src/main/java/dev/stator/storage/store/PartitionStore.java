@@ -13,7 +13,10 @@ import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.row.StoredVoters;
 import dev.stator.storage.row.ValueCodec;
+import dev.stator.storage.store.deletion.DeletedRows;
+import dev.stator.storage.store.deletion.EmptyRanges;
 import dev.stator.storage.store.file.StoreFiles;
+import dev.stator.storage.store.prefetch.RowPrefetcher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -50,6 +54,8 @@ import org.rocksdb.WriteOptions;
  */
 public final class PartitionStore implements AutoCloseable {
 
+  private static final long NO_DROP = -1;
+
   private final StoreOptions options;
   private final RocksDB database;
   private final List<ColumnFamilyHandle> families;
@@ -68,6 +74,10 @@ public final class PartitionStore implements AutoCloseable {
   private final LiveStoreFiles files;
   private final ManualCompaction compaction;
   private final RefCount gate = new RefCount();
+  private final EmptyRanges emptyRanges = new EmptyRanges();
+
+  /** The sequence number of the last drop that {@link #pollDrop} has not reported. */
+  private final AtomicLong dropSequence = new AtomicLong();
 
   private PartitionStore(
       StoreOptions options,
@@ -80,7 +90,7 @@ public final class PartitionStore implements AutoCloseable {
     this.rows = families.get(1);
     this.changes = families.get(2);
     this.handles = new Database(database, rows, changes, resources.codec(), gate);
-    this.pointReads = new PointReads(handles);
+    this.pointReads = new PointReads(handles, resources.prefetchPool());
     this.keys = new StoredKeys(handles, unlogged);
     this.compaction = new ManualCompaction(handles);
     this.batch = new StoreBatch(handles, keys);
@@ -106,6 +116,7 @@ public final class PartitionStore implements AutoCloseable {
     options.rows.setDisableAutoCompactions(true);
     var store = open(folder, options, resources);
     store.compactionPause.endSoon();
+    store.dropSequence.set(NO_DROP);
     return store;
   }
 
@@ -184,6 +195,10 @@ public final class PartitionStore implements AutoCloseable {
     }
   }
 
+  public RowPrefetcher prefetcher() {
+    return pointReads.prefetcher();
+  }
+
   public PointReads pointReads() {
     return pointReads;
   }
@@ -238,7 +253,7 @@ public final class PartitionStore implements AutoCloseable {
   public RowCursor cursor(
       KeyRange range, boolean backwards, boolean brief, boolean withPointReads) {
     gate.enter();
-    return new RowCursor(handles, deleted, range, backwards, brief, withPointReads);
+    return new RowCursor(handles, deleted, emptyRanges, range, backwards, brief, withPointReads);
   }
 
   /**
@@ -278,6 +293,17 @@ public final class PartitionStore implements AutoCloseable {
     } finally {
       gate.leave();
     }
+  }
+
+  /**
+   * Returns true once after a table or index was dropped, as soon as no snapshot keeps a compaction
+   * from freeing its rows. Also returns true once after {@link #open}, for drops before a restart.
+   */
+  public boolean pollDrop() {
+    long sequence = dropSequence.get();
+    return sequence != NO_DROP
+        && !handles.hasSnapshotBefore(sequence)
+        && dropSequence.compareAndSet(sequence, NO_DROP);
   }
 
   /** Rewrites the files that overlap the ranges, which frees the space of deleted rows. Blocks. */
@@ -354,15 +380,21 @@ public final class PartitionStore implements AutoCloseable {
   private void write(StoreBatch entry) {
     gate.enter();
     try {
+      emptyRanges.beginWrite(entry.putKeys());
       if (handles.codec().encrypts()) {
         keys.writePending(entry.rocks());
       } else {
         database.write(unlogged, entry.rocks());
       }
       budget.written(entry.rocks().getDataSize());
+      if (entry.dropsRows()) {
+        dropSequence.set(database.getLatestSequenceNumber());
+      }
     } catch (RocksDBException e) {
       throw new StoreException("a batch cannot be written", e);
     } finally {
+      emptyRanges.endWrite();
+      entry.putKeys().clear();
       gate.leave();
     }
   }

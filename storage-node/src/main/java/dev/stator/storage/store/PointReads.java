@@ -3,6 +3,8 @@ package dev.stator.storage.store;
 import dev.stator.model.Bytes;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.ValueCodec;
+import dev.stator.storage.store.prefetch.RowPrefetcher;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -26,12 +28,26 @@ public final class PointReads {
   private final ColumnFamilyHandle rows;
   private final RefCount gate;
   private final ValueCodec codec;
+  private final RowPrefetcher prefetcher;
 
-  PointReads(Database handles) {
+  PointReads(Database handles, Executor prefetchPool) {
     this.database = handles.rocks();
     this.rows = handles.rows();
     this.gate = handles.users();
     this.codec = handles.codec();
+    this.prefetcher = new RowPrefetcher(prefetchPool, this::loadIntoCache);
+  }
+
+  RowPrefetcher prefetcher() {
+    return prefetcher;
+  }
+
+  private int loadIntoCache(Bytes key) {
+    try {
+      return readLength(key, false);
+    } catch (StoreException | StoreClosedException e) {
+      return 0; // apply reports the failure if it needs the row
+    }
   }
 
   /** Returns the row's value, or null if there is no such row. */
@@ -49,8 +65,10 @@ public final class PointReads {
   private byte @Nullable [] stored(Bytes key, boolean cachedOnly) {
     gate.enter();
     try {
+      long startNanos = prefetcher.beginRead();
       byte[] value =
           database.get(rows, options(cachedOnly), key.array(), key.arrayOffset(), key.length());
+      prefetcher.endRead(key, startNanos);
       if (cachedOnly && value != null && value.length == 0) {
         throw new CacheMissException();
       }
@@ -64,6 +82,13 @@ public final class PointReads {
 
   /** Returns the length of the row's value without copying it, or 0 if there is no such row. */
   public int length(Bytes key, boolean cachedOnly) {
+    long startNanos = prefetcher.beginRead();
+    int length = readLength(key, cachedOnly);
+    prefetcher.endRead(key, startNanos);
+    return length;
+  }
+
+  private int readLength(Bytes key, boolean cachedOnly) {
     gate.enter();
     try {
       var prefix = new byte[ValueCodec.PREFIX_BYTES];

@@ -4,6 +4,8 @@ import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
 import dev.stator.storage.row.StoreException;
+import dev.stator.storage.store.deletion.DeletedRows;
+import dev.stator.storage.store.deletion.EmptyRanges;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,13 @@ public final class RowCursor implements AutoCloseable {
   private final @Nullable Snapshot snapshot;
   private final RefCount gate;
   private final DeletedRows deleted;
+  private final EmptyRanges emptyRanges;
   private final Bytes start;
+
+  /** The end of a forward scan within one item collection. Null for other scans. */
+  private final @Nullable Bytes queryEnd;
+
+  private final EmptyRanges.@Nullable Seek seek;
   private final boolean backwards;
   private final List<AbstractNativeReference> natives = new ArrayList<>(4);
   private final RocksIterator iterator;
@@ -50,6 +58,7 @@ public final class RowCursor implements AutoCloseable {
   RowCursor(
       Database handles,
       DeletedRows deleted,
+      EmptyRanges emptyRanges,
       KeyRange range,
       boolean backwards,
       boolean brief,
@@ -60,6 +69,10 @@ public final class RowCursor implements AutoCloseable {
     this.deleted = deleted;
     this.start = range.start();
     this.backwards = backwards;
+    this.emptyRanges = emptyRanges;
+    this.queryEnd = !backwards && withinOnePrefix(range) ? range.end() : null;
+    // This must precede the snapshot and the iterator.
+    this.seek = queryEnd == null ? null : emptyRanges.beginSeek(start, queryEnd);
     this.options = kept(new ReadOptions()).setFillCache(brief);
     this.snapshot = withPointReads ? database.getSnapshot() : null;
     options.setSnapshot(snapshot);
@@ -67,7 +80,7 @@ public final class RowCursor implements AutoCloseable {
     if (range.end() != null) {
       options.setIterateUpperBound(kept(new Slice(range.end().toArray())));
     }
-    if (!backwards && withinOnePrefix(range)) {
+    if (queryEnd != null) {
       options.setPrefixSameAsStart(true);
     } else {
       options.setTotalOrderSeek(true);
@@ -100,14 +113,23 @@ public final class RowCursor implements AutoCloseable {
   public boolean next() {
     if (!begun) {
       begun = true;
-      first();
-    } else if (skipped) {
+      return first();
+    }
+    if (skipped) {
       skipped = false;
     } else if (backwards) {
       iterator.prev();
     } else {
       iterator.next();
     }
+    boolean found = isAtRow();
+    if (tired) {
+      deleted.passed();
+    }
+    return found;
+  }
+
+  private boolean isAtRow() {
     if (iterator.isValid()) {
       return true;
     }
@@ -118,7 +140,6 @@ public final class RowCursor implements AutoCloseable {
       if (!tired) {
         throw new StoreException("rows cannot be read", e);
       }
-      deleted.passed();
     }
     return false;
   }
@@ -137,12 +158,26 @@ public final class RowCursor implements AutoCloseable {
     skipped = true;
   }
 
-  private void first() {
+  private boolean first() {
     if (backwards) {
       iterator.seekToLast();
     } else {
-      iterator.seek(start.toArray());
+      iterator.seek(seek == null ? start.toArray() : seek.target());
     }
+    boolean found = isAtRow();
+    if (tired && !trackTombstones()) {
+      deleted.passed();
+    } else if (!tired && seek != null) {
+      seek.found(found ? iterator.key() : null);
+    }
+    return found;
+  }
+
+  /** Returns whether later scans can seek past the tombstones at the start of this one. */
+  private boolean trackTombstones() {
+    return seek != null
+        ? !seek.isMeasured()
+        : queryEnd != null && emptyRanges.track(start, queryEnd);
   }
 
   public byte[] key() {
@@ -166,6 +201,9 @@ public final class RowCursor implements AutoCloseable {
   @Override
   public void close() {
     try {
+      if (seek != null) {
+        seek.close();
+      }
       for (int i = natives.size() - 1; i >= 0; i--) {
         natives.get(i).close();
       }

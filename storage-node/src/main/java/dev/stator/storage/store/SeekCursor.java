@@ -2,6 +2,7 @@ package dev.stator.storage.store;
 
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.StoreException;
+import dev.stator.storage.store.deletion.DeletedRows;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;

@@ -10,6 +10,8 @@ import dev.stator.storage.row.RowFamily.OnDrop;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.ValueCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
@@ -35,6 +37,8 @@ public final class StoreBatch implements AutoCloseable {
   private IntUnaryOperator tableOfSlice = _ -> ValueCodec.NO_TABLE;
   private RowFamilies families = RowFamilies.CORE;
   private long digest;
+  private final List<byte[]> putKeys = new ArrayList<>();
+  private boolean dropsRows;
 
   StoreBatch(Database database, StoredKeys keys) {
     this.database = database;
@@ -47,6 +51,8 @@ public final class StoreBatch implements AutoCloseable {
 
   StoreBatch begin(long digestBefore, RowFamilies writable) {
     batch.clear();
+    putKeys.clear();
+    dropsRows = false;
     keys.clearPending();
     digest = digestBefore;
     families = writable;
@@ -55,6 +61,16 @@ public final class StoreBatch implements AutoCloseable {
 
   WriteBatch rocks() {
     return batch;
+  }
+
+  /** Returns the keys of the keyspace that this batch puts. */
+  List<byte[]> putKeys() {
+    return putKeys;
+  }
+
+  /** Whether this batch deletes a table or an index. */
+  boolean dropsRows() {
+    return dropsRows;
   }
 
   /** Returns the digest of all batches of this partition, including this one. */
@@ -90,6 +106,9 @@ public final class StoreBatch implements AutoCloseable {
 
   private void write(RowFamily family, int tableId, byte[] key, byte[] value) {
     families.require(family, key);
+    if (family.layout() == Layout.KEYSPACE) {
+      putKeys.add(key);
+    }
     try {
       batch.put(database.column(family), key, encode(family, tableId, key, value));
     } catch (RocksDBException e) {
@@ -144,6 +163,7 @@ public final class StoreBatch implements AutoCloseable {
 
   /** Like {@link #deleteKeys}, for a table or index that is dropped. */
   public void deleteDropped(KeyRange range) {
+    dropsRows = true;
     forEachKeyedRange(range, family -> family.onDrop() == OnDrop.BY_KEY, this::deleteRange);
   }
 

@@ -14,6 +14,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksObject;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /**
@@ -69,6 +70,16 @@ final class StoreOptions implements AutoCloseable {
    */
   static final int FLUSHED_FILES_MAX = 2;
 
+  /**
+   * Compactions start a new file where the first byte of the keys changes. That separates the
+   * metadata, which every entry changes, and most tables, so that a busy table's files do not
+   * overlap those of idle ones. Whole table IDs would create thousands of small files; this adds at
+   * most 255 to a level.
+   */
+  private static final int FILE_PREFIX_BYTES = 1;
+
+  private final SstPartitionerFixedPrefixFactory partitioner =
+      new SstPartitionerFixedPrefixFactory(FILE_PREFIX_BYTES);
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY, false);
   private final TablePropertiesCollectorFactory compactOnDeletion =
       TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
@@ -103,6 +114,7 @@ final class StoreOptions implements AutoCloseable {
             .setStatsPersistPeriodSec(0);
     rows =
         tuned(compactingOnDeletion(), resources)
+            .setSstPartitionerFactory(partitioner)
             .useFixedLengthPrefixExtractor(Keyspace.FIXED_PREFIX)
             .setMemtablePrefixBloomSizeRatio(memtableBloomRatio(sizes))
             .setMemtableWholeKeyFiltering(true);
@@ -186,7 +198,7 @@ final class StoreOptions implements AutoCloseable {
 
   @Override
   public void close() {
-    List.<RocksObject>of(database, rows, changes, compactOnDeletion, bloom)
+    List.<RocksObject>of(database, rows, changes, compactOnDeletion, bloom, partitioner)
         .forEach(RocksObject::close);
   }
 }

@@ -1,8 +1,11 @@
 package dev.stator.storage.store;
 
 import dev.stator.storage.row.ValueCodec;
+import dev.stator.storage.store.prefetch.RowPrefetcher;
 import dev.stator.storage.store.resources.NativeLibrary;
 import dev.stator.storage.store.resources.StoreSizes;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import org.rocksdb.Cache;
 import org.rocksdb.Env;
 import org.rocksdb.LRUCache;
@@ -25,10 +28,12 @@ public final class StoreResources implements AutoCloseable {
   private final RateLimiter rateLimiter;
   private final Env env;
   private final ValueCodec codec;
+  private final ExecutorService prefetchPool;
 
   private StoreResources(StoreSizes sizes, ValueCodec codec) {
     this.codec = codec;
     this.sizes = sizes;
+    this.prefetchPool = RowPrefetcher.newPool(sizes.cores());
     this.blockCache =
         new LRUCache(
             sizes.blockCacheBytes(),
@@ -71,6 +76,10 @@ public final class StoreResources implements AutoCloseable {
     return memtables;
   }
 
+  Executor prefetchPool() {
+    return prefetchPool;
+  }
+
   Cache blockCache() {
     return blockCache;
   }
@@ -94,6 +103,7 @@ public final class StoreResources implements AutoCloseable {
 
   @Override
   public void close() {
+    prefetchPool.shutdown();
     memtables.close();
     rateLimiter.close();
     writeBuffers.close();

@@ -149,16 +149,7 @@ public final class ValueRewriter implements AutoCloseable {
 
   /** Whether a reader's snapshot still sees values from before the last step. */
   public boolean isPinned() {
-    database.users().enter();
-    try {
-      // The count is read first: the sequence number is 0 both without snapshots and for the first.
-      return database.rocks().getLongProperty("rocksdb.num-snapshots") > 0
-          && database.rocks().getLongProperty("rocksdb.oldest-snapshot-sequence") < lastSequence;
-    } catch (RocksDBException e) {
-      throw new StoreException("the snapshots of the store cannot be read", e);
-    } finally {
-      database.users().leave();
-    }
+    return database.hasSnapshotBefore(lastSequence);
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.store.PartitionStore;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,12 @@ final class EntryRows {
       return cached;
     }
     return written.containsKey(key) ? written.get(key) : store.get(Bytes.wrap(family.key(key)));
+  }
+
+  void addPrefetchKey(Bytes key, Set<Bytes> keys) {
+    if (!cache.containsKey(key)) {
+      keys.add(Bytes.wrap(family.key(key)));
+    }
   }
 
   /** Writes a row that will soon be read, and then changed or deleted. */

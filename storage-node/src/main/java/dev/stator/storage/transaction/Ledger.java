@@ -160,6 +160,10 @@ final class Ledger {
     return after;
   }
 
+  void addPrefetchKey(Bytes key, Set<Bytes> keys) {
+    rows.addPrefetchKey(key, keys);
+  }
+
   private LedgerRow read(Bytes key) {
     byte[] value = rows.get(key);
     return value == null ? LedgerRow.EMPTY : LedgerRow.decode(value);

@@ -9,6 +9,7 @@ import dev.stator.storage.row.StoreException;
 import dev.stator.storage.store.PartitionStore;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -77,6 +78,12 @@ final class LockTable {
   /** Callable from any thread. */
   long memoryBytes() {
     return memoryBytes.get();
+  }
+
+  void addPrefetchKey(Bytes key, Set<Bytes> keys) {
+    if (holder(key) != null) {
+      rows.addPrefetchKey(key, keys);
+    }
   }
 
   /** Reads the lock of a key that has a holder. */

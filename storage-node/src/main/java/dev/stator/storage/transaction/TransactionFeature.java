@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,7 @@ public final class TransactionFeature implements LockUsage {
         CommandSpec.of(
             TransactionCommand.Release.class,
             (_, release, entry) -> ledger.release(release.id(), entry)));
+    core.prefetchKeys().registerForCommands(this::addPrefetchKeys);
     commands.intercept(LogCommand.WriteItem.class, this::rejectIfLocked);
     commands.atEntryEnd(_ -> {
       locks.endEntry();
@@ -171,6 +173,28 @@ public final class TransactionFeature implements LockUsage {
     locks.load(range.keys());
     ledger.load(range.keys());
     deletions.raiseAll(clock);
+  }
+
+  private void addPrefetchKeys(LogCommand command, Set<Bytes> keys) {
+    if (!(command.body() instanceof TransactionCommand body)) {
+      return;
+    }
+    switch (body) {
+      case TransactionCommand.Prepare prepare ->
+          prepare.writes().forEach(write -> locks.addPrefetchKey(write.rowKey(), keys));
+      case TransactionCommand.Finish finish ->
+          finish.locks().forEach(lock -> locks.addPrefetchKey(lock.rowKey(), keys));
+      case TransactionCommand.Decide decide -> ledger.addPrefetchKey(decide.id().ledgerKey(), keys);
+      case TransactionCommand.Complete complete ->
+          ledger.addPrefetchKey(complete.id().ledgerKey(), keys);
+      case TransactionCommand.Execute execute ->
+          ledger.addPrefetchKey(execute.id().ledgerKey(), keys);
+      case TransactionCommand.Release release ->
+          ledger.addPrefetchKey(release.id().ledgerKey(), keys);
+      case TransactionCommand.Claim claim -> ledger.addPrefetchKey(claim.ledgerKey(), keys);
+      case TransactionCommand.ExpireLedger expire ->
+          expire.ledgerKeys().forEach(key -> ledger.addPrefetchKey(key, keys));
+    }
   }
 
   private Outcome rejectIfLocked(

@@ -54,7 +54,10 @@ class InterruptedTransferTest {
   @SuppressWarnings("NullAway.Init")
   InterruptedTransferTest() {}
 
-  /** Leaves level 0 empty, so that one more flush starts no compaction. */
+  /**
+   * Leaves level 0 empty, so that one more flush starts no compaction. The store then has a small
+   * SST file with the metadata, which is sent first, and the large one.
+   */
   @BeforeEach
   void open(@TempDir Path root) throws IOException {
     transfer = new TransferFixture(root);
@@ -80,7 +83,7 @@ class InterruptedTransferTest {
     transfer.restartFetcher();
     assertEquals(ROWS, transfer.fetch().index());
     assertEquals(first, transfer.manifest());
-    assertEquals(bytes(first) - BREAK_AFTER_BYTES, transfer.sentDataBytes());
+    assertEquals(bytes(first) - metadataBytes(first) - BREAK_AFTER_BYTES, transfer.sentDataBytes());
     assertInstalled();
   }
 
@@ -108,7 +111,7 @@ class InterruptedTransferTest {
   void stopsSendingACheckpointOnceTheLogIsPurgedPastIt() throws IOException {
     transfer.wire =
         chunk -> {
-          if (chunk.hasData() && transfer.sentDataBytes() == 0) {
+          if (transfer.sentDataBytes() >= BREAK_AFTER_BYTES && transfer.firstLogIndex == 0) {
             purgeLog();
           }
           return chunk;
@@ -143,7 +146,7 @@ class InterruptedTransferTest {
     data[data.length - 1] ^= 1;
     Files.write(partial, data);
     transfer.fetch();
-    assertEquals(bytes(first), transfer.sentDataBytes());
+    assertEquals(bytes(first) - metadataBytes(first), transfer.sentDataBytes());
     assertInstalled();
   }
 
@@ -175,7 +178,7 @@ class InterruptedTransferTest {
   void reportsOnlyNewBytesAsProgress() throws IOException {
     var first = breakInsideTheSstFile();
     var before = progress();
-    assertEquals(BREAK_AFTER_BYTES, before.receivedBytes());
+    assertEquals(metadataBytes(first) + BREAK_AFTER_BYTES, before.receivedBytes());
     assertEquals(bytes(first), before.totalBytes());
     assertTrue(before.failure().contains("connection lost"), before.failure());
     Files.delete(largestIncomingFile());
@@ -293,7 +296,8 @@ class InterruptedTransferTest {
   }
 
   private SnapshotManifest breakAfterTheSstFile() {
-    return breakWhen(chunk -> chunk.hasFileOffset() && transfer.sentDataBytes() > 0);
+    return breakWhen(
+        chunk -> chunk.hasFileOffset() && transfer.sentDataBytes() > BREAK_AFTER_BYTES);
   }
 
   private SnapshotManifest breakWhen(Predicate<SnapshotChunk> condition) {
@@ -315,7 +319,7 @@ class InterruptedTransferTest {
   }
 
   private void assertSstFileWasNotSentAgain(SnapshotManifest first) {
-    long reused = sstFile(first).getLength();
+    long reused = metadataBytes(first) + sstFile(first).getLength();
     assertTrue(reused > (long) ROWS * ROW_BYTES, first.toString());
     assertEquals(bytes(transfer.manifest()) - reused, transfer.sentDataBytes());
   }
@@ -349,8 +353,12 @@ class InterruptedTransferTest {
   private static SnapshotManifest.File sstFile(SnapshotManifest manifest) {
     return manifest.getFilesList().stream()
         .filter(file -> file.getName().endsWith(".sst"))
-        .findFirst()
+        .max(Comparator.comparingLong(SnapshotManifest.File::getLength))
         .orElseThrow();
+  }
+
+  private static long metadataBytes(SnapshotManifest manifest) {
+    return manifest.getFiles(0).getLength();
   }
 
   private static long bytes(SnapshotManifest manifest) {

@@ -1,5 +1,6 @@
 package dev.stator.storage.bulkput.receipt;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.bulkput.SettledRecords;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.table.TableSchema;
@@ -24,6 +25,7 @@ import dev.stator.storage.row.RowFamily;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,17 @@ public final class ReceiptFeature implements PartitionFeature {
     commands.add(
         CommandSpec.of(LogCommand.TrimReceipts.class, (_, trim, entry) -> trim(trim, entry)));
     commands.atEntryEnd(_ -> opened.endEntry());
+    core.prefetchKeys().registerForCommands(ReceiptFeature::addPrefetchKeys);
+  }
+
+  private static void addPrefetchKeys(LogCommand command, Set<Bytes> keys) {
+    var ids = command.recordIds();
+    if (ids != null) {
+      int tableId = command.body().writtenTables().findFirst().orElse(0);
+      for (long number : ids.numbers()) {
+        keys.add(Bytes.wrap(new ReceiptKey(tableId, ids.jobNumber(), number).encode()));
+      }
+    }
   }
 
   private Outcome applyOnce(

@@ -1,4 +1,4 @@
-package dev.stator.storage.store;
+package dev.stator.storage.store.deletion;
 
 import dev.stator.storage.row.StoreException;
 import java.util.List;
@@ -12,9 +12,10 @@ import org.rocksdb.RocksDBException;
 /**
  * Flushes a memtable whose tombstones slow down scans. Compaction drops tombstones once they are in
  * a file, but an idle store would keep them in its memtable indefinitely. A scan that skips many of
- * them therefore reports it here. Thread-safe.
+ * them therefore reports it here, unless {@link EmptyRanges} lets later scans avoid them.
+ * Thread-safe.
  */
-final class DeletedRows {
+public final class DeletedRows {
   /** Fewer tombstones do not justify a flush: skipping them takes half a millisecond. */
   private static final long DELETIONS_MIN = 1_000;
 
@@ -30,18 +31,18 @@ final class DeletedRows {
   private final ColumnFamilyHandle changes;
   private final AtomicLong flushedNanos = new AtomicLong(System.nanoTime() - PAUSE_NANOS);
 
-  DeletedRows(RocksDB database, ColumnFamilyHandle rows, ColumnFamilyHandle changes) {
+  public DeletedRows(RocksDB database, ColumnFamilyHandle rows, ColumnFamilyHandle changes) {
     this.database = database;
     this.rows = rows;
     this.changes = changes;
   }
 
   /** Reports that a scan skipped many tombstones. Does not wait for the flush. */
-  void passed() {
+  public void passed() {
     flushIfAtLeast(DELETIONS_MIN);
   }
 
-  void flushIfAtLeast(long deletions) {
+  public void flushIfAtLeast(long deletions) {
     long last = flushedNanos.get();
     long now = System.nanoTime();
     if (now - last < PAUSE_NANOS) {
