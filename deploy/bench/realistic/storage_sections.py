@@ -21,7 +21,7 @@ QUEUE_TARGET = Target("at most", 30)
 SPACE_TARGET = Target("at least", 0.9)
 COLD_CLIENTS, OVERWRITES = 64, 3_000
 EVICTING_ITEMS = 19_000  # written last, so that no item that is overwritten is still in memory
-MESSAGES, MESSAGE_BYTES = 16_000, 115
+MESSAGES, MESSAGE_BYTES = 96_000, 115  # enough messages for several compactions
 SPACE_SECONDS = 60
 LARGE_TABLE = "Large"
 
@@ -84,14 +84,10 @@ def queue_writes(options: Options, results: Results) -> None:
         with start_single_node(name, launcher) as (system, _):
             before = load_large_table(system, options.scaled(10_000), RANDOM_HEX * 2500)
             dynamodb.create_table(system, "Queue", ["pk", "sk"])
-            title = f"SST bytes written / payload of a queue ({name})"
-            for first, part in ((0, "first"), (messages, "next")):
-                progress(f"Sending {messages:,} messages ({name})")
-                results.add_sample(f"Put, Query and delete, {part} {messages:,}", name, system.run_times(messages, steps, 16, first))
-                after = settled_sst_writes(system)
-                target = QUEUE_TARGET if name == THIS and first else None
-                results.add_ratio(f"{title}, {part} {messages:,} messages", [(after - before) / (messages * MESSAGE_BYTES)], target)
-                before = after
+            progress(f"Sending {messages:,} messages ({name})")
+            results.add_sample("Put, Query and delete", name, system.run_times(messages, steps, clients=16))
+            ratio = (settled_sst_writes(system) - before) / (messages * MESSAGE_BYTES)
+            results.add_ratio(f"SST bytes written / payload of a queue ({name})", [ratio], QUEUE_TARGET if name == THIS else None)
 
 
 def disk_bytes(directory: Path, pattern: str) -> int:
