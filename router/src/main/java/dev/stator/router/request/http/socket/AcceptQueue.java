@@ -25,7 +25,7 @@ public final class AcceptQueue {
   static final int BATCH = 256;
   static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** At the limit of sockets, a new connection replaces one that has waited this long. */
+  /** If waiting connections fill the limit, a new one replaces one that has waited this long. */
   static final long REPLACEABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Learns of overload. */
