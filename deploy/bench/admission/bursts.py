@@ -42,13 +42,13 @@ def measure_all(testbed: Testbed, options: Options, results: Results, row: str, 
 def measure(testbed: Testbed, options: Options, row: str, family: str, retries: str) -> Any:
     if row == "zone":
         testbed.prepare(family)
+        testbed.warm_every_node(family)  # This can move leaders.
+        testbed.await_quiet()
         testbed.avoid_leader(table_of(family))
     arguments = f"{testbed.prepare(family)} --burst --conns={options.conns} --burst-seconds={options.seconds}"
     arguments += f" --seconds={BEFORE_SECONDS + options.seconds + AFTER_SECONDS} --warmup={options.warmup if row == 'secure' else 2}"
     arguments += " --no-retries" if retries == "none" else ""
     arguments += " --base-load=0.8" if row == "zone" else ""
-    if row == "zone":
-        testbed.warm_every_node(family)
     testbed.await_quiet()
     lost_partition = testbed.partition_of(table_of(family)) if row == "zone" else None
     page = options.json.with_name(f"{options.json.stem}-{row}-{family}-{retries}.html")
@@ -56,6 +56,8 @@ def measure(testbed: Testbed, options: Options, row: str, family: str, retries: 
         if lost_partition:
             generator.await_progress("p50")
             leader = testbed.leader_pid(lost_partition)
+            if testbed.is_addressed_server(leader):
+                raise OSError("the table's leader has moved to the generator's server; run this row again")
             generator.await_progress("the burst begins")
             stack.callback(os.kill, leader, signal.SIGCONT)
             os.kill(leader, signal.SIGSTOP)  # Like a lost zone, and unlike a killed process, it closes no connection.

@@ -137,9 +137,12 @@ class Testbed:
         servers = self.processes.pids.get("server")
         if servers:
             leader = self.leader_pid(self.partition_of(table))
-            if api_address(leader) == self._address:
+            if self.is_addressed_server(leader):
                 self._address = api_address(next(pid for pid in servers if pid != leader))
                 self._warm.clear()
+
+    def is_addressed_server(self, pid: int) -> bool:
+        return "server" in self.processes.pids and api_address(pid) == self._address
 
     def partition_of(self, table: str) -> str:
         """Returns the partition that receives most of some deletes of absent items. The cluster must be idle."""
