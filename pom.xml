@@ -221,7 +221,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xmx1g ${stator.test.finalFields} ${stator.test.jvm}</argLine>
+            <argLine>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xmx1g ${stator.test.finalFields} ${stator.test.jvm}</argLine>
             <environmentVariables><STATOR_MEMORY>small</STATOR_MEMORY></environmentVariables>
             <!-- HttpURLConnection must not resend a write by itself; see DynamoStore. -->
             <systemPropertyVariables><sun.net.http.retryPost>false</sun.net.http.retryPost></systemPropertyVariables>

@@ -1,9 +1,12 @@
 package dev.stator.runtime.lifecycle;
 
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +20,9 @@ public final class BackgroundLoop implements AutoCloseable {
   private static final Duration DELAY_AFTER_FAILURE = Duration.ofMillis(500);
 
   private final Semaphore wakeups = new Semaphore(0);
-  private final Thread thread;
+  private final Supplier<Thread> starter;
+  private final Scheduler scheduler;
+  private volatile @Nullable Thread thread;
   private volatile Duration firstDelay = Duration.ZERO;
   private volatile boolean retries = true;
   private volatile boolean closed;
@@ -36,16 +41,26 @@ public final class BackgroundLoop implements AutoCloseable {
 
   /** Creates a loop on a platform thread. */
   public BackgroundLoop(String name, Task task) {
-    this(Thread.ofPlatform().daemon(), name, task);
+    this(Scheduler.SYSTEM, name, task);
   }
 
-  private BackgroundLoop(Thread.Builder threads, String name, Task task) {
-    this.thread = threads.name(name).unstarted(new EssentialTask(() -> repeat(name, task)));
+  public BackgroundLoop(Scheduler scheduler, String name, Task task) {
+    this(scheduler, scheduler::startPlatform, name, task);
+  }
+
+  private BackgroundLoop(
+      Scheduler scheduler, BiFunction<String, Runnable, Thread> threads, String name, Task task) {
+    this.scheduler = scheduler;
+    this.starter = () -> threads.apply(name, new EssentialTask(() -> repeat(name, task)));
   }
 
   /** Creates a loop on a virtual thread, for a task that mostly waits for the network. */
   public static BackgroundLoop virtual(String name, Task task) {
-    return new BackgroundLoop(Thread.ofVirtual(), name, task);
+    return virtual(Scheduler.SYSTEM, name, task);
+  }
+
+  public static BackgroundLoop virtual(Scheduler scheduler, String name, Task task) {
+    return new BackgroundLoop(scheduler, scheduler::start, name, task);
   }
 
   /**
@@ -58,13 +73,13 @@ public final class BackgroundLoop implements AutoCloseable {
   }
 
   public void start() {
-    thread.start();
+    thread = starter.get();
   }
 
   /** Starts the loop with a delay before the first run. */
   public void startAfter(Duration delay) {
     firstDelay = delay;
-    thread.start();
+    start();
   }
 
   /** Ends the current delay, or the next one if the task is running. Never blocks. */
@@ -75,6 +90,8 @@ public final class BackgroundLoop implements AutoCloseable {
   }
 
   private void repeat(String name, Task task) {
+    // The loop can be closed before start() has assigned the field.
+    thread = Thread.currentThread();
     try {
       await(firstDelay, task);
       while (!closed) {
@@ -104,7 +121,7 @@ public final class BackgroundLoop implements AutoCloseable {
 
   /** Checks {@code closed} first, because the task may have cleared the interrupt. */
   private void await(Duration delay, Task task) throws InterruptedException {
-    if (!closed && wakeups.tryAcquire(delay.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (!closed && scheduler.tryAcquire(wakeups, delay)) {
       wakeups.drainPermits();
       task.woken();
     }
@@ -116,13 +133,19 @@ public final class BackgroundLoop implements AutoCloseable {
 
   /** Waits until the loop has ended. */
   public void join() throws InterruptedException {
-    thread.join();
+    var started = thread;
+    if (started != null) {
+      started.join();
+    }
   }
 
   /** Interrupts the task, and does not wait for it. The task may call this too. */
   @Override
   public void close() {
     closed = true;
-    thread.interrupt();
+    var started = thread;
+    if (started != null) {
+      started.interrupt();
+    }
   }
 }
