@@ -43,12 +43,12 @@ public final class RatisReplication implements Replication {
     process.remove(groupId);
   }
 
-  /** Closes a group's replica and keeps its log, so that it can be opened again. */
+  @Override
   public void closeGroup(UUID groupId) throws IOException {
     process.closeGroup(groupId);
   }
 
-  /** Returns the groups that have a log on disk but are not open. {@link #remove} deletes one. */
+  @Override
   public Set<UUID> unopened() throws IOException {
     return process.unopened();
   }

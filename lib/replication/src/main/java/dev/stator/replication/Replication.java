@@ -2,6 +2,7 @@ package dev.stator.replication;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 
 /** The Raft server of one process and the groups in it. */
@@ -17,6 +18,12 @@ public interface Replication extends AutoCloseable {
 
   /** Stops this process's replica of a group and deletes its log, but not its state. */
   void remove(UUID groupId) throws IOException;
+
+  /** Closes a group's replica and keeps its log, so that it can be opened again. */
+  void closeGroup(UUID groupId) throws IOException;
+
+  /** Returns the groups that have a log on disk but are not open. {@link #remove} deletes one. */
+  Set<UUID> unopened() throws IOException;
 
   /** Closes all replicas of this process, after up to a second of transferring their leadership. */
   @Override

@@ -1,6 +1,7 @@
 package dev.stator.storage.feature;
 
 import dev.stator.runtime.admission.BackgroundPacer;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.health.ClockGuard;
@@ -33,4 +34,8 @@ public record NodeContext(
     Duration expiryInterval,
     IndexLoad indexLoad,
     ControlPlaneContact contact,
-    BackgroundPacer pacer) {}
+    BackgroundPacer pacer) {
+  public Scheduler scheduler() {
+    return replicas.scheduler();
+  }
+}

@@ -14,6 +14,7 @@ import dev.stator.rpc.latency.LatencyMonitor;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.runtime.clock.RetentionClock;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingSources;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
@@ -190,7 +191,8 @@ final class ServingNode implements AutoCloseable {
             catalog,
             replication,
             (id, replica, hasBase) -> state(id, replica, hasBase, resources, verifier),
-            (id, log, state) -> partition(id, log, state, calls));
+            (id, log, state) -> partition(id, log, state, calls),
+            Scheduler.SYSTEM);
     this.replication = replication;
     this.confirmer =
         new ClockConfirmer(clock, new PeerClocks(identity.nodeId(), replicas, channels)::compare);

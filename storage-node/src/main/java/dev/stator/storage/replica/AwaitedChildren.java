@@ -3,11 +3,12 @@ package dev.stator.storage.replica;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Scheduler;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +34,14 @@ public final class AwaitedChildren {
   private final Map<Long, Child> byId = new ConcurrentHashMap<>();
   private final Semaphore permits = new Semaphore(DELAYED_CALLS_MAX);
   private final long timeoutMillis;
+  private final Scheduler scheduler;
 
-  AwaitedChildren() {
-    this(AWAITED_MILLIS_MAX);
+  AwaitedChildren(Scheduler scheduler) {
+    this(scheduler, AWAITED_MILLIS_MAX);
   }
 
-  AwaitedChildren(long timeoutMillis) {
+  AwaitedChildren(Scheduler scheduler, long timeoutMillis) {
+    this.scheduler = scheduler;
     this.timeoutMillis = timeoutMillis;
   }
 
@@ -49,7 +52,7 @@ public final class AwaitedChildren {
   public void expect(long parentId, long childId) {
     var child = new Child(childId, parentId, new CompletableFuture<>());
     if (byId.putIfAbsent(childId, child) == null) {
-      child.over.completeOnTimeout(null, timeoutMillis, TimeUnit.MILLISECONDS);
+      scheduler.schedule(Duration.ofMillis(timeoutMillis), () -> child.over.complete(null));
       child.over.thenRun(() -> byId.remove(childId, child));
     }
   }

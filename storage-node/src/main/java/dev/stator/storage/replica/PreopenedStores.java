@@ -1,5 +1,6 @@
 package dev.stator.storage.replica;
 
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.storage.partition.PartitionStateMachine;
 import java.io.IOException;
 import java.util.HashMap;
@@ -22,13 +23,20 @@ final class PreopenedStores {
   private static final Logger LOG = LoggerFactory.getLogger(PreopenedStores.class);
 
   private final Map<Long, CompletableFuture<PartitionStateMachine>> opening = new HashMap<>();
+  private final Scheduler scheduler;
+
+  PreopenedStores(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   /** Starts to open a store. After a failure, the regular open tries again and reports it. */
   void start(long partitionId, PartitionStateMachine state) {
-    var thread = Thread.ofPlatform().daemon().name("open-store-" + partitionId);
+
     opening.put(
         partitionId,
-        CompletableFuture.supplyAsync(() -> preopen(partitionId, state), thread::start));
+        CompletableFuture.supplyAsync(
+            () -> preopen(partitionId, state),
+            task -> scheduler.fork("open-store-" + partitionId, task)));
   }
 
   private static PartitionStateMachine preopen(long partitionId, PartitionStateMachine state) {

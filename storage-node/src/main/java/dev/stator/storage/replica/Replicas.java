@@ -10,11 +10,12 @@ import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.replication.Faults;
 import dev.stator.replication.Peer;
-import dev.stator.replication.RatisReplication;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.replication.Replication;
 import dev.stator.replication.ratis.disk.LogMarker;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.PartitionStateMachine;
@@ -61,7 +62,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   private final Path partitionsFolder;
   private final Path raftFolder;
   private final Catalog catalog;
-  private final RatisReplication replication;
+  private final Replication replication;
   private final StateMachineFactory states;
   private final PartitionFactory partitions;
   private final Map<Long, OpenReplica> open = new ConcurrentHashMap<>();
@@ -70,8 +71,9 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   /** The outvoted replicas whose marker is not durable yet. */
   private final Set<Long> unmarked = ConcurrentHashMap.newKeySet();
 
-  private final PreopenedStores preopened = new PreopenedStores();
-  private final AwaitedChildren awaited = new AwaitedChildren();
+  private final PreopenedStores preopened;
+  private final AwaitedChildren awaited;
+  private final Scheduler scheduler;
   private volatile ClusterImage map = ClusterImage.EMPTY;
   private volatile Map<Long, String> blocked = Map.of();
   private volatile boolean reopened;
@@ -82,9 +84,10 @@ public final class Replicas implements ItemExchange, AutoCloseable {
       Path partitionsFolder,
       Path raftFolder,
       Catalog catalog,
-      RatisReplication replication,
+      Replication replication,
       StateMachineFactory states,
-      PartitionFactory partitions) {
+      PartitionFactory partitions,
+      Scheduler scheduler) {
     this.node = node;
     this.partitionsFolder = partitionsFolder;
     this.raftFolder = raftFolder;
@@ -92,6 +95,13 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     this.replication = replication;
     this.states = states;
     this.partitions = partitions;
+    this.scheduler = scheduler;
+    this.preopened = new PreopenedStores(scheduler);
+    this.awaited = new AwaitedChildren(scheduler);
+  }
+
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   /** Returns this node's copy of the cluster map. */
@@ -143,7 +153,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
 
   /** Opens the replicas in the catalog. */
   public void reopen() {
-    long startNanos = System.nanoTime();
+    long startNanos = scheduler.nanoTime();
     var ids = catalog.entries().stream().map(CatalogEntry::partitionId).toList();
     int started = 0;
     for (int i = 0; i < ids.size(); i++) {
@@ -156,7 +166,9 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     reopened = true;
     if (!open.isEmpty()) {
       LOG.info(
-          "Opened {} replicas in {} ms", open.size(), (System.nanoTime() - startNanos) / 1_000_000);
+          "Opened {} replicas in {} ms",
+          open.size(),
+          (scheduler.nanoTime() - startNanos) / 1_000_000);
     }
   }
 

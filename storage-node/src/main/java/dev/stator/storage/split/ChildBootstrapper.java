@@ -43,7 +43,7 @@ final class ChildBootstrapper implements ChildReplicas {
     var record = child.record(campaign ? node.nodeId() : child.voters().getFirst());
     var entry = new CatalogEntry(child.childId(), 0, 0, record, peers, true);
     var store = new FutureTask<>(() -> createStore(child, parent, entry));
-    Thread.ofPlatform().name("bootstrap-" + child.childId()).start(store);
+    node.scheduler().fork("bootstrap-" + child.childId(), store);
     try {
       var replica = replicas.open(entry, state -> state.expect(store, parent.state()));
       LOG.info("Partition {} was bootstrapped from its base", child.childId());

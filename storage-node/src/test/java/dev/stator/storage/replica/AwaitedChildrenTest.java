@@ -8,6 +8,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Await;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ class AwaitedChildrenTest {
       new StorageReply.Moved(
           List.of(new PartitionRecord(CHILD, Bytes.EMPTY, null, 2, List.of("na"), "na", true)));
 
-  private AwaitedChildren awaited = new AwaitedChildren(Long.MAX_VALUE);
+  private AwaitedChildren awaited = new AwaitedChildren(Scheduler.SYSTEM, Integer.MAX_VALUE);
 
   /** What the node's replicas say at the moment. */
   private final Map<Long, StorageReply> replicas = new HashMap<>();
@@ -85,7 +86,7 @@ class AwaitedChildrenTest {
 
   @Test
   void aChildThatDoesNotComeIsAwaitedNoMore() {
-    awaited = new AwaitedChildren();
+    awaited = new AwaitedChildren(Scheduler.SYSTEM);
     awaited.expect(PARENT, CHILD);
     replicas.put(CHILD, new StorageReply.NoPartition());
     assertEquals(

@@ -32,6 +32,7 @@ public final class PartitionLeaders {
     var voters =
         nodeIds.stream().map(image.nodes()::get).filter(Objects::nonNull).map(Keys::peer).toList();
     return PolledOperation.poll(
+        context.scheduler(),
         () ->
             order(
                 image,

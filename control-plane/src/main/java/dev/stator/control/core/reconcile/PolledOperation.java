@@ -1,6 +1,7 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.proto.node.OrderResult;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -21,16 +22,18 @@ public final class PolledOperation {
   /**
    * Returns the first answer other than {@link OrderResult.Working}, or the last one of this step.
    */
-  public static OrderResult poll(Supplier<OrderResult> order, Progress progress)
+  public static OrderResult poll(
+      Scheduler scheduler, Supplier<OrderResult> order, Progress progress)
       throws InterruptedException {
-    long deadline = System.nanoTime() + STEP_MAX.toNanos();
+    long deadline = scheduler.nanoTime() + STEP_MAX.toNanos();
     while (true) {
       var result = order.get();
-      if (!(result instanceof OrderResult.Working(var status)) || System.nanoTime() >= deadline) {
+      if (!(result instanceof OrderResult.Working(var status))
+          || scheduler.nanoTime() >= deadline) {
         return result;
       }
       progress.note(status);
-      Thread.sleep(POLL_INTERVAL);
+      scheduler.sleep(POLL_INTERVAL);
     }
   }
 }

@@ -3,12 +3,17 @@ package dev.stator.control.core.reconcile;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.OrderClient;
+import dev.stator.runtime.concurrent.Scheduler;
 
 /**
  * Lets a reconciler step send orders to nodes and record results. Bound to one term of one leader.
  */
 public interface ReconcileContext {
   OrderClient orders();
+
+  default Scheduler scheduler() {
+    return Scheduler.SYSTEM;
+  }
 
   /**
    * Proposes a command to the control plane's log and waits until it is applied.

@@ -1,13 +1,14 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.control.core.metadata.Metadata;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.text.Shareable;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,20 +25,30 @@ public final class ReconcileLoop implements AutoCloseable {
   private final Confirmation leadership;
   private final Supplier<Metadata> metadata;
   private final List<Reconciler> reconcilers;
-  private final KeyedWorkQueue queue = new KeyedWorkQueue(System::nanoTime);
-  private final ExecutorService workers;
-  private final BackgroundLoop loop = BackgroundLoop.virtual("reconcile", this::runRound);
+  private final KeyedWorkQueue queue;
+  private final Scheduler scheduler;
+  private final Set<Thread> workers = ConcurrentHashMap.newKeySet();
+  private final BackgroundLoop loop;
 
   /**
    * @param metadata the applied state, which is current once the leadership is confirmed
    */
   public ReconcileLoop(
       Confirmation leadership, Supplier<Metadata> metadata, List<Reconciler> reconcilers) {
+    this(Scheduler.SYSTEM, leadership, metadata, reconcilers);
+  }
+
+  public ReconcileLoop(
+      Scheduler scheduler,
+      Confirmation leadership,
+      Supplier<Metadata> metadata,
+      List<Reconciler> reconcilers) {
     this.leadership = leadership;
     this.metadata = metadata;
     this.reconcilers = List.copyOf(reconcilers);
-    this.workers =
-        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("reconciler-", 0).factory());
+    this.scheduler = scheduler;
+    this.queue = new KeyedWorkQueue(scheduler::nanoTime);
+    this.loop = BackgroundLoop.virtual(scheduler, "reconcile", this::runRound);
     loop.startAfter(TICK);
   }
 
@@ -64,7 +75,7 @@ public final class ReconcileLoop implements AutoCloseable {
       return;
     }
     // Collect the work again: the metadata is known to be current only after the confirmation.
-    queue.begin(due()).forEach(work -> workers.execute(() -> execute(work, context)));
+    queue.begin(due()).forEach(work -> scheduler.start("reconciler", () -> execute(work, context)));
   }
 
   private List<Reconciler.Work> due() {
@@ -74,8 +85,9 @@ public final class ReconcileLoop implements AutoCloseable {
 
   private void execute(Reconciler.Work work, ReconcileContext context) {
     boolean done = false;
+    workers.add(Thread.currentThread());
     try {
-      done = work.step().run(context);
+      done = !loop.isClosed() && work.step().run(context);
     } catch (InterruptedException e) {
       LOG.debug("{} is interrupted", work.name());
     } catch (ReconcileContext.DeposedException e) {
@@ -84,6 +96,7 @@ public final class ReconcileLoop implements AutoCloseable {
       UnexpectedExceptions.check("reconciler", e);
       LOG.error("{} failed and will be retried", new Shareable(work.name()), e);
     } finally {
+      workers.remove(Thread.currentThread());
       queue.finish(work, done);
       wake();
     }
@@ -92,6 +105,6 @@ public final class ReconcileLoop implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
-    workers.shutdownNow();
+    workers.forEach(Thread::interrupt);
   }
 }

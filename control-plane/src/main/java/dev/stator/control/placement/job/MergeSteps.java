@@ -79,6 +79,7 @@ final class MergeSteps {
       PartitionRecord right)
       throws InterruptedException {
     return PolledOperation.poll(
+        context.scheduler(),
         () -> {
           boolean cancel = mustCancel(image, job, left, right);
           return leaders.order(

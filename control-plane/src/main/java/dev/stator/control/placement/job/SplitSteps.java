@@ -92,6 +92,7 @@ final class SplitSteps {
     var answers = new ArrayList<Cut>();
     var order =
         PolledOperation.poll(
+            context.scheduler(),
             () ->
                 leaders.order(
                     image,
@@ -112,13 +113,13 @@ final class SplitSteps {
   private boolean awaitChild(
       ReconcileContext context, ClusterImage image, JobRecord job, PartitionRecord child)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PolledOperation.STEP_MAX.toNanos();
+    long deadline = context.scheduler().nanoTime() + PolledOperation.STEP_MAX.toNanos();
     do {
       if (ServingLeader.of(context, image, reports, child) != null) {
         return JobUpdates.done(context, job);
       }
-      Thread.sleep(PolledOperation.POLL_INTERVAL);
-    } while (System.nanoTime() < deadline);
+      context.scheduler().sleep(PolledOperation.POLL_INTERVAL);
+    } while (context.scheduler().nanoTime() < deadline);
     JobUpdates.progress(
         context, job, "waits for a leader of partition " + child.partitionId() + ", the new one");
     return false;

@@ -4,6 +4,9 @@ import dev.stator.replication.lease.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 
 /** One process: its clocks, its tasks, and how often it was started. */
@@ -12,6 +15,10 @@ final class SimulatedProcess implements Executor {
   private static final double DRIFT_MAX = 0.04;
 
   final String id;
+
+  /** The groups that have a log on its disk. */
+  final Set<UUID> logs = new TreeSet<>();
+
   private double rate;
   private final List<Runnable> tasks = new ArrayList<>();
   private long suspendedNanos;

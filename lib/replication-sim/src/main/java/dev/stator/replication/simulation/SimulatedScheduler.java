@@ -78,6 +78,11 @@ public final class SimulatedScheduler implements Scheduler {
     return start(name, task);
   }
 
+  @Override
+  public void fork(String name, Runnable task) {
+    task.run();
+  }
+
   private void resume(Runnable continuation) {
     boolean isLong = simulation.rough() && random().nextInt(LONG_DELAY_ONE_IN) == 0;
     later(random().nextLong(isLong ? LONG_DELAY_NANOS_MAX : SHORT_DELAY_NANOS_MAX), continuation);

@@ -32,6 +32,12 @@ public interface Scheduler {
   /** Starts a daemon platform thread, for a task that computes or blocks in native code. */
   Thread startPlatform(String name, Runnable task);
 
+  /**
+   * Runs disk work in parallel with the caller, which may wait for it while holding a monitor. The
+   * task must not wait for another thread, because the simulator runs it in the calling thread.
+   */
+  void fork(String name, Runnable task);
+
   /** Runs a short task after a delay. The task must not block. */
   void schedule(Duration delay, Runnable task);
 

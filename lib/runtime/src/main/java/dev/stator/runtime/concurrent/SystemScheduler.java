@@ -39,6 +39,11 @@ final class SystemScheduler implements Scheduler {
   }
 
   @Override
+  public void fork(String name, Runnable task) {
+    startPlatform(name, task);
+  }
+
+  @Override
   public void schedule(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), NANOSECONDS, Runnable::run).execute(task);
   }
