@@ -1,5 +1,7 @@
 package dev.stator.chaos.sim;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
 import dev.stator.chaos.sim.model.Invocation;
@@ -166,7 +168,7 @@ final class JobDriver {
     leader
         .replica()
         .log()
-        .propose(command.bytes().toArray())
+        .propose(ANY_TERM, command.bytes().toArray())
         .thenAccept(proposal -> {
           if (proposal instanceof Proposal.Committed<Outcome>(var _, var outcome)
               && outcome instanceof Outcome.Done) {
@@ -195,12 +197,12 @@ final class JobDriver {
     var command = Invocation.of(new ModelOperation.Split(body), job.rangeEpoch);
     cluster.register(command);
     boolean duplicate = random.nextInt(DUPLICATE_ONE_IN) == 0;
-    log.proposeAlone(command.bytes().toArray())
+    log.proposeAlone(ANY_TERM, command.bytes().toArray())
         .thenAccept(proposal -> {
           switch (proposal) {
             case Proposal.Committed<Outcome> _ -> {
               if (duplicate) {
-                log.proposeAlone(command.bytes().toArray());
+                log.proposeAlone(ANY_TERM, command.bytes().toArray());
               }
             }
             case Proposal.NotLeader<Outcome> _, Proposal.Overloaded<Outcome> _ ->

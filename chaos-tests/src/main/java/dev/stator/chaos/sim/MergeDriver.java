@@ -1,5 +1,7 @@
 package dev.stator.chaos.sim;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
 import dev.stator.chaos.sim.model.Invocation;
@@ -187,7 +189,7 @@ final class MergeDriver {
     cluster.register(command);
     var log = leader.replica().log();
     byte[] bytes = command.bytes().toArray();
-    var proposed = alone ? log.proposeAlone(bytes) : log.propose(bytes);
+    var proposed = alone ? log.proposeAlone(ANY_TERM, bytes) : log.propose(ANY_TERM, bytes);
     proposed.thenAccept(proposal -> {
       if (proposal instanceof Proposal.Committed<Outcome>(var _, var outcome)
           && outcome instanceof Outcome.Done) {
@@ -369,7 +371,7 @@ final class MergeDriver {
       theirs
           .replica()
           .log()
-          .proposeAlone(command.bytes().toArray())
+          .proposeAlone(ANY_TERM, command.bytes().toArray())
           .thenAccept(proposal -> {
             switch (proposal) {
               case Proposal.Committed<Outcome>(var _, var outcome) -> {

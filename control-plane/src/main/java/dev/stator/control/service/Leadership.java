@@ -236,7 +236,10 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
             : MetadataCodec.encode(requested.requestId(), requested.command());
     requireTerm(requested, joined.status().term());
     try {
-      var proposal = joined.propose(encoded).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var proposal =
+          joined
+              .propose(ReplicatedLog.ANY_TERM, encoded)
+              .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return switch (proposal) {
         case Proposal.Committed<MetadataResult>(var position, var result) -> {
           requireTerm(requested, position.term());

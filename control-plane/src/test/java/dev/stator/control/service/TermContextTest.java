@@ -104,7 +104,7 @@ class TermContextTest {
                           true,
                           "");
                   case "propose" ->
-                      CompletableFuture.completedFuture(commit((byte[]) arguments[0]));
+                      CompletableFuture.completedFuture(commit((byte[]) arguments[1]));
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

@@ -159,7 +159,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
                   cluster
                       .admin
                       .node(each, Await.TIMEOUT)
-                      .transferLeadership(partition.partitionId(), "n1"));
+                      .transferLeadership(FencingToken.NONE, partition.partitionId(), "n1"));
           return "n1".equals(cluster.admin.snapshot().servingLeader(partition.partitionId()));
         });
   }

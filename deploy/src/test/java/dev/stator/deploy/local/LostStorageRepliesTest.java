@@ -18,6 +18,7 @@ import dev.stator.model.transaction.TransactionId;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.RepairIndex;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.router.delivery.region.store.RegionRecord;
 import dev.stator.router.delivery.region.transport.RegionPort;
@@ -226,7 +227,8 @@ class LostStorageRepliesTest extends LostRepliesFixture {
 
   private static void propose(TcpCluster cluster, PartitionRecord partition, LogCommand.Body body) {
     var command = CommandCodec.encode(new LogCommand(Bytes.EMPTY, 0, partition.rangeEpoch(), body));
-    repeatUntilDone(cluster, node -> node.proposeCommand(partition.partitionId(), command));
+    repeatUntilDone(
+        cluster, node -> node.proposeCommand(FencingToken.NONE, partition.partitionId(), command));
   }
 
   private static void repeatUntilDone(TcpCluster cluster, Function<NodeClient, OrderResult> order) {

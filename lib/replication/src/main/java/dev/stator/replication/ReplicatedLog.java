@@ -18,18 +18,28 @@ import org.jspecify.annotations.Nullable;
 public interface ReplicatedLog<R> {
   long CONTACT_LIMIT_MILLIS_MIN = 1_000;
 
+  /**
+   * The term of a command that is valid under any leader, because apply alone decides its effect.
+   */
+  long ANY_TERM = Long.MAX_VALUE;
+
   UUID groupId();
 
   /**
    * Proposes a command. Queued commands share one entry, and those of one thread keep their order.
    * The future completes on the apply thread, so its callbacks must not block. It completes with a
    * result only when the lease rule allows that to be revealed.
+   *
+   * @param term the term in which the caller decided on the command, usually the {@link
+   *     #servingTerm} from before it read the state. The command enters the log in that term or not
+   *     at all, even if this replica is elected again (INV-11). In another term, the result is
+   *     {@link Proposal.NotLeader}
    */
-  CompletableFuture<Proposal<R>> propose(byte[] command);
+  CompletableFuture<Proposal<R>> propose(long term, byte[] command);
 
   /**
-   * Like {@link #propose}, for a client's command. Such commands are ordered for fairness, not by
-   * arrival, and are refused if they wait too long.
+   * Like {@link #propose} in {@link #ANY_TERM}, for a client's command. Such commands are ordered
+   * for fairness, not by arrival, and are refused if they wait too long.
    *
    * @param group 0, unless the command must be at the start of its entry. An entry has the commands
    *     of at most one such group, and then those of group 0. Each group therefore costs a Raft
@@ -37,17 +47,17 @@ public interface ReplicatedLog<R> {
    */
   default CompletableFuture<Proposal<R>> proposeInGroup(
       byte[] command, int group, ProposalOptions options) {
-    return propose(command);
+    return propose(ANY_TERM, command);
   }
 
   /**
    * Proposes a command that no client waits for. It may wait a few milliseconds to share an entry,
    * which saves a Raft round.
    */
-  CompletableFuture<Proposal<R>> proposeBackground(byte[] command);
+  CompletableFuture<Proposal<R>> proposeBackground(long term, byte[] command);
 
   /** Proposes a command in its own entry, after those in flight and before queued commands. */
-  CompletableFuture<Proposal<R>> proposeAlone(byte[] command);
+  CompletableFuture<Proposal<R>> proposeAlone(long term, byte[] command);
 
   /**
    * Runs {@code read} and returns a value that the lease proves current. It may run more than once,

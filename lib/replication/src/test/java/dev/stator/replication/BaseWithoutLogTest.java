@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -169,7 +170,7 @@ class BaseWithoutLogTest {
     cluster.await(
         "n1 applies its configuration entry and its lease entry",
         () -> leader.status().appliedIndex() >= base.index() + 2);
-    var _ = leader.propose("first".getBytes(StandardCharsets.UTF_8));
+    var _ = leader.propose(ANY_TERM, "first".getBytes(StandardCharsets.UTF_8));
     cluster.await("n1 applies the write", () -> cluster.state("n1").entries().contains("first"));
     return leader.status().serving();
   }

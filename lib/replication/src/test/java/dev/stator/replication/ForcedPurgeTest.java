@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -68,7 +69,7 @@ class ForcedPurgeTest {
       cluster.await("n3 has fetched a snapshot", () -> cluster.state("n3").hasFetched());
 
       long before = leader.lastIndex();
-      var write = leader.propose("needs n3".getBytes(StandardCharsets.UTF_8));
+      var write = leader.propose(ANY_TERM, "needs n3".getBytes(StandardCharsets.UTF_8));
       try {
         cluster.await("n3 has the entry", () -> cluster.log("n3").lastIndex() > before);
         Await.throughout(

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -67,7 +68,7 @@ class GroupRecoveryTest {
       cluster.stop("n2");
       cluster.stop("n3");
       long committed = cluster.log("n1").lastIndex();
-      var _ = cluster.log("n1").propose(bytes("uncommitted"));
+      var _ = cluster.log("n1").propose(ANY_TERM, bytes("uncommitted"));
       cluster.await("it is logged", () -> cluster.log("n1").lastIndex() > committed);
       assertEquals(List.of("committed"), cluster.state("n1").entries());
 

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -87,7 +88,7 @@ class LogLimitsTest {
       cluster.stop("n2");
       cluster.stop("n3");
       long before = cluster.server("n1").logUsage().bytes();
-      var uncommitted = cluster.log("n1").propose(new byte[2 * COMMAND_BYTES]);
+      var uncommitted = cluster.log("n1").propose(ANY_TERM, new byte[2 * COMMAND_BYTES]);
       Await.until(
           "n1 has logged it",
           () -> cluster.server("n1").logUsage().bytes() > before + 2 * COMMAND_BYTES);
@@ -228,7 +229,7 @@ class LogLimitsTest {
     for (int i = 0; i < COMMANDS; i++) {
       var command = written.size() + "x".repeat(COMMAND_BYTES);
       written.add(command);
-      proposals.add(cluster.log("n1").propose(command.getBytes(StandardCharsets.UTF_8)));
+      proposals.add(cluster.log("n1").propose(ANY_TERM, command.getBytes(StandardCharsets.UTF_8)));
     }
     proposals.forEach(
         proposal -> assertInstanceOf(Proposal.Committed.class, Futures.get(proposal)));

@@ -1,5 +1,7 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.TestPorts;
@@ -248,7 +250,8 @@ public final class LoopbackCluster implements AutoCloseable {
   public Proposal.Committed<String> put(String command) {
     while (true) {
       var outcome =
-          Futures.get(log(awaitServing()).propose(command.getBytes(StandardCharsets.UTF_8)));
+          Futures.get(
+              log(awaitServing()).propose(ANY_TERM, command.getBytes(StandardCharsets.UTF_8)));
       if (outcome instanceof Proposal.Committed<String> committed) {
         return committed;
       }

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -28,7 +29,8 @@ class RatisReplicationTest {
       var leader = cluster.awaitServing();
       var futures = new ArrayList<CompletableFuture<Proposal<String>>>();
       for (int i = 0; i < 500; i++) {
-        futures.add(cluster.log(leader).propose(("c" + i).getBytes(StandardCharsets.UTF_8)));
+        futures.add(
+            cluster.log(leader).propose(ANY_TERM, ("c" + i).getBytes(StandardCharsets.UTF_8)));
       }
       for (int i = 0; i < 500; i++) {
         var committed = assertInstanceOf(Proposal.Committed.class, Futures.get(futures.get(i)));
@@ -48,7 +50,7 @@ class RatisReplicationTest {
               .orElseThrow();
       assertEquals(
           new Proposal.NotLeader<String>(leader),
-          Futures.get(cluster.log(other).propose(new byte[] {1})));
+          Futures.get(cluster.log(other).propose(ANY_TERM, new byte[] {1})));
       assertEquals(
           new Reading.NotLeader<List<String>>(leader),
           Futures.get(cluster.log(other).read(() -> List.of())));

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -93,7 +94,7 @@ abstract class ReplicatedLogContract {
   /** Writes at whoever leads, as often as it takes. */
   private Proposal.Committed<String> put(String text) {
     for (int i = 0; i < 100; i++) {
-      var outcome = cluster.get(cluster.log(cluster.leader()).propose(command(text)));
+      var outcome = cluster.get(cluster.log(cluster.leader()).propose(ANY_TERM, command(text)));
       if (outcome instanceof Proposal.Committed<String> committed) {
         return committed;
       }
@@ -119,7 +120,7 @@ abstract class ReplicatedLogContract {
     var leader = cluster.leader();
     var answers = new ArrayList<CompletableFuture<Proposal<String>>>();
     for (int i = 0; i < 300; i++) {
-      answers.add(cluster.log(leader).propose(command("c" + i)));
+      answers.add(cluster.log(leader).propose(ANY_TERM, command("c" + i)));
     }
     var last = LogPosition.NONE;
     for (int i = 0; i < 300; i++) {
@@ -156,7 +157,7 @@ abstract class ReplicatedLogContract {
             node + " knows the leader", () -> leader.equals(cluster.log(node).status().leader()));
         assertEquals(
             new Proposal.NotLeader<String>(leader),
-            cluster.get(cluster.log(node).propose(command("no"))));
+            cluster.get(cluster.log(node).propose(ANY_TERM, command("no"))));
         assertEquals(
             new Reading.NotLeader<String>(leader), cluster.get(cluster.log(node).read(() -> "no")));
       }
@@ -180,7 +181,7 @@ abstract class ReplicatedLogContract {
     cluster.until("the other serves", () -> cluster.log(successor).status().serving());
     put("after");
     assertEquals(List.of("before", "after"), read(cluster.leader()));
-    var refused = cluster.get(cluster.log(former).propose(command("no")));
+    var refused = cluster.get(cluster.log(former).propose(ANY_TERM, command("no")));
     assertInstanceOf(Proposal.NotLeader.class, refused);
   }
 
@@ -199,7 +200,7 @@ abstract class ReplicatedLogContract {
     var log = cluster.log(leader);
     var state = cluster.state(leader);
     cluster.stop(leader);
-    assertInstanceOf(Proposal.NotLeader.class, cluster.get(log.propose(command("no"))));
+    assertInstanceOf(Proposal.NotLeader.class, cluster.get(log.propose(ANY_TERM, command("no"))));
     assertInstanceOf(Reading.NotLeader.class, cluster.get(log.read(state::entries)));
     put("meanwhile");
     assertNotEquals(leader, cluster.leader());
@@ -215,11 +216,11 @@ abstract class ReplicatedLogContract {
     var log = cluster.log(cluster.leader());
     var others = new ArrayList<CompletableFuture<Proposal<String>>>();
     for (int i = 0; i < 100; i++) {
-      others.add(log.propose(command("c" + i)));
+      others.add(log.propose(ANY_TERM, command("c" + i)));
     }
-    var alone = log.proposeAlone(command("alone"));
+    var alone = log.proposeAlone(ANY_TERM, command("alone"));
     for (int i = 100; i < 200; i++) {
-      others.add(log.propose(command("c" + i)));
+      others.add(log.propose(ANY_TERM, command("c" + i)));
     }
     var committed = assertInstanceOf(Proposal.Committed.class, cluster.get(alone));
     assertEquals("alone!", committed.result());
@@ -316,6 +317,6 @@ abstract class ReplicatedLogContract {
     var log = cluster.log(cluster.leader());
     assertThrows(
         IllegalArgumentException.class,
-        () -> log.propose(new byte[ReplicaLimits.COMMAND_BYTES_MAX + 1]));
+        () -> log.propose(ANY_TERM, new byte[ReplicaLimits.COMMAND_BYTES_MAX + 1]));
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.runtime.observe.RaftTimings;
@@ -36,7 +37,7 @@ class TimingsTest {
       var apply = new Semaphore(0);
       cluster.state(leader).beforeApply(apply::acquireUninterruptibly);
       try {
-        cluster.log(leader).propose(new byte[] {'x'});
+        cluster.log(leader).propose(ANY_TERM, new byte[] {'x'});
         Await.until(
             "a pending entry", () -> fsyncNanos.get() > 0 && timings.pendingCommitNanos() > 0);
       } finally {

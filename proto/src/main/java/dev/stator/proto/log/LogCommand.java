@@ -490,8 +490,8 @@ public record LogCommand(
    * Records that the index changes up to this log index and ordinal have been propagated.
    *
    * @param deferred the exceptions. The later changes of each slice move to a queue of its own
-   * @param fencedTerm the only term in which the command has an effect, or 0 for any. The leader of
-   *     a later term resends the queue, and must find all of it
+   * @param fencedTerm the only term in which the command has an effect, or 0 for any. Only the logs
+   *     of earlier releases have a term here
    */
   public record IndexesShipped(long index, int ordinal, List<SliceCursor> deferred, long fencedTerm)
       implements Body {
@@ -508,13 +508,6 @@ public record LogCommand(
 
     public IndexesShipped(long index, int ordinal, List<SliceCursor> deferred) {
       this(index, ordinal, deferred, 0);
-    }
-
-    /** Restricts the command to one term, if the partition's semantics version allows that. */
-    public IndexesShipped fenced(long term, int semanticsVersion) {
-      return semanticsVersion >= FENCE_SINCE_VERSION
-          ? new IndexesShipped(index, ordinal, deferred, term)
-          : this;
     }
 
     @Override

@@ -12,6 +12,12 @@ package dev.stator.proto.node;
  */
 public record FencingToken(long term, long step, String nodeId)
     implements Comparable<FencingToken> {
+  /**
+   * For a call that does not depend on the leadership of the control plane: that of an operator or
+   * a peer. An absent token decodes to this.
+   */
+  public static final FencingToken NONE = new FencingToken(0, 0, "");
+
   @Override
   public int compareTo(FencingToken that) {
     int byTerm = Long.compareUnsigned(term, that.term);

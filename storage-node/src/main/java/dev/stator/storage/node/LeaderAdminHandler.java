@@ -145,7 +145,7 @@ final class LeaderAdminHandler {
           new OrderResult.Refused("Partition " + partitionId + " is being refilled"), 0);
     }
     var replica = replicas.get(partitionId);
-    var proposal = proposal(partitionId, command);
+    var proposal = proposal(partitionId, currentTerm(partitionId), command);
     long version = 0;
     if (proposal instanceof Proposal.Committed<Outcome>(var _, Outcome.Applied applied)) {
       version = applied.version();
@@ -157,7 +157,8 @@ final class LeaderAdminHandler {
 
   OrderResult trimStream(long partitionId, int tableId, long keepMillis) {
     var replica = replicas.get(partitionId);
-    if (replica == null || replica.partition().log().servingTerm() == 0) {
+    long term = replica == null ? 0 : replica.partition().log().servingTerm();
+    if (replica == null || term == 0) {
       return new OrderResult.NotLeader(
           replica == null ? null : replica.partition().log().status().leader());
     }
@@ -174,7 +175,7 @@ final class LeaderAdminHandler {
               .trimTable(tableId, keepMillis == 0 ? Long.MAX_VALUE : nowMillis - keepMillis);
       // An empty command confirms that this node still leads, and so has seen all records.
       var body = Objects.requireNonNullElse(trim, new LogCommand.TrimStreams(0, List.of()));
-      return OrderResults.of(proposal(partitionId, CommandCodec.encode(LogCommand.of(body))));
+      return OrderResults.of(proposal(partitionId, term, CommandCodec.encode(LogCommand.of(body))));
     } catch (KeyUnavailableException e) {
       return new OrderResult.Impossible(
           "The table's key is unavailable, so the age of its records is unknown. Only the whole stream can be trimmed");
@@ -185,7 +186,7 @@ final class LeaderAdminHandler {
 
   Verification verify(long partitionId, long verifyId) {
     var command = CommandCodec.encode(LogCommand.of(new LogCommand.Verify(verifyId)));
-    var proposal = proposal(partitionId, command);
+    var proposal = proposal(partitionId, currentTerm(partitionId), command);
     long index =
         proposal instanceof Proposal.Committed<Outcome>(var position, var outcome)
             ? position.index()
@@ -193,7 +194,13 @@ final class LeaderAdminHandler {
     return new Verification(OrderResults.of(proposal), index);
   }
 
-  private Proposal<Outcome> proposal(long partitionId, Bytes command) {
+  /** Unlike the serving term, this lets an order wait for a new leader's lease. */
+  private long currentTerm(long partitionId) {
+    var replica = replicas.get(partitionId);
+    return replica == null ? 0 : replica.partition().log().status().term();
+  }
+
+  private Proposal<Outcome> proposal(long partitionId, long term, Bytes command) {
     var replica = replicas.get(partitionId);
     if (replica == null) {
       return new Proposal.NotLeader<>(null);
@@ -202,7 +209,7 @@ final class LeaderAdminHandler {
       return replica
           .partition()
           .log()
-          .propose(command.toArray())
+          .propose(term, command.toArray())
           .get(REPLY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       return new Proposal.Unknown<>(null);

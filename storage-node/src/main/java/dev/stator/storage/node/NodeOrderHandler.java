@@ -137,7 +137,11 @@ final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public OrderResult stopReplica(long partitionId, String why) {
+  public OrderResult stopReplica(FencingToken token, long partitionId, String why) {
+    var refused = tokens.checkIfPresent(token, partitionId);
+    if (refused != null) {
+      return refused;
+    }
     return replicas.stopOutvoted(partitionId, why)
         ? new OrderResult.Done()
         : new OrderResult.Refused(
@@ -158,7 +162,11 @@ final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public OrderResult transferLeadership(long partitionId, String to) {
+  public OrderResult transferLeadership(FencingToken token, long partitionId, String to) {
+    var refused = tokens.checkIfPresent(token, partitionId);
+    if (refused != null) {
+      return refused;
+    }
     var given = leaders.transferLeadership(partitionId, to);
     if (given instanceof OrderResult.Done) {
       failpoints.reached(Failpoint.LEADERSHIP_GIVEN);
@@ -172,8 +180,11 @@ final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public VersionedResult propose(long partitionId, Bytes command) {
-    return leaders.propose(partitionId, command);
+  public VersionedResult propose(FencingToken token, long partitionId, Bytes command) {
+    var refused = tokens.checkIfPresent(token, partitionId);
+    return refused == null
+        ? leaders.propose(partitionId, command)
+        : new VersionedResult(refused, 0);
   }
 
   @Override
@@ -182,8 +193,9 @@ final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public Verification verify(long partitionId, long verifyId) {
-    return leaders.verify(partitionId, verifyId);
+  public Verification verify(FencingToken token, long partitionId, long verifyId) {
+    var refused = tokens.checkIfPresent(token, partitionId);
+    return refused == null ? leaders.verify(partitionId, verifyId) : new Verification(refused, -1);
   }
 
   @Override

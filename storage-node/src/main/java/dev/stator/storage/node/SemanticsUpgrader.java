@@ -1,5 +1,7 @@
 package dev.stator.storage.node;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.rpc.map.VersionFile;
@@ -55,7 +57,10 @@ final class SemanticsUpgrader implements AutoCloseable {
       var command =
           CommandCodec.encode(LogCommand.of(new LogCommand.RaiseSemanticsVersion(version)));
       var _ =
-          partition.log().propose(command.toArray()).whenComplete((_, _) -> proposing.remove(id));
+          partition
+              .log()
+              .propose(ANY_TERM, command.toArray())
+              .whenComplete((_, _) -> proposing.remove(id));
     }
   }
 

@@ -41,7 +41,8 @@ final class SurvivorResumer {
 
   OrderResult run() {
     var log = replica.partition().log();
-    if (log.servingTerm() == 0) {
+    long term = log.servingTerm();
+    if (term == 0) {
       return new OrderResult.NotLeader(null);
     }
     try {
@@ -59,7 +60,7 @@ final class SurvivorResumer {
         if (next == null) {
           return new OrderResult.Done();
         }
-        var proposal = log.propose(CommandCodec.encode(LogCommand.of(next)).toArray());
+        var proposal = log.propose(term, CommandCodec.encode(LogCommand.of(next)).toArray());
         var result = OrderResults.of(proposal.get(PROPOSAL_SECONDS_MAX, TimeUnit.SECONDS));
         if (!(result instanceof OrderResult.Done)) {
           return result;

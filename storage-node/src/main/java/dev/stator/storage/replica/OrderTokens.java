@@ -38,6 +38,14 @@ public final class OrderTokens {
     return null;
   }
 
+  /**
+   * Like {@link #check}, for an order that operators, peers or earlier releases send without a
+   * token.
+   */
+  public @Nullable OrderResult checkIfPresent(FencingToken token, long partitionId) {
+    return token.equals(FencingToken.NONE) ? null : check(token, partitionId);
+  }
+
   /** Like {@link #check}, and stores the token durably, so that earlier orders are rejected. */
   public @Nullable OrderResult raise(FencingToken token, long partitionId) throws IOException {
     synchronized (replicas.lifecycleLock()) {

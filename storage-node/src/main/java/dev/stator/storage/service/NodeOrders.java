@@ -33,11 +33,11 @@ public interface NodeOrders {
   OrderResult removeReplica(FencingToken token, long partitionId);
 
   /** Stops a replica that has diverged. It serves nothing until it is rebuilt. */
-  OrderResult stopReplica(long partitionId, String why);
+  OrderResult stopReplica(FencingToken token, long partitionId, String why);
 
   OrderResult changeVoters(FencingToken token, long partitionId, List<PeerAddress> voters);
 
-  OrderResult transferLeadership(long partitionId, String to);
+  OrderResult transferLeadership(FencingToken token, long partitionId, String to);
 
   /** Splits a partition that this node leads. The caller repeats the order until it is done. */
   Cut splitPartition(FencingToken token, SplitOrder order);
@@ -58,7 +58,7 @@ public interface NodeOrders {
   OrderResult flushReplica(long partitionId);
 
   /** Proposes a command and returns once it is applied. */
-  VersionedResult propose(long partitionId, Bytes command);
+  VersionedResult propose(FencingToken token, long partitionId, Bytes command);
 
   /** Like {@link #propose}, for global index rows from another partition. */
   Shipment shipIndexRows(long partitionId, Bytes command);
@@ -66,7 +66,7 @@ public interface NodeOrders {
   /** Returns the progress of an index backfill in a partition that this node leads. */
   Backfill indexProgress(BackfillQuestion question);
 
-  Verification verify(long partitionId, long verifyId);
+  Verification verify(FencingToken token, long partitionId, long verifyId);
 
   ReplicaDigest digestAt(long partitionId, long verifyId);
 

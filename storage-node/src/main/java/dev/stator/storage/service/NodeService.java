@@ -109,7 +109,12 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
   public void stopReplica(StopReplicaRequest request, StreamObserver<OrderReply> reply) {
     answer(
         reply,
-        node -> NodeCodec.encode(node.stopReplica(request.getPartitionId(), request.getWhy())));
+        node ->
+            NodeCodec.encode(
+                node.stopReplica(
+                    NodeCodec.decode(request.getToken()),
+                    request.getPartitionId(),
+                    request.getWhy())));
   }
 
   @Override
@@ -130,7 +135,11 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     answer(
         reply,
         node ->
-            NodeCodec.encode(node.transferLeadership(request.getPartitionId(), request.getTo())));
+            NodeCodec.encode(
+                node.transferLeadership(
+                    NodeCodec.decode(request.getToken()),
+                    request.getPartitionId(),
+                    request.getTo())));
   }
 
   @Override
@@ -209,7 +218,11 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     answer(
         reply,
         node -> {
-          var result = node.propose(request.getPartitionId(), bytes(request.getCommand()));
+          var result =
+              node.propose(
+                  NodeCodec.decode(request.getToken()),
+                  request.getPartitionId(),
+                  bytes(request.getCommand()));
           return NodeCodec.encode(result.order()).toBuilder().setVersion(result.version()).build();
         });
   }
@@ -234,7 +247,11 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     answer(
         reply,
         node -> {
-          var verification = node.verify(request.getPartitionId(), request.getVerifyId());
+          var verification =
+              node.verify(
+                  NodeCodec.decode(request.getToken()),
+                  request.getPartitionId(),
+                  request.getVerifyId());
           return VerifyReply.newBuilder()
               .setOrder(NodeCodec.encode(verification.order()))
               .setIndex(verification.index())

@@ -1,5 +1,7 @@
 package dev.stator.storage.serving;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.key.Keyspace;
@@ -271,7 +273,7 @@ final class PartitionWrites {
         command.length(),
         Kind.DERIVED,
         ignoresLoad,
-        () -> log.proposeBackground(command.toArray()));
+        () -> log.proposeBackground(ANY_TERM, command.toArray()));
   }
 
   boolean acceptsData() {

@@ -58,7 +58,8 @@ final class ChildReconciler {
   }
 
   private boolean reconcile(OpenReplica parent, StoredChild child) {
-    boolean leads = parent.partition().log().servingTerm() != 0;
+    long term = parent.partition().log().servingTerm();
+    boolean leads = term != 0;
     if (parent.folder().hasBase(child.childId())) {
       bootstrap(parent, child, leads);
     }
@@ -74,7 +75,7 @@ final class ChildReconciler {
     }
     failpoints.reached(Failpoint.CHILD_LIVES);
     var done = CommandCodec.encode(LogCommand.of(new LogCommand.SplitDone(child.childId())));
-    parent.partition().log().propose(done.toArray());
+    parent.partition().log().propose(term, done.toArray());
     return false;
   }
 

@@ -51,7 +51,7 @@ public final class SplitCoordinator implements FeatureService {
     final SplitOrder order;
     final long jobId;
 
-    /** The term in which the order was accepted. */
+    /** The term in which the order was accepted. A later leader may let the job fail. */
     final long term;
 
     volatile String progress = "begins";
@@ -230,7 +230,8 @@ public final class SplitCoordinator implements FeatureService {
     work.progress = "counts the new partition's items";
     var counting = SplitFeature.statsScanner(replica.state()).expect(order.jobId());
     var prepared =
-        log.propose(encode(range, new LogCommand.PrepareSplit(order.jobId(), at)).toArray())
+        log.propose(
+                work.term, encode(range, new LogCommand.PrepareSplit(order.jobId(), at)).toArray())
             .get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
     if (!(prepared instanceof Proposal.Committed<Outcome>(var _, var outcome)
         && outcome instanceof Outcome.Done)) {
@@ -242,10 +243,6 @@ public final class SplitCoordinator implements FeatureService {
     flush(order.partitionId(), voters);
     work.progress = "splits";
     long term = work.term;
-    if (log.servingTerm() != term) {
-      // Another leader may have let the job fail meanwhile, so this needs a new order.
-      return new OrderResult.NotLeader(log.status().leader());
-    }
     var reader = replica.state().reader();
     replicas.awaited().expect(order.partitionId(), order.childId());
     long fencedNanos = System.nanoTime();
@@ -256,7 +253,7 @@ public final class SplitCoordinator implements FeatureService {
     var split =
         new LogCommand.Split(
             order.jobId(), at, order.childId(), voters, term, count.index(), count.tables());
-    var proposed = log.proposeAlone(encode(range, split).toArray());
+    var proposed = log.proposeAlone(term, encode(range, split).toArray());
     var proposal = proposed.get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
     return switch (proposal) {
       case Proposal.Committed<Outcome> committed -> {

@@ -1,5 +1,7 @@
 package dev.stator.storage.stream;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.model.Bytes;
 import dev.stator.model.settings.StreamShardSettings;
 import dev.stator.model.stream.SequenceNumber;
@@ -62,7 +64,7 @@ public final class StreamCalls implements CallHandler {
     var raise = new LogCommand.RaiseShardFloor(call.tableId(), call.label(), call.floorMin());
     return partition
         .log()
-        .propose(CommandCodec.encode(LogCommand.of(raise)).toArray())
+        .propose(ANY_TERM, CommandCodec.encode(LogCommand.of(raise)).toArray())
         .thenCompose(_ -> readShards(call, context))
         .thenApply(reply ->
             isFloorTooLow(reply, call)

@@ -79,7 +79,8 @@ public final class StreamSweeper implements FeatureService {
       var log = replica.partition().log();
       var state = replica.state();
       var range = state.range();
-      boolean leads = log.status().serving();
+      long term = log.servingTerm();
+      boolean leads = term != 0;
       if (nowMillis == 0
           || range == null
           || !(leads || log.isCurrent(LEADER_SILENCE_MILLIS_MAX, UNAPPLIED_ENTRIES_MAX))) {
@@ -98,10 +99,10 @@ public final class StreamSweeper implements FeatureService {
       long cutoffMillis = known.cutoffMillis(wallCutoffMillis);
       // A cutoff from the samples already moves in steps, and stops when the partition is idle.
       long slackMillis = cutoffMillis == wallCutoffMillis ? retentionMillis / PARTS : 0;
-      propose(replica, new StreamTrimPlanner(state.store()).trim(cutoffMillis, slackMillis));
+      propose(replica, term, new StreamTrimPlanner(state.store()).trim(cutoffMillis, slackMillis));
       long entryMillis = state.physicalMillis();
       if (entryMillis != 0) {
-        propose(replica, ShardRollover.plan(state.store(), entryMillis, ageMillis));
+        propose(replica, term, ShardRollover.plan(state.store(), entryMillis, ageMillis));
       }
     } catch (StoreClosedException | ReplicaEmptyException e) {
       // The replica is being opened or closed.
@@ -114,13 +115,13 @@ public final class StreamSweeper implements FeatureService {
     }
   }
 
-  private static void propose(OpenReplica replica, LogCommand.@Nullable Body body) {
+  private static void propose(OpenReplica replica, long term, LogCommand.@Nullable Body body) {
     if (body != null) {
       var _ =
           replica
               .partition()
               .log()
-              .proposeBackground(CommandCodec.encode(LogCommand.of(body)).toArray());
+              .proposeBackground(term, CommandCodec.encode(LogCommand.of(body)).toArray());
     }
   }
 

@@ -87,13 +87,14 @@ public final class TtlSweeper implements FeatureService {
       var pacer =
           new ExpiryPacer(node.pacer().start(), TtlFeature.of(replica.state())::writtenItems);
       while (leads(replica)) {
+        long term = replica.partition().log().servingTerm();
         int itemsMax = pacer.nextStepItems();
         var backfill = sweep.backfillStep(itemsMax);
-        boolean backfilled = backfill != null && step(replica, backfill);
+        boolean backfilled = backfill != null && step(replica, term, backfill);
         // In strict mode, expired items stay until a test calls DeleteExpiredItems.
         var due = StrictMode.isOn(node.replicas().map()) ? null : sweep.due(itemsMax);
         lags.put(replica, measured(sweep.lag()));
-        boolean moreDue = due != null && step(replica, due) && !sweep.isExhausted();
+        boolean moreDue = due != null && step(replica, term, due) && !sweep.isExhausted();
         if (!backfilled && !moreDue) {
           return;
         }
@@ -121,7 +122,8 @@ public final class TtlSweeper implements FeatureService {
   }
 
   /** Proposes a command. Returns whether the command was applied. */
-  private boolean step(OpenReplica replica, LogCommand.Body body) throws InterruptedException {
+  private boolean step(OpenReplica replica, long term, LogCommand.Body body)
+      throws InterruptedException {
     var log = replica.partition().log();
     byte[] command = CommandCodec.encode(LogCommand.of(body)).toArray();
     boolean alone = body instanceof LogCommand.ListExpiries;
@@ -130,7 +132,7 @@ public final class TtlSweeper implements FeatureService {
           replica
               .partition()
               .writeGate()
-              .pass(() -> alone ? log.proposeAlone(command) : log.propose(command))
+              .pass(() -> alone ? log.proposeAlone(term, command) : log.propose(term, command))
               .get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
       return proposal instanceof Proposal.Committed<Outcome>(_, var outcome)
           && outcome instanceof Outcome.Done;

@@ -9,6 +9,7 @@ import dev.stator.model.settings.FeedSettings;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.testing.Await;
@@ -29,7 +30,7 @@ class FeedLimitTest extends StorageNodesFixture {
             LogCommand.of(new FeedCommand.AddConsumer(Commands.TABLE.tableId(), "pitr", false)));
     long version =
         await(() -> {
-          var result = client(leader()).proposeForVersion(1, add);
+          var result = client(leader()).proposeForVersion(FencingToken.NONE, 1, add);
           return result.order() instanceof OrderResult.Done ? result.version() : null;
         });
     assertNotEquals(0, version);

@@ -23,6 +23,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.testing.Await;
 import java.util.List;
@@ -59,7 +60,8 @@ class HeatReportTest extends StorageNodesFixture {
     Await.until(
         "the index has another leader",
         () -> {
-          client(leader(2)).transferLeadership(2, leader(1).equals("nb") ? "nc" : "nb");
+          client(leader(2))
+              .transferLeadership(FencingToken.NONE, 2, leader(1).equals("nb") ? "nc" : "nb");
           return !leader(1).equals(leader(2));
         });
 

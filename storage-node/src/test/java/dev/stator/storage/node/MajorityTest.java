@@ -14,6 +14,7 @@ import dev.stator.model.settings.ScrubSettings;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.proto.node.ReplicaReport;
@@ -96,7 +97,8 @@ class MajorityTest extends StorageNodesFixture {
     for (var path : obstacles) {
       Files.createSymbolicLink(path, root.resolve("missing/file"));
     }
-    assertEquals(new OrderResult.Done(), client("nb").stopReplica(1, "its rows differ"));
+    assertEquals(
+        new OrderResult.Done(), client("nb").stopReplica(FencingToken.NONE, 1, "its rows differ"));
     for (var path : obstacles) {
       Files.delete(path);
     }
@@ -169,7 +171,7 @@ class MajorityTest extends StorageNodesFixture {
     propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.SINCE_VERSION));
     propose(new LogCommand.SetTable(Commands.TABLE));
     put("before", 1);
-    client("nb").stopReplica(1, "damaged");
+    client("nb").stopReplica(FencingToken.NONE, 1, "damaged");
 
     Await.until(
         "nc has a copy",
@@ -231,7 +233,7 @@ class MajorityTest extends StorageNodesFixture {
     Await.until(
         "both are disputed",
         () -> {
-          nodes.keySet().forEach(id -> client(id).verify(1, 2));
+          nodes.keySet().forEach(id -> client(id).verify(FencingToken.NONE, 1, 2));
           return isDisputed("na") && isDisputed("nb");
         });
   }
@@ -261,7 +263,7 @@ class MajorityTest extends StorageNodesFixture {
     Await.until(
         id + " leads",
         () -> {
-          client(leader()).transferLeadership(1, id);
+          client(leader()).transferLeadership(FencingToken.NONE, 1, id);
           return leader().equals(id);
         });
   }

@@ -13,6 +13,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.storage.fixture.Commands;
 import java.util.List;
@@ -120,7 +121,8 @@ abstract class MergeFixture extends StorageNodesFixture {
   void define(long partitionId, TableSchema table) {
     var command = CommandCodec.encode(LogCommand.of(new LogCommand.SetTable(table)));
     await(() ->
-        client(leader(partitionId)).proposeCommand(partitionId, command) instanceof OrderResult.Done
+        client(leader(partitionId)).proposeCommand(FencingToken.NONE, partitionId, command)
+                instanceof OrderResult.Done
             ? true
             : null);
   }

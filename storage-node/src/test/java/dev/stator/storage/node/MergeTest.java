@@ -22,6 +22,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.storage.fixture.Commands;
@@ -229,7 +230,9 @@ class MergeTest extends MergeFixture {
     var upgrade = new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST);
     assertEquals(new OrderResult.Done(), propose(upgrade));
     await(() ->
-        client(leader(RIGHT)).proposeCommand(RIGHT, CommandCodec.encode(LogCommand.of(upgrade)))
+        client(leader(RIGHT))
+                    .proposeCommand(
+                        FencingToken.NONE, RIGHT, CommandCodec.encode(LogCommand.of(upgrade)))
                 instanceof OrderResult.Done
             ? true
             : null);
@@ -253,7 +256,8 @@ class MergeTest extends MergeFixture {
               .mapToLong(ReplicaReport::term)
               .sum();
       var freeze = new LogCommand(Bytes.EMPTY, 0, 2, new LogCommand.Freeze(FIRST_JOB, 1, term));
-      return leader.proposeCommand(RIGHT, CommandCodec.encode(freeze)) instanceof OrderResult.Done
+      return leader.proposeCommand(FencingToken.NONE, RIGHT, CommandCodec.encode(freeze))
+              instanceof OrderResult.Done
           ? true
           : null;
     });
@@ -303,7 +307,8 @@ class MergeTest extends MergeFixture {
   private OrderResult proposed(LogCommand.Body body, long rangeEpoch) {
     var command = CommandCodec.encode(new LogCommand(Bytes.EMPTY, 0, rangeEpoch, body));
     return await(() ->
-        client(leader(1)).proposeCommand(1, command) instanceof OrderResult.Done done
+        client(leader(1)).proposeCommand(FencingToken.NONE, 1, command)
+                instanceof OrderResult.Done done
             ? done
             : null);
   }

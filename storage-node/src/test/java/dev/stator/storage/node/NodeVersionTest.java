@@ -10,6 +10,7 @@ import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.store.file.ReplicaFolder;
@@ -63,7 +64,7 @@ class NodeVersionTest extends StorageNodesFixture {
     propose(new LogCommand.SetTable(Commands.TABLE));
     split(1, 1, Commands.row(Commands.TABLE, "k"), 2);
     String leader = leader();
-    var _ = client(leader).proposeCommand(1, command);
+    var _ = client(leader).proposeCommand(FencingToken.NONE, 1, command);
     Await.until("the replica stops", () -> !replica(leader, 1).alive());
 
     assertTrue(replica(leader, 1).needsNewerRelease(), replica(leader, 1).fault());

@@ -8,6 +8,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.runtime.admission.BackgroundPacer;
 import dev.stator.storage.failpoint.Failpoint;
@@ -180,7 +181,7 @@ class SplitTest extends StorageNodesFixture {
       if (leader.equals(nodeId)) {
         return true;
       }
-      client(leader).transferLeadership(1, nodeId);
+      client(leader).transferLeadership(FencingToken.NONE, 1, nodeId);
       return null;
     });
   }

@@ -256,7 +256,10 @@ abstract class StorageNodesFixture {
   OrderResult propose(LogCommand.Body body) {
     var command = CommandCodec.encode(LogCommand.of(body));
     return await(() ->
-        client(leader()).proposeCommand(1, command) instanceof OrderResult.Done done ? done : null);
+        client(leader()).proposeCommand(FencingToken.NONE, 1, command)
+                instanceof OrderResult.Done done
+            ? done
+            : null);
   }
 
   void put(String id, long n) {
@@ -320,7 +323,7 @@ abstract class StorageNodesFixture {
 
   void assertVerifiedEqual(long partitionId, long verifyId, int replicas) {
     await(() ->
-        client(leader(partitionId)).verify(partitionId, verifyId).order()
+        client(leader(partitionId)).verify(FencingToken.NONE, partitionId, verifyId).order()
                 instanceof OrderResult.Done
             ? true
             : null);

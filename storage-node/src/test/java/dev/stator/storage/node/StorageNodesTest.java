@@ -113,7 +113,8 @@ class StorageNodesTest extends StorageNodesFixture {
       put("k" + i, i);
     }
     String led = leader();
-    assertEquals(new OrderResult.Done(), client(led).stopReplica(1, "for the test"));
+    assertEquals(
+        new OrderResult.Done(), client(led).stopReplica(FencingToken.NONE, 1, "for the test"));
     put("without", 1);
     assertTrue(!leader().equals(led));
     assertEquals("for the test", fault(led));
@@ -122,20 +123,27 @@ class StorageNodesTest extends StorageNodesFixture {
 
     String changed = follower();
     restart(changed, Tamper::changeRow);
-    await(() -> client(leader()).verify(1, 2).order() instanceof OrderResult.Done ? true : null);
+    await(() ->
+        client(leader()).verify(FencingToken.NONE, 1, 2).order() instanceof OrderResult.Done
+            ? true
+            : null);
     assertTrue(!digest(changed, 2).equals(digest(leader(), 2)));
 
     String damaged = follower();
     restart(damaged, Tamper::flipRawByte);
     put("after", 1);
-    await(() -> client(leader()).verify(1, 3).order() instanceof OrderResult.Done ? true : null);
+    await(() ->
+        client(leader()).verify(FencingToken.NONE, 1, 3).order() instanceof OrderResult.Done
+            ? true
+            : null);
     assertTrue(!await(() -> fault(damaged)).isEmpty());
   }
 
   @Test
   void aStoppedReplicaThatCouldNotBeRemovedIsStillReportedAsStopped() throws Exception {
     createPartition();
-    assertEquals(new OrderResult.Done(), client("na").stopReplica(1, "no space"));
+    assertEquals(
+        new OrderResult.Done(), client("na").stopReplica(FencingToken.NONE, 1, "no space"));
     var obstacle = Files.createDirectory(root.resolve("A").resolve("catalog.new"));
     var token = token("na");
     assertInstanceOf(OrderResult.Refused.class, client("na").removeReplica(token, 1));
@@ -154,7 +162,7 @@ class StorageNodesTest extends StorageNodesFixture {
     assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(Commands.TABLE)));
     put("before", 1);
     for (var id : nodes.keySet()) {
-      assertEquals(new OrderResult.Done(), client(id).stopReplica(1, fault));
+      assertEquals(new OrderResult.Done(), client(id).stopReplica(FencingToken.NONE, 1, fault));
     }
     put("after", 2);
     assertEquals(Commands.item("before", 1), get("before"));

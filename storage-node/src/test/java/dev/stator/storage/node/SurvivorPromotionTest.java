@@ -34,6 +34,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.recovery.CopyBack;
@@ -67,7 +68,9 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     put("kept", 1);
     var kept = get("kept");
     assertVerifiedEqual(1, 3);
-    assertEquals(new OrderResult.Done(), client("na").stopReplica(1, "stopped by the test"));
+    assertEquals(
+        new OrderResult.Done(),
+        client("na").stopReplica(FencingToken.NONE, 1, "stopped by the test"));
     var recovery =
         new PartitionRecovery(
             1, Phase.PROMOTING, PartitionRecovery.TERM_GAP, "na", 3, List.of("nb", "nc"));
@@ -221,14 +224,14 @@ class SurvivorPromotionTest extends StorageNodesFixture {
                 Bytes.EMPTY, 0, 2, new LogCommand.MergeBegin(MERGE_JOB, right, List.of())));
     Await.until(
         "the merge begins",
-        () -> client("na").proposeCommand(1, begin) instanceof OrderResult.Done);
+        () -> client("na").proposeCommand(FencingToken.NONE, 1, begin) instanceof OrderResult.Done);
 
     assertEquals(new OrderResult.Done(), resume(MERGE_JOB, false));
-    assertEquals(new OrderResult.Done(), client("na").proposeCommand(1, begin));
+    assertEquals(new OrderResult.Done(), client("na").proposeCommand(FencingToken.NONE, 1, begin));
     assertEquals(new OrderResult.Done(), resume(MERGE_JOB + 1, false));
     assertEquals(
         new OrderResult.Refused("The merge has ended already."),
-        client("na").proposeCommand(1, begin));
+        client("na").proposeCommand(FencingToken.NONE, 1, begin));
   }
 
   @Test
@@ -353,7 +356,7 @@ class SurvivorPromotionTest extends StorageNodesFixture {
 
   private long versionOf(Bytes command, Supplier<String> node) {
     return await(() -> {
-      var result = client(node.get()).proposeForVersion(1, command);
+      var result = client(node.get()).proposeForVersion(FencingToken.NONE, 1, command);
       return result.order() instanceof OrderResult.Done ? result.version() : null;
     });
   }

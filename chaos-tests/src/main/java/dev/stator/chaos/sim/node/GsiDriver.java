@@ -158,8 +158,7 @@ public final class GsiDriver {
   }
 
   private LogCommand.IndexesShipped progressCommand(List<LogCommand.SliceCursor> cursors) {
-    return new LogCommand.IndexesShipped(cursor.index(), cursor.ordinal(), cursors)
-        .fenced(term, replica.state().semanticsVersion());
+    return new LogCommand.IndexesShipped(cursor.index(), cursor.ordinal(), cursors);
   }
 
   private boolean isAwaitedApplied() {
@@ -241,7 +240,9 @@ public final class GsiDriver {
     var command = Invocation.of(new ModelOperation.Background(body));
     world.cluster().register(command);
     byte[] bytes = command.bytes().toArray();
-    return alone ? replica.log().proposeAlone(bytes) : replica.log().proposeBackground(bytes);
+    return alone
+        ? replica.log().proposeAlone(term, bytes)
+        : replica.log().proposeBackground(term, bytes);
   }
 
   private ClusterImage currentImage() {

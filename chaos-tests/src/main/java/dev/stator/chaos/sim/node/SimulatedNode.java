@@ -1,5 +1,7 @@
 package dev.stator.chaos.sim.node;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.chaos.sim.check.CheckedStateMachine;
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
@@ -358,7 +360,7 @@ public final class SimulatedNode {
   /** Proposes a command without waiting for its result. */
   public void propose(Replica replica, Invocation command) {
     world.cluster().register(command);
-    replica.log().propose(command.bytes().toArray());
+    replica.log().propose(ANY_TERM, command.bytes().toArray());
   }
 
   /** Discards everything that was not flushed. */

@@ -1,5 +1,7 @@
 package dev.stator.chaos.sim.node;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.chaos.sim.model.ModelOperation;
 import dev.stator.proto.log.LogCommand;
@@ -96,7 +98,7 @@ public final class SweepDriver {
     if (leader != null && !world.writesPaused(replica.partitionId())) {
       var log = leader.replica().log();
       byte[] bytes = command.bytes().toArray();
-      var _ = alone ? log.proposeAlone(bytes) : log.propose(bytes);
+      var _ = alone ? log.proposeAlone(ANY_TERM, bytes) : log.propose(ANY_TERM, bytes);
     }
   }
 }

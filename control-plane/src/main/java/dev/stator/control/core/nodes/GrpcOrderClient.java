@@ -59,7 +59,7 @@ public final class GrpcOrderClient implements OrderClient {
 
   @Override
   public OrderResult stopReplica(NodeRecord node, long partitionId, String why) {
-    return client(node, DEADLINE).stopReplica(partitionId, why);
+    return client(node, DEADLINE).stopReplica(token(node), partitionId, why);
   }
 
   @Override
@@ -86,7 +86,7 @@ public final class GrpcOrderClient implements OrderClient {
 
   @Override
   public OrderResult transferLeadership(NodeRecord node, long partitionId, String toNode) {
-    return client(node, CREATE_DEADLINE).transferLeadership(partitionId, toNode);
+    return client(node, CREATE_DEADLINE).transferLeadership(token(node), partitionId, toNode);
   }
 
   @Override
@@ -105,12 +105,12 @@ public final class GrpcOrderClient implements OrderClient {
 
   @Override
   public OrderResult propose(NodeRecord node, long partitionId, Bytes command) {
-    return client(node, DEADLINE).proposeCommand(partitionId, command);
+    return client(node, DEADLINE).proposeCommand(token(node), partitionId, command);
   }
 
   @Override
   public VersionedResult proposeForVersion(NodeRecord node, long partitionId, Bytes command) {
-    return client(node, DEADLINE).proposeForVersion(partitionId, command);
+    return client(node, DEADLINE).proposeForVersion(token(node), partitionId, command);
   }
 
   @Override
@@ -129,7 +129,7 @@ public final class GrpcOrderClient implements OrderClient {
 
   @Override
   public Verification verify(NodeRecord node, long partitionId, long verifyId) {
-    return client(node, DEADLINE).verify(partitionId, verifyId);
+    return client(node, DEADLINE).verify(token(node), partitionId, verifyId);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.stator.admin.AdminClient;
 import dev.stator.admin.verify.PartitionVerdict.ReplicaAnswer;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.rpc.node.NodeClient;
@@ -102,7 +103,7 @@ public final class Verification {
       if (leader != null) {
         // A new ID each time: an attempt without an answer may have been committed.
         long verifyId = newVerifyId();
-        var order = admin.node(leader, CALL_TIMEOUT).verify(id, verifyId);
+        var order = admin.node(leader, CALL_TIMEOUT).verify(FencingToken.NONE, id, verifyId);
         switch (order.order()) {
           case OrderResult.Done() -> {
             var verdict = compare(partition, verifyId, order.index(), progress);
@@ -233,7 +234,11 @@ public final class Verification {
         var node = admin.image().nodes().get(nodeId);
         if (node != null) {
           var result =
-              client(node).stopReplica(verdict.partitionId(), "cluster verify: " + verdict.line());
+              client(node)
+                  .stopReplica(
+                      FencingToken.NONE,
+                      verdict.partitionId(),
+                      "cluster verify: " + verdict.line());
           lines.add(
               "partition %d: the replica on %s %s"
                   .formatted(

@@ -95,7 +95,8 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
     return maker;
   }
 
-  long term() {
+  @Override
+  public long term() {
     return group.term(id());
   }
 
@@ -261,8 +262,8 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public void append(byte[] entry, Receipt receipt) {
-    if (!leads() || !ready || steppingDown) {
+  public void append(long term, byte[] entry, Receipt receipt) {
+    if (!isInTerm(term) || !leads() || !ready || steppingDown) {
       process.execute(receipt::refused);
       return;
     }
@@ -278,8 +279,8 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public CompletableFuture<Proposal<R>> propose(byte[] command) {
-    return whileAlive(replica.propose(command));
+  public CompletableFuture<Proposal<R>> propose(long term, byte[] command) {
+    return whileAlive(replica.propose(term, command));
   }
 
   @Override
@@ -289,13 +290,13 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public CompletableFuture<Proposal<R>> proposeBackground(byte[] command) {
-    return whileAlive(replica.proposeBackground(command));
+  public CompletableFuture<Proposal<R>> proposeBackground(long term, byte[] command) {
+    return whileAlive(replica.proposeBackground(term, command));
   }
 
   @Override
-  public CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
-    return whileAlive(replica.proposeAlone(command));
+  public CompletableFuture<Proposal<R>> proposeAlone(long term, byte[] command) {
+    return whileAlive(replica.proposeAlone(term, command));
   }
 
   @Override

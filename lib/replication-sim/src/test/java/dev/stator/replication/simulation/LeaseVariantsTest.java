@@ -1,5 +1,6 @@
 package dev.stator.replication.simulation;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -137,7 +138,7 @@ class LeaseVariantsTest {
     private void write(String node) {
       var log = logs.get(node);
       if (log != null && world.alive(node)) {
-        log.propose(new byte[] {'w'})
+        log.propose(ANY_TERM, new byte[] {'w'})
             .thenAccept(outcome -> {
               if (outcome instanceof Proposal.Committed<String> committed) {
                 floor = Math.max(floor, committed.position().index());

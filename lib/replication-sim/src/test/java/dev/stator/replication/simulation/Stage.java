@@ -1,5 +1,7 @@
 package dev.stator.replication.simulation;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.replication.ListState;
 import dev.stator.replication.Peer;
 import dev.stator.replication.Proposal;
@@ -211,7 +213,7 @@ final class Stage {
 
   void write(String node) {
     log(node)
-        .propose(new byte[] {'w'})
+        .propose(ANY_TERM, new byte[] {'w'})
         .thenAccept(outcome -> {
           if (outcome instanceof Proposal.Committed<String> committed) {
             floor = Math.max(floor, committed.position().index());

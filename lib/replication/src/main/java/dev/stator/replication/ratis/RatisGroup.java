@@ -86,8 +86,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
-  public CompletableFuture<Proposal<R>> propose(byte[] command) {
-    return replica.propose(command);
+  public CompletableFuture<Proposal<R>> propose(long term, byte[] command) {
+    return replica.propose(term, command);
   }
 
   @Override
@@ -97,13 +97,13 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
-  public CompletableFuture<Proposal<R>> proposeBackground(byte[] command) {
-    return replica.proposeBackground(command);
+  public CompletableFuture<Proposal<R>> proposeBackground(long term, byte[] command) {
+    return replica.proposeBackground(term, command);
   }
 
   @Override
-  public CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
-    return replica.proposeAlone(command);
+  public CompletableFuture<Proposal<R>> proposeAlone(long term, byte[] command) {
+    return replica.proposeAlone(term, command);
   }
 
   @Override

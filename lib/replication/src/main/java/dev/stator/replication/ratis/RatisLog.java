@@ -298,6 +298,15 @@ final class RatisLog implements EntryLog {
   }
 
   @Override
+  public long term() {
+    try {
+      return division().getInfo().getCurrentTerm();
+    } catch (IOException notThere) {
+      return 0;
+    }
+  }
+
+  @Override
   public @Nullable String leader() {
     try {
       var info = division().getInfo();
@@ -313,8 +322,8 @@ final class RatisLog implements EntryLog {
    * the future of a lost entry under the division's monitor, so the receipt runs on the executor.
    */
   @Override
-  public void append(byte[] entry, Receipt receipt) {
-    var pending = new PendingAppend(entry);
+  public void append(long term, byte[] entry, Receipt receipt) {
+    var pending = new PendingAppend(term, entry);
     CompletableFuture<RaftClientReply> reply;
     try {
       var division = (RaftClientAsynchronousProtocol) division();

@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.CommitBridge;
 import org.apache.ratis.server.impl.InlineReplyExecutor;
@@ -305,9 +306,15 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         .build();
   }
 
+  /** Ratis holds the division's monitor from here to the append, so the term cannot change. */
   @Override
-  public TransactionContext preAppendTransaction(TransactionContext transaction) {
+  public TransactionContext preAppendTransaction(TransactionContext transaction)
+      throws StateMachineException {
     if (transaction.getStateMachineContext() instanceof PendingAppend pending) {
+      if (!log.isInTerm(pending.term())) { // INV-11
+        throw new StateMachineException(
+            "term " + pending.term() + " has ended", /* leaderShouldStepDown= */ false);
+      }
       pending.beginsLogging();
       cache().proposing(pending.getContent().size());
     }

@@ -1,5 +1,7 @@
 package dev.stator.replication.replica;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
 import dev.stator.runtime.concurrent.FlushScope;
@@ -16,6 +18,9 @@ final class Batch<R> {
 
   /** Completes true once the entry is applied here, false when that may not happen. */
   final CompletableFuture<Boolean> applied = new CompletableFuture<>();
+
+  /** The only term in which the entry may be appended. */
+  long term = ANY_TERM;
 
   /** Whether its single command changes the group itself. */
   boolean alone;

@@ -31,6 +31,7 @@ final class CommandQueue<R> {
   private static final long SHORT_ENTRY_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final LongSupplier nanoClock;
+  private final EntryLog log;
   private final AdmissionQueue<QueuedCommand<R>> fair =
       new AdmissionQueue<>((command, _) -> refuse(command));
   private final ArrayDeque<QueuedCommand<R>> ordered = new ArrayDeque<>();
@@ -47,7 +48,8 @@ final class CommandQueue<R> {
   private @Nullable Object lastSmallTenant;
   private long lastSmallNanos;
 
-  CommandQueue(LongSupplier nanoClock) {
+  CommandQueue(LongSupplier nanoClock, EntryLog log) {
+    this.log = log;
     this.nanoClock = nanoClock;
   }
 
@@ -91,7 +93,9 @@ final class CommandQueue<R> {
     refused.add(command);
   }
 
-  /** Removes the commands that have waited too long or were abandoned. */
+  /**
+   * Removes the commands that have waited too long, were abandoned or have outlasted their term.
+   */
   List<QueuedCommand<R>> takeRefused() {
     if (!fair.isEmpty()) {
       fair.expire(nanoClock.getAsLong());
@@ -103,6 +107,9 @@ final class CommandQueue<R> {
 
   /** Removes the next command that needs an entry of its own, or returns null. */
   @Nullable Batch<R> nextAlone() {
+    while (!alone.isEmpty() && !log.isInTerm(alone.element().term)) {
+      refuse(alone.remove());
+    }
     if (alone.isEmpty()) {
       return null;
     }
@@ -145,7 +152,7 @@ final class CommandQueue<R> {
 
   private void takeOrdered(Batch<R> batch, List<QueuedCommand<R>> skipped) {
     var next = ordered.remove();
-    if (next.isAbandoned()) {
+    if (next.isAbandoned() || !log.isInTerm(next.term)) {
       refuse(next);
     } else if (batch.accepts(next.group)) {
       orderedLead = fair.isEmpty() ? 0 : orderedLead + next.command.length;
@@ -165,6 +172,7 @@ final class CommandQueue<R> {
   private void move(QueuedCommand<R> next, Batch<R> batch) {
     count(next, -1);
     batch.add(next.command, next.group, next.future);
+    batch.term = Math.min(batch.term, next.term);
     batch.background += next.background ? 1 : 0;
   }
 

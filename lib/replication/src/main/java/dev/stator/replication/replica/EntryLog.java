@@ -1,5 +1,7 @@
 package dev.stator.replication.replica;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +20,23 @@ public interface EntryLog {
 
   Role role();
 
+  /** Returns Raft's current term on this replica. */
+  long term();
+
+  default boolean isInTerm(long term) {
+    return term == ANY_TERM || term == term();
+  }
+
   /** Node id of the leader, when known. */
   @Nullable String leader();
 
   /**
    * Appends an entry, in call order. If the entry will not be applied here, {@code receipt} is
    * notified, now or later, on any thread. Otherwise only the replica's apply is called.
+   *
+   * @param term the entry is refused unless {@link #isInTerm} holds, atomically with the append
    */
-  void append(byte[] entry, Receipt receipt);
+  void append(long term, byte[] entry, Receipt receipt);
 
   /** Whether the process has memory for another large entry. */
   default boolean hasMemory() {

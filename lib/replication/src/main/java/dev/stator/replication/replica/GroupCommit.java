@@ -55,6 +55,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Memory.</b> Large commands wait while the log has no memory for their entry. Empty entries
  * are still sent, so that the lease is renewed.
  *
+ * <p><b>Terms.</b> A command's term is checked when it enters and leaves the queue, so that a late
+ * command does not fail the others in its entry. Only the log's own check is atomic with the
+ * append.
+ *
  * <p>A follower rejects commands. A leader that is elected but not yet ready queues them.
  */
 final class GroupCommit<R> {
@@ -108,11 +112,11 @@ final class GroupCommit<R> {
     this.turn = sharedLinger.newTurn(this::takeTurn);
     this.nanoClock = nanoClock;
     this.sender = sender;
-    this.queue = new CommandQueue<>(nanoClock);
+    this.queue = new CommandQueue<>(nanoClock, log);
   }
 
-  CompletableFuture<Proposal<R>> propose(byte[] command) {
-    return await(QueuedCommand.internal(command, false), false);
+  CompletableFuture<Proposal<R>> propose(long term, byte[] command) {
+    return await(QueuedCommand.internal(term, command, false), false);
   }
 
   CompletableFuture<Proposal<R>> proposeInGroup(
@@ -121,13 +125,13 @@ final class GroupCommit<R> {
   }
 
   /** Proposes a command that may wait for others to share its entry. */
-  CompletableFuture<Proposal<R>> proposeBackground(byte[] command) {
-    return await(QueuedCommand.internal(command, true), false);
+  CompletableFuture<Proposal<R>> proposeBackground(long term, byte[] command) {
+    return await(QueuedCommand.internal(term, command, true), false);
   }
 
   /** Proposes a command in its own entry, after those in flight and before queued commands. */
-  CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
-    return await(QueuedCommand.internal(command, false), true);
+  CompletableFuture<Proposal<R>> proposeAlone(long term, byte[] command) {
+    return await(QueuedCommand.internal(term, command, false), true);
   }
 
   private CompletableFuture<Proposal<R>> await(QueuedCommand<R> waiting, boolean alone) {
@@ -158,7 +162,7 @@ final class GroupCommit<R> {
 
   /** Returns the reason to reject a command, or null if it can be queued. */
   private @Nullable Proposal<R> refusal(QueuedCommand<R> command) {
-    if (closed || log.role() == Role.FOLLOWING) {
+    if (closed || log.role() == Role.FOLLOWING || !log.isInTerm(command.term)) {
       return new Proposal.NotLeader<>(closed ? null : log.leader());
     }
     return queue.hasRoomFor(command) ? null : new Proposal.Overloaded<>();
@@ -223,7 +227,10 @@ final class GroupCommit<R> {
     }
     for (var each : refused) {
       boolean stalled = each.round == lastRound && !lacksMemory && !each.isAbandoned();
-      each.future.complete(stalled ? new Proposal.NotLeader<>(null) : new Proposal.Overloaded<>());
+      each.future.complete(
+          stalled || !log.isInTerm(each.term)
+              ? new Proposal.NotLeader<>(null)
+              : new Proposal.Overloaded<>());
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.stator.replication.replica;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.replication.Proposal;
 import dev.stator.replication.ProposalOptions;
 import dev.stator.runtime.admission.AdmissionQueue;
@@ -12,6 +14,7 @@ final class QueuedCommand<R> extends AdmissionQueue.Entry {
   private static final ProposalOptions INTERNAL =
       new ProposalOptions("", Priority.BACKGROUND, 0, () -> false);
 
+  final long term;
   final byte[] command;
   final boolean background;
   final int group;
@@ -26,8 +29,14 @@ final class QueuedCommand<R> extends AdmissionQueue.Entry {
   long round;
 
   private QueuedCommand(
-      byte[] command, boolean background, int group, ProposalOptions options, boolean ordered) {
+      long term,
+      byte[] command,
+      boolean background,
+      int group,
+      ProposalOptions options,
+      boolean ordered) {
     super(options.tenant(), options.priority(), Cost.CALL + options.bytes());
+    this.term = term;
     this.command = command;
     this.background = background;
     this.group = group;
@@ -35,13 +44,13 @@ final class QueuedCommand<R> extends AdmissionQueue.Entry {
     this.ordered = ordered;
   }
 
-  static <R> QueuedCommand<R> internal(byte[] command, boolean background) {
-    return new QueuedCommand<>(command, background, 0, INTERNAL, true);
+  static <R> QueuedCommand<R> internal(long term, byte[] command, boolean background) {
+    return new QueuedCommand<>(term, command, background, 0, INTERNAL, true);
   }
 
   /** A command in a group has been in an entry before, so it does not wait for another turn. */
   static <R> QueuedCommand<R> ofClient(byte[] command, int group, ProposalOptions options) {
-    return new QueuedCommand<>(command, false, group, options, group != 0);
+    return new QueuedCommand<>(ANY_TERM, command, false, group, options, group != 0);
   }
 
   boolean isControl() {

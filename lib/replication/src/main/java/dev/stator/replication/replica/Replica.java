@@ -86,8 +86,8 @@ public final class Replica<R> {
     return position;
   }
 
-  public CompletableFuture<Proposal<R>> propose(byte[] command) {
-    return commit.propose(command);
+  public CompletableFuture<Proposal<R>> propose(long term, byte[] command) {
+    return commit.propose(term, command);
   }
 
   /** See {@link dev.stator.replication.ReplicatedLog#proposeInGroup}. */
@@ -97,13 +97,13 @@ public final class Replica<R> {
   }
 
   /** See {@link dev.stator.replication.ReplicatedLog#proposeBackground}. */
-  public CompletableFuture<Proposal<R>> proposeBackground(byte[] command) {
-    return commit.proposeBackground(command);
+  public CompletableFuture<Proposal<R>> proposeBackground(long term, byte[] command) {
+    return commit.proposeBackground(term, command);
   }
 
   /** See {@link dev.stator.replication.ReplicatedLog#proposeAlone}. */
-  public CompletableFuture<Proposal<R>> proposeAlone(byte[] command) {
-    return commit.proposeAlone(command);
+  public CompletableFuture<Proposal<R>> proposeAlone(long term, byte[] command) {
+    return commit.proposeAlone(term, command);
   }
 
   /** Sends an entry immediately, empty if no command is queued. */
@@ -175,7 +175,7 @@ public final class Replica<R> {
       context.executor().execute(receipt::refused);
       return;
     }
-    log.append(entry, receipt);
+    log.append(batch.term, entry, receipt);
   }
 
   /** Handles an entry that will not be applied here. */

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -92,7 +93,7 @@ class AppenderTest {
     var leader = cluster.log(cluster.awaitServing());
     long term = leader.status().term();
     entriesPass = new CompletableFuture<>();
-    var proposal = leader.propose(new byte[] {'x'});
+    var proposal = leader.propose(ANY_TERM, new byte[] {'x'});
     heartbeats.set(0);
     Await.until("heartbeats", () -> heartbeats.get() >= HEARTBEATS || proposal.isDone());
     assertFalse(proposal.isDone());

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -120,7 +121,7 @@ class SlowGroupTest {
     started.complete(null);
     cluster.await("n2 has fetched a snapshot", () -> cluster.state("n2").hasFetched());
     startFastGroup();
-    assertOnlyTheOtherGroupCommits(leader.propose(new byte[1]));
+    assertOnlyTheOtherGroupCommits(leader.propose(ANY_TERM, new byte[1]));
   }
 
   private void startBothGroups() throws IOException {
@@ -160,7 +161,7 @@ class SlowGroupTest {
     Await.until(
         "the group uses the lane",
         () -> {
-          assertCommitted(log.propose("first".getBytes(UTF_8)));
+          assertCommitted(log.propose(ANY_TERM, "first".getBytes(UTF_8)));
           return paths.getLast().equals(LANE);
         });
   }
@@ -177,7 +178,7 @@ class SlowGroupTest {
   }
 
   private CompletableFuture<Proposal<String>> proposeSlow(int bytes, String expectedPath) {
-    var write = cluster.log("n1").propose(new byte[bytes]);
+    var write = cluster.log("n1").propose(ANY_TERM, new byte[bytes]);
     Await.until("the entry has arrived", () -> !slowPaths.isEmpty());
     assertEquals(List.of(expectedPath), slowPaths);
     return write;
@@ -192,7 +193,7 @@ class SlowGroupTest {
   private void assertOnlyTheOtherGroupCommits(CompletableFuture<Proposal<String>> blocked) {
     fastPaths.clear();
     for (int i = 0; i < 3; i++) {
-      assertCommitted(fast.propose("other".getBytes(UTF_8)));
+      assertCommitted(fast.propose(ANY_TERM, "other".getBytes(UTF_8)));
     }
     assertEquals(List.of(LANE, LANE, LANE), fastPaths);
     assertFalse(blocked.isDone());

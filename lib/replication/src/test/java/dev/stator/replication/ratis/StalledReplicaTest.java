@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -126,7 +127,7 @@ class StalledReplicaTest {
             recovered.join();
           }
         });
-    var _ = cluster.log("n1").propose(new byte[800_000]);
+    var _ = cluster.log("n1").propose(ANY_TERM, new byte[800_000]);
     Futures.get(sent);
     Await.throughout(
         "the entry is not overdue", Duration.ofSeconds(3), () -> !appender.hasOverdueEntries());
@@ -229,7 +230,7 @@ class StalledReplicaTest {
     log.renew();
     Await.until("the first entry has arrived", () -> !counts.isEmpty());
     long first = log.lastIndex();
-    var later = log.proposeAlone(new byte[1]);
+    var later = log.proposeAlone(ANY_TERM, new byte[1]);
     Await.until("the second entry is logged", () -> log.lastIndex() > first);
     recovered.complete(null);
     assertInstanceOf(Proposal.Committed.class, Futures.get(later));
@@ -246,12 +247,15 @@ class StalledReplicaTest {
   private void assertReplaced(String stalled) {
     var log = cluster.log(stalled);
     var writes =
-        List.of(log.propose(new byte[1]), log.propose(new byte[2]), log.propose(new byte[3]));
+        List.of(
+            log.propose(ANY_TERM, new byte[1]),
+            log.propose(ANY_TERM, new byte[2]),
+            log.propose(ANY_TERM, new byte[3]));
     writes.forEach(write -> assertFalse(Futures.get(write) instanceof Proposal.Committed));
     cluster.put("during");
     assertNotEquals(stalled, cluster.awaitServing());
     assertInstanceOf(Reading.NotLeader.class, Futures.get(log.read(() -> 1)));
-    assertInstanceOf(Proposal.NotLeader.class, Futures.get(log.propose(new byte[4])));
+    assertInstanceOf(Proposal.NotLeader.class, Futures.get(log.propose(ANY_TERM, new byte[4])));
     Await.until("the former leader is not current", () -> !isCurrent(stalled));
 
     recovered.complete(null);

@@ -1,5 +1,6 @@
 package dev.stator.replication.replica;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -26,6 +27,7 @@ class GroupCommitTest {
 
   private final List<List<String>> entries = new ArrayList<>();
   private EntryLog.Role role = EntryLog.Role.LEADING;
+  private long currentTerm = 1;
   private boolean hasMemory = true;
   private boolean shortOfCpu;
   private final EntryLog log =
@@ -51,7 +53,12 @@ class GroupCommitTest {
         }
 
         @Override
-        public void append(byte[] entry, Receipt receipt) {
+        public long term() {
+          return currentTerm;
+        }
+
+        @Override
+        public void append(long term, byte[] entry, Receipt receipt) {
           throw new IllegalStateException("entries are noted before");
         }
       };
@@ -71,7 +78,7 @@ class GroupCommitTest {
   }
 
   private CompletableFuture<Proposal<String>> propose(String text) {
-    return commit.propose(text.getBytes(StandardCharsets.UTF_8));
+    return commit.propose(ANY_TERM, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static ProposalOptions options(String table, long bytes) {
@@ -79,11 +86,11 @@ class GroupCommitTest {
   }
 
   private void proposeBackground(String text) {
-    commit.proposeBackground(text.getBytes(StandardCharsets.UTF_8));
+    commit.proposeBackground(ANY_TERM, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private CompletableFuture<Proposal<String>> proposeAlone(String text) {
-    return commit.proposeAlone(text.getBytes(StandardCharsets.UTF_8));
+    return commit.proposeAlone(ANY_TERM, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private Batch<String> settle(long sequence) {

@@ -1,5 +1,6 @@
 package dev.stator.replication.replica;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -97,9 +98,9 @@ class SharedLingerTest {
   @Test
   void fullEntriesLeaseRenewalsAndGroupChangesDoNotWait() {
     propose("a", "b");
-    group("full").commit.propose(new byte[ReplicaLimits.ENTRY_BYTES_MAX]);
+    group("full").commit.propose(ANY_TERM, new byte[ReplicaLimits.ENTRY_BYTES_MAX]);
     group("lease").commit.sendEntry();
-    group("change").commit.proposeAlone(new byte[1]);
+    group("change").commit.proposeAlone(ANY_TERM, new byte[1]);
     group("release").commit.sendRelease(1);
     assertSent("a:1", "b:1", "full:1", "lease:0", "change:1", "release:0");
   }
@@ -117,7 +118,7 @@ class SharedLingerTest {
 
   private void propose(String... names) {
     for (String name : names) {
-      group(name).commit.propose(name.getBytes(UTF_8));
+      group(name).commit.propose(ANY_TERM, name.getBytes(UTF_8));
     }
   }
 
@@ -186,7 +187,12 @@ class SharedLingerTest {
     }
 
     @Override
-    public void append(byte[] entry, Receipt receipt) {
+    public long term() {
+      return 1;
+    }
+
+    @Override
+    public void append(long term, byte[] entry, Receipt receipt) {
       throw new UnsupportedOperationException();
     }
   }

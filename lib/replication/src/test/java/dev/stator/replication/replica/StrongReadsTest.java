@@ -36,7 +36,12 @@ class StrongReadsTest {
         }
 
         @Override
-        public void append(byte[] entry, Receipt receipt) {
+        public long term() {
+          return 1;
+        }
+
+        @Override
+        public void append(long term, byte[] entry, Receipt receipt) {
           entries.add(entry);
         }
       };

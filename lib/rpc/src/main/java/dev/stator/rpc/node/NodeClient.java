@@ -100,8 +100,13 @@ public final class NodeClient {
   }
 
   /** Stops a replica that has diverged. The control plane then rebuilds it. */
-  public OrderResult stopReplica(long partitionId, String why) {
-    var request = StopReplicaRequest.newBuilder().setPartitionId(partitionId).setWhy(why).build();
+  public OrderResult stopReplica(FencingToken token, long partitionId, String why) {
+    var request =
+        StopReplicaRequest.newBuilder()
+            .setToken(NodeCodec.encode(token))
+            .setPartitionId(partitionId)
+            .setWhy(why)
+            .build();
     return order(node -> node.stopReplica(request));
   }
 
@@ -115,9 +120,13 @@ public final class NodeClient {
     return order(node -> node.changeVoters(request));
   }
 
-  public OrderResult transferLeadership(long partitionId, String toNode) {
+  public OrderResult transferLeadership(FencingToken token, long partitionId, String toNode) {
     var request =
-        TransferLeadershipRequest.newBuilder().setPartitionId(partitionId).setTo(toNode).build();
+        TransferLeadershipRequest.newBuilder()
+            .setToken(NodeCodec.encode(token))
+            .setPartitionId(partitionId)
+            .setTo(toNode)
+            .build();
     return order(node -> node.transferLeadership(request));
   }
 
@@ -144,14 +153,15 @@ public final class NodeClient {
    *
    * @param command bytes of a Command
    */
-  public OrderResult proposeCommand(long partitionId, Bytes command) {
-    return proposeForVersion(partitionId, command).order();
+  public OrderResult proposeCommand(FencingToken token, long partitionId, Bytes command) {
+    return proposeForVersion(token, partitionId, command).order();
   }
 
   /** Like {@link #proposeCommand}, and also returns the version in the outcome. */
-  public VersionedResult proposeForVersion(long partitionId, Bytes command) {
+  public VersionedResult proposeForVersion(FencingToken token, long partitionId, Bytes command) {
     var request =
         ProposeCommandRequest.newBuilder()
+            .setToken(NodeCodec.encode(token))
             .setPartitionId(partitionId)
             .setCommand(WireBytes.out(command))
             .build();
@@ -289,9 +299,13 @@ public final class NodeClient {
   }
 
   /** Asks every replica, through the log, for a digest of its rows. */
-  public Verification verify(long partitionId, long verifyId) {
+  public Verification verify(FencingToken token, long partitionId, long verifyId) {
     var request =
-        VerifyRequest.newBuilder().setPartitionId(partitionId).setVerifyId(verifyId).build();
+        VerifyRequest.newBuilder()
+            .setToken(NodeCodec.encode(token))
+            .setPartitionId(partitionId)
+            .setVerifyId(verifyId)
+            .build();
     try {
       var reply = withDeadline().verify(request);
       return new Verification(NodeCodec.decode(reply.getOrder()), reply.getIndex());

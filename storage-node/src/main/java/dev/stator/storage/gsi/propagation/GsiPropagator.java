@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * partitions have applied the current one. Each command identifies its sender ({@link
  * LogCommand.IndexSource}), so duplicate and late commands, and those of a deposed leader, are
  * harmless. A leader starts after it has applied an entry of its own term, and therefore all
- * progress that earlier leaders recorded. Progress that reaches the log in a later term is ignored,
- * because it could remove a deletion from the queue after the row's put has been resent.
+ * progress that earlier leaders recorded. Progress must not reach the log in a later term, because
+ * it could remove a deletion from the queue after the row's put has been resent.
  *
  * <p>A batch does not wait long for a slow or unavailable partition. The changes of the affected
  * tables are deferred instead ({@link DeferredSlices}), and the other tables continue.
@@ -366,8 +366,7 @@ final class GsiPropagator implements AutoCloseable {
 
   private LogCommand.IndexesShipped progressCommand(
       GsiQueueKey reached, List<LogCommand.SliceCursor> cursors) {
-    return new LogCommand.IndexesShipped(reached.index(), reached.ordinal(), cursors)
-        .fenced(term, replica.state().semanticsVersion());
+    return new LogCommand.IndexesShipped(reached.index(), reached.ordinal(), cursors);
   }
 
   private static boolean isDone(@Nullable Proposal<Outcome> proposal) {
@@ -489,7 +488,7 @@ final class GsiPropagator implements AutoCloseable {
   private CompletableFuture<Proposal<Outcome>> propose(LogCommand.Body body, boolean alone) {
     var log = replica.partition().log();
     byte[] command = CommandCodec.encode(LogCommand.of(body)).toArray();
-    return (alone ? log.proposeAlone(command) : log.proposeBackground(command))
+    return (alone ? log.proposeAlone(term, command) : log.proposeBackground(term, command))
         .copy()
         .orTimeout(PROPOSAL_SECONDS_MAX, TimeUnit.SECONDS);
   }

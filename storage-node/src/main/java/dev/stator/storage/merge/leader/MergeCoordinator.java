@@ -62,13 +62,20 @@ public final class MergeCoordinator implements FeatureService {
   /** The current or last merge of a partition on this node. */
   private final class Work implements MergeControl {
     final long jobId;
+    final long term;
     volatile boolean cancelled;
     volatile String progress = "begins";
     volatile @Nullable OrderResult ended;
 
-    Work(long jobId, boolean cancelled) {
+    Work(long jobId, long term, boolean cancelled) {
+      this.term = term;
       this.jobId = jobId;
       this.cancelled = cancelled;
+    }
+
+    @Override
+    public long term() {
+      return term;
     }
 
     @Override
@@ -130,12 +137,13 @@ public final class MergeCoordinator implements FeatureService {
       return new OrderResult.NotLeader(null);
     }
     var log = replica.partition().log();
-    if (log.servingTerm() == 0) {
+    long term = log.servingTerm();
+    if (term == 0) {
       return new OrderResult.NotLeader(log.status().leader());
     }
     var work = byPartition.get(order.left().partitionId());
     if (work == null) {
-      return begin(order, replica);
+      return begin(order, replica, term);
     }
     if (work.jobId == order.jobId() && order.cancel()) {
       work.cancelled = true;
@@ -152,7 +160,8 @@ public final class MergeCoordinator implements FeatureService {
   /** Resumes the merges that an earlier leader began. */
   private Duration resume() {
     for (var replica : replicas.all()) {
-      if (replica.partition().log().servingTerm() != 0) {
+      long term = replica.partition().log().servingTerm();
+      if (term != 0) {
         var merge = unsettled(replica);
         var work = byPartition.get(replica.partition().partitionId());
         if (merge != null
@@ -161,7 +170,10 @@ public final class MergeCoordinator implements FeatureService {
           if (work != null) {
             byPartition.remove(replica.partition().partitionId(), work);
           }
-          begin(new MergeOrder(merge.jobId(), record(replica), merge.neighbour(), false), replica);
+          begin(
+              new MergeOrder(merge.jobId(), record(replica), merge.neighbour(), false),
+              replica,
+              term);
         }
       }
     }
@@ -199,8 +211,8 @@ public final class MergeCoordinator implements FeatureService {
         true);
   }
 
-  private OrderResult begin(MergeOrder order, OpenReplica replica) {
-    var work = new Work(order.jobId(), order.cancel());
+  private OrderResult begin(MergeOrder order, OpenReplica replica, long term) {
+    var work = new Work(order.jobId(), term, order.cancel());
     if (byPartition.putIfAbsent(order.left().partitionId(), work) == null) {
       Thread.ofVirtual()
           .name("merge-" + order.left().partitionId())
@@ -327,7 +339,9 @@ public final class MergeCoordinator implements FeatureService {
             .partition()
             .writeGate()
             .atRest(() ->
-                reader.fence(range.start(), term) ? log.proposeAlone(command.toArray()) : null);
+                reader.fence(range.start(), term)
+                    ? log.proposeAlone(term, command.toArray())
+                    : null);
     if (proposed == null) {
       return new OrderResult.Working("propagates its changes to global indexes");
     }

@@ -5,6 +5,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.replication.Proposal;
 import dev.stator.storage.failpoint.Failpoint;
@@ -132,7 +133,8 @@ final class MergeProposer {
             ? new LogCommand.Retire(order.jobId(), survivor())
             : new LogCommand.Unfreeze(order.jobId());
     var result =
-        neighbour.order(node -> node.proposeCommand(right, encode(command)), NOTIFY_TIMEOUT);
+        neighbour.order(
+            node -> node.proposeCommand(FencingToken.NONE, right, encode(command)), NOTIFY_TIMEOUT);
     if (committed) {
       control.reached(Failpoint.RIGHT_RETIRED);
     } else if (!(result instanceof OrderResult.Done)) {
@@ -173,7 +175,9 @@ final class MergeProposer {
     }
     try {
       var proposed =
-          body instanceof LogCommand.MergeCommit ? log.proposeAlone(command) : log.propose(command);
+          body instanceof LogCommand.MergeCommit
+              ? log.proposeAlone(control.term(), command)
+              : log.propose(control.term(), command);
       var proposal = proposed.get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
       if (proposal instanceof Proposal.NotLeader<Outcome>(var leader)) {
         throw new JobAttemptException(new OrderResult.NotLeader(leader));

@@ -1,5 +1,7 @@
 package dev.stator.storage.stream.feed;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
@@ -38,7 +40,7 @@ final class ClosedVersionRefresher {
   void request(Partition partition, StoredConsumer.Key consumer) {
     for (var due : due(partition.partitionId(), consumer)) {
       var close = LogCommand.of(new FeedCommand.CloseTime(due.tableId(), due.name(), 0));
-      var _ = partition.log().proposeBackground(CommandCodec.encode(close).toArray());
+      var _ = partition.log().proposeBackground(ANY_TERM, CommandCodec.encode(close).toArray());
     }
   }
 

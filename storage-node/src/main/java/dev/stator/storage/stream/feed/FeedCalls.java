@@ -1,5 +1,7 @@
 package dev.stator.storage.stream.feed;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.feed.FeedBacklog;
@@ -141,7 +143,8 @@ public final class FeedCalls {
     }
     try {
       var partition = leader(partitionId);
-      var proposal = await(partition, partition.log().proposeBackground(command.toArray()));
+      var proposal =
+          await(partition, partition.log().proposeBackground(ANY_TERM, command.toArray()));
       return new VersionedResult(OrderResults.of(proposal), partition.state().applied().clock());
     } catch (FailedException e) {
       return new VersionedResult(e.result, 0);

@@ -7,6 +7,7 @@ import dev.stator.model.settings.FeedSettings;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.UnexpectedExceptions;
@@ -81,9 +82,10 @@ public final class FeedLimiter implements FeatureService {
           if (backlog > 0) {
             backlogs.put(replica.partition().partitionId(), backlog);
           }
-          if (replica.partition().log().status().serving()) {
-            check(replica, backlog);
-            removeAbandonedConsumers(replica);
+          long term = replica.partition().log().servingTerm();
+          if (term != 0) {
+            check(replica, term, backlog);
+            removeAbandonedConsumers(replica, term);
           }
         }
       } catch (StoreClosedException | ReplicaEmptyException e) {
@@ -106,7 +108,7 @@ public final class FeedLimiter implements FeatureService {
     return findings.current();
   }
 
-  private void check(OpenReplica replica, long backlog) {
+  private void check(OpenReplica replica, long term, long backlog) {
     var partition = replica.partition();
     long bytesMax = FeedSettings.BACKLOG_LIMIT.get(replicas.map());
     long idleBeforeMillis = Math.max(0, physicalMillis.getAsLong() - IDLE_MAX.toMillis());
@@ -120,7 +122,10 @@ public final class FeedLimiter implements FeatureService {
         && !hasAbandonedConsumer(replica.state().reader().store(), idleBeforeMillis)) {
       return;
     }
-    var _ = partition.log().proposeBackground(limit(replica, bytesMax, idleBeforeMillis).toArray());
+    var _ =
+        partition
+            .log()
+            .proposeBackground(term, limit(replica, bytesMax, idleBeforeMillis).toArray());
   }
 
   /** Returns the command that reduces the partition's backlog to {@code bytesMax}. */
@@ -142,7 +147,7 @@ public final class FeedLimiter implements FeatureService {
       var limit = limit(replica, bytesMax, 0);
       var result =
           new NodeClient(channels.apply(address.serviceAddress()), REPLY_TIMEOUT)
-              .proposeCommand(partitionId, limit);
+              .proposeCommand(FencingToken.NONE, partitionId, limit);
       LOG.warn(
           "Unread changes are about to fill this node's disk, so it asked partition {} to stop its slowest change feed consumer: {}",
           partitionId,
@@ -150,7 +155,7 @@ public final class FeedLimiter implements FeatureService {
     }
   }
 
-  private void removeAbandonedConsumers(OpenReplica replica) {
+  private void removeAbandonedConsumers(OpenReplica replica, long term) {
     var map = replicas.map();
     long now = physicalMillis.getAsLong();
     // A cluster backup has a consumer with the same name on every table.
@@ -162,7 +167,11 @@ public final class FeedLimiter implements FeatureService {
                   key.name(), name -> BackupRequests.isAbandonedConsumer(map, name, now))
               || isLeftOverFromDrop(consumer, map, now))) {
         var remove = LogCommand.of(new FeedCommand.RemoveConsumer(key.tableId(), key.name()));
-        var _ = replica.partition().log().proposeBackground(CommandCodec.encode(remove).toArray());
+        var _ =
+            replica
+                .partition()
+                .log()
+                .proposeBackground(term, CommandCodec.encode(remove).toArray());
       }
     }
   }

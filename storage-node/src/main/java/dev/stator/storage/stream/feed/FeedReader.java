@@ -1,5 +1,7 @@
 package dev.stator.storage.stream.feed;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.feed.FeedCursor;
 import dev.stator.model.feed.FeedRecord;
@@ -91,7 +93,7 @@ public final class FeedReader {
       var proposal =
           partition
               .log()
-              .propose(CommandCodec.encode(LogCommand.of(close)).toArray())
+              .propose(ANY_TERM, CommandCodec.encode(LogCommand.of(close)).toArray())
               .get(PROPOSAL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       var result = OrderResults.of(proposal);
       if (!(result instanceof OrderResult.Done)) {

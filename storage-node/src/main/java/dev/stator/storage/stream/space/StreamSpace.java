@@ -4,6 +4,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.UnexpectedExceptions;
@@ -173,7 +174,8 @@ public final class StreamSpace implements FeatureService {
     if (address != null && trim != null) {
       var result =
           new NodeClient(channels.apply(address.serviceAddress()), REPLY_TIMEOUT)
-              .proposeCommand(partitionId, CommandCodec.encode(LogCommand.of(trim)));
+              .proposeCommand(
+                  FencingToken.NONE, partitionId, CommandCodec.encode(LogCommand.of(trim)));
       LOG.warn(
           "Disk space is low, so this node asked partition {} to trim the stream of the deleted table {}: {}",
           partitionId,

@@ -1,5 +1,6 @@
 package dev.stator.storage.gsi.propagation;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static dev.stator.storage.fixture.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -201,8 +202,8 @@ class GsiIsolationTest {
 
   private void writeBoth(int times) {
     for (int i = 0; i < times; i++) {
-      log.propose(someWrite(STALLED).toArray()).join();
-      log.propose(someWrite(OTHER).toArray()).join();
+      log.propose(ANY_TERM, someWrite(STALLED).toArray()).join();
+      log.propose(ANY_TERM, someWrite(OTHER).toArray()).join();
     }
   }
 

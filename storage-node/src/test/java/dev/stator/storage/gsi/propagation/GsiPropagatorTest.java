@@ -1,5 +1,6 @@
 package dev.stator.storage.gsi.propagation;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static dev.stator.storage.fixture.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -164,7 +165,7 @@ class GsiPropagatorTest {
   private void propose(ByteBuffer command) {
     byte[] bytes = new byte[command.remaining()];
     command.get(bytes);
-    assertTrue(log.propose(bytes).join() instanceof Proposal.Committed<Outcome>);
+    assertTrue(log.propose(ANY_TERM, bytes).join() instanceof Proposal.Committed<Outcome>);
   }
 
   private void write(int times) {
@@ -221,7 +222,8 @@ class GsiPropagatorTest {
   @Test
   void aPositionFromAnEarlierTermRemovesNothingFromTheQueue() {
     propose(command(new LogCommand.RaiseSemanticsVersion(ClusterVersion.LATEST)));
-    var late = sendWithoutRecording();
+    var sent = sendWithoutRecording();
+    var late = new LogCommand.IndexesShipped(sent.index(), sent.ordinal(), List.of(), 1);
     propagator.close();
     Await.until("the propagator's end", propagator::isIdle);
     var last = lastChange();

@@ -9,16 +9,23 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * rejection from an unknown outcome.
  */
 public final class PendingAppend implements Message {
+  private final long term;
   private final ByteString content;
   private volatile boolean logged;
 
-  public PendingAppend(byte[] entry) {
+  public PendingAppend(long term, byte[] entry) {
+    this.term = term;
     content = UnsafeByteOperations.unsafeWrap(entry);
   }
 
   @Override
   public ByteString getContent() {
     return content;
+  }
+
+  /** Returns the term that the proposer requires. */
+  public long term() {
+    return term;
   }
 
   /** Called just before Ratis appends the entry. */
