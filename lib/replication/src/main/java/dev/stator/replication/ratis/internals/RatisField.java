@@ -66,7 +66,7 @@ public enum RatisField {
    * start, or under their lock, unless they may keep using the old value.
    */
   public void set(Object owner, Object value) {
-    if (access != Access.REPLACE) {
+    if (!isReplaced()) {
       throw new IllegalStateException(qualifiedName() + " is listed as read-only");
     }
     try {
@@ -80,9 +80,13 @@ public enum RatisField {
   /** Fails if the field is missing, or if it must be replaced and the JVM forbids that. */
   void check() throws ReflectiveOperationException {
     var resolved = resolve();
-    if (access == Access.REPLACE) {
+    if (isReplaced()) {
       var _ = MethodHandles.lookup().unreflectSetter(resolved);
     }
+  }
+
+  boolean isReplaced() {
+    return access == Access.REPLACE;
   }
 
   String qualifiedName() {
