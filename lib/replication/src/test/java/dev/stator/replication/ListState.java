@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class ListState implements ReplicatedState<String> {
   public volatile boolean fitToLead = true;
 
+  /** Set to false before a stop, to lose what a crash would lose. */
+  volatile boolean flushes = true;
+
   /** What a state has made durable. */
   public static final class Disk {
     private LogPosition position = LogPosition.NONE;
@@ -149,8 +152,10 @@ public final class ListState implements ReplicatedState<String> {
 
   @Override
   public synchronized LogPosition flush() {
-    disk.write(position, entries, lastWrite);
-    return position;
+    if (flushes) {
+      disk.write(position, entries, lastWrite);
+    }
+    return disk.position();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +34,6 @@ final class SimulatedGroup {
 
   UUID id() {
     return id;
-  }
-
-  int draw(int bound) {
-    return world.random().nextInt(bound);
   }
 
   Peer peer(String node) {
@@ -98,11 +95,15 @@ final class SimulatedGroup {
   List<SimulatedReplica<?>> live() {
     var live = new ArrayList<SimulatedReplica<?>>(replicas.size());
     for (var replica : replicas.values()) {
-      if (replica.live()) {
+      if (participates(replica)) {
         live.add(replica);
       }
     }
     return live;
+  }
+
+  private boolean participates(SimulatedReplica<?> replica) {
+    return replica.live() && !world.stalled(replica.process);
   }
 
   boolean hasLeaderInReach() {
@@ -121,7 +122,7 @@ final class SimulatedGroup {
         .majority(voter -> {
           var other = replicas.get(voter);
           return other != null
-              && other.live()
+              && participates(other)
               && other.process.reaches(replica.process)
               && other.term() <= replica.term();
         });
@@ -147,12 +148,12 @@ final class SimulatedGroup {
   /** {@code electors}: ids of those who may vote, or null for some at random. */
   boolean elect(String candidate, @Nullable List<String> electors) {
     var replica = replicas.get(candidate);
-    if (replica == null || !replica.live() || replica.installing() || !replica.awake) {
+    if (replica == null || !participates(replica) || replica.installing() || !replica.awake) {
       return false;
     }
     var voters = replica.log.voters();
-    if (!voters.now().contains(candidate)) {
-      return false; // it is to leave, but goes on voting: see PeerAnswers
+    if (voters.rules().departs(candidate)) {
+      return false;
     }
     var asked = new ArrayList<SimulatedReplica<?>>();
     for (var voter : live()) {
@@ -160,7 +161,7 @@ final class SimulatedGroup {
           electors == null
               ? voter == replica || world.random().nextInt(3) > 0
               : electors.contains(voter.id());
-      if (votes && voters.have(voter.id()) && mayVote(voter, replica)) {
+      if (votes && voters.have(voter.id()) && requestVote(voter, replica)) {
         asked.add(voter);
       }
     }
@@ -179,15 +180,18 @@ final class SimulatedGroup {
     return true;
   }
 
-  /**
-   * A voter votes for nobody who is no voter as far as its own log goes; nor does a newcomer before
-   * it was given a log.
-   */
-  private static boolean mayVote(SimulatedReplica<?> voter, SimulatedReplica<?> candidate) {
-    return (voter.awake || voter.log.lastIndex() >= 0)
-        && !voter.installing()
-        && voter.log.voters().now().contains(candidate.id())
-        && voter.process.reaches(candidate.process);
+  /** Whether a voter considers the candidate at all. The caller compares their logs. */
+  private static boolean requestVote(SimulatedReplica<?> voter, SimulatedReplica<?> candidate) {
+    var ownLast = voter.log.lastIndex() < 0 ? null : voter.log.last();
+    if (voter.installing()
+        || !voter.process.reaches(candidate.process)
+        || (!voter.awake && ownLast == null)) {
+      return false;
+    }
+    var rules = voter.log.voters().rules();
+    voter.awake |= rules.learnerCampaigns(voter.id(), candidate.log.last(), voter.log.last());
+    return rules.current().contains(candidate.id())
+        || rules.acceptsUnknownCandidate(candidate.id(), candidate.log.last(), ownLast);
   }
 
   boolean electAny() {
@@ -195,10 +199,12 @@ final class SimulatedGroup {
     return !live.isEmpty() && elect(live.get(world.random().nextInt(live.size())).id(), null);
   }
 
-  /** A leader that reaches no majority gives up, some time. */
+  /** A leader that is stalled or reaches no majority eventually resigns. */
   void stepDownWithoutMajority() {
-    for (var replica : live()) {
-      if (replica.leads() && !reachesMajority(replica)) {
+    for (var replica : replicas.values()) {
+      if (replica.live()
+          && replica.leads()
+          && (world.stalled(replica.process) || !reachesMajority(replica))) {
         replica.follow(null);
       }
     }
@@ -223,9 +229,26 @@ final class SimulatedGroup {
     if ((same < 0 && leader.log.firstIndex() > 0) || chance) {
       return follower.fetchFrom(leader) || news;
     }
-    long missing = leader.log.lastIndex() - same;
+    long missing = lastSendable(leader, follower, same) - same;
     long upTo = missing == 0 ? same : same + 1 + world.random().nextLong(missing);
+    if (follower.log.voters().now().isEmpty()) {
+      // A real new replica starts with a snapshot, so it never votes with a shorter log.
+      upTo = Math.max(upTo, leader.appliedPosition().index());
+    }
     return copy(leader, follower, same, upTo) || news;
+  }
+
+  /** Returns the last index that the follower may be sent, and at least {@code same}. */
+  private static long lastSendable(
+      SimulatedReplica<?> leader, SimulatedReplica<?> follower, long same) {
+    var rules = leader.log.voters().rules();
+    if (!rules.previous().contains(follower.id()) || !rules.departs(follower.id())) {
+      return leader.log.lastIndex();
+    }
+    return LongStream.rangeClosed(same + 1, leader.log.lastIndex())
+        .takeWhile(index -> rules.maySendToDepartingVoter(voter -> leader.heldBy(voter, index)))
+        .max()
+        .orElse(same);
   }
 
   /** Replicates up to a given index, as a script wants it; false when that is not possible now. */
@@ -329,8 +352,7 @@ final class SimulatedGroup {
       return CompletableFuture.completedFuture(false);
     }
     change =
-        new SimulatedVoterChange(this, leader, wanted.stream().map(Peer::id).sorted().toList());
-    change.goOn();
-    return change.done();
+        new SimulatedVoterChange(world, leader, wanted.stream().map(Peer::id).sorted().toList());
+    return change.start();
   }
 }

@@ -27,6 +27,8 @@ final class SimulatedProcess implements Executor {
   boolean alive;
   boolean paused;
   boolean isolated;
+  boolean keptDown;
+  long stalledUntilNanos;
 
   SimulatedProcess(String id, Random random) {
     this.id = id;
@@ -40,11 +42,13 @@ final class SimulatedProcess implements Executor {
   void start() {
     alive = true;
     paused = false;
+    keptDown = false;
     generation++;
   }
 
   void crash() {
     alive = false;
+    stalledUntilNanos = 0;
     generation++;
     tasks.clear();
   }

@@ -10,24 +10,35 @@ import java.util.concurrent.CompletableFuture;
  * <p>Those who join are <em>staged</em>: they are sent the log without having a vote. Only when
  * they hold the configuration that is in force is the joint one logged, which gives them a vote;
  * when that is committed, the new one alone. Then, in the same way, the others leave: not before
- * the leader is one who stays, and all who stay hold the configuration in which all vote.
+ * the leader is one who stays, and all who stay hold the configuration in which all vote. After a
+ * timeout a majority of them is enough, and a learner that has not caught up ends the change.
  */
 final class SimulatedVoterChange {
-  private final SimulatedGroup group;
+  private static final long TIMEOUT_NANOS = 500_000_000;
+
+  private final Simulation world;
   private final SimulatedReplica<?> leader;
   private final long term;
   private final List<String> wanted;
   private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+  private boolean timedOut;
 
-  SimulatedVoterChange(SimulatedGroup group, SimulatedReplica<?> leader, List<String> wanted) {
-    this.group = group;
+  SimulatedVoterChange(Simulation world, SimulatedReplica<?> leader, List<String> wanted) {
+    this.world = world;
     this.leader = leader;
     this.term = leader.term();
     this.wanted = wanted;
   }
 
-  CompletableFuture<Boolean> done() {
+  CompletableFuture<Boolean> start() {
+    world.later(TIMEOUT_NANOS, () -> leader.process.execute(this::timeOut));
+    goOn();
     return done;
+  }
+
+  private void timeOut() {
+    timedOut = true;
+    goOn();
   }
 
   boolean over() {
@@ -51,22 +62,27 @@ final class SimulatedVoterChange {
     if (voters.joint()) {
       leader.appendVoters(Voters.of(voters.now()));
     } else if (!voters.now().containsAll(wanted)) {
-      if (heldByAllWanted()) {
+      if (wanted.stream().allMatch(node -> voters.have(node) || holdsConfiguration(node))) {
         var all = new ArrayList<>(voters.now());
         wanted.stream().filter(node -> !all.contains(node)).forEach(all::add);
         leader.appendVoters(voters.towards(List.copyOf(all)));
+      } else if (timedOut) {
+        done.complete(false);
       }
     } else if (voters.now().size() == wanted.size()) {
       done.complete(true);
     } else if (!wanted.contains(leader.id())) {
-      leader.transferLeadership(wanted.get(group.draw(wanted.size())));
+      leader.transferLeadership(wanted.get(world.random().nextInt(wanted.size())));
       done.complete(false);
-    } else if (heldByAllWanted()) {
+    } else if (wanted.stream().allMatch(this::holdsConfiguration)
+        || (timedOut && Voters.of(wanted).majority(this::holdsConfiguration))) {
       leader.appendVoters(voters.towards(wanted));
+    } else if (timedOut) {
+      done.complete(false);
     }
   }
 
-  private boolean heldByAllWanted() {
-    return wanted.stream().allMatch(node -> leader.heldBy(node, leader.log.votersIndex()));
+  private boolean holdsConfiguration(String node) {
+    return leader.heldBy(node, leader.log.votersIndex());
   }
 }

@@ -113,6 +113,35 @@ public final class Simulation {
     process(nodeId).paused = paused;
   }
 
+  /**
+   * Stalls a process's disk until the given {@link #nowNanos}, or until it crashes. Its tasks and
+   * reads still run, but its replicas do not replicate, vote or apply, and its leaders resign.
+   */
+  public void stallUntil(String nodeId, long atNanos) {
+    process(nodeId).stalledUntilNanos = atNanos;
+  }
+
+  public boolean stalled(String nodeId) {
+    return stalled(process(nodeId));
+  }
+
+  boolean stalled(SimulatedProcess process) {
+    return nowNanos < process.stalledUntilNanos;
+  }
+
+  /**
+   * Kills a process and cancels any pending restart. It stays down until the test calls {@link
+   * #start}.
+   */
+  public void keepDown(String nodeId) {
+    crash(nodeId);
+    process(nodeId).keptDown = true;
+  }
+
+  public boolean keptDown(String nodeId) {
+    return process(nodeId).keptDown;
+  }
+
   /** Runs {@code task} once, after at least {@code delayNanos} of simulated time. */
   public void later(long delayNanos, Runnable task) {
     timers.add(new Timer(nowNanos + delayNanos, timersMade++, task));
@@ -247,7 +276,7 @@ public final class Simulation {
     later(
         random.nextLong(2 * LEASE_NANOS),
         () -> {
-          if (!alive(node)) {
+          if (!alive(node) && !keptDown(node)) {
             restart.accept(node);
           }
         });
@@ -284,8 +313,13 @@ public final class Simulation {
    * Anything may happen here: called where a thread may be interrupted between two steps of what it
    * does.
    */
+  @SuppressWarnings("ThreadPriorityCheck") // the seed determines the schedule
   void interrupt() {
     if (calm || depth >= INTERRUPTION_DEPTH_MAX || random.nextInt(4) > 0) {
+      return;
+    }
+    if (Thread.currentThread().isVirtual()) {
+      Thread.yield(); // a simulated thread must not run steps, so it is rescheduled
       return;
     }
     if (random.nextInt(4) == 0) {

@@ -1,5 +1,6 @@
 package dev.stator.replication.simulation;
 
+import dev.stator.replication.ratis.election.VotingRules;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -17,6 +18,10 @@ record Voters(List<String> now, List<String> before) {
   /** The next step of a change: both must agree. */
   Voters towards(List<String> next) {
     return new Voters(next, now);
+  }
+
+  VotingRules<String> rules() {
+    return new VotingRules<>(now, before);
   }
 
   boolean joint() {

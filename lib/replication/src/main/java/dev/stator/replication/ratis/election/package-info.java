@@ -1,6 +1,6 @@
 /**
- * Decides when a stalled leader resigns and how long a candidate waits for votes, and logs
- * elections. Uses no running Raft server.
+ * Decides who votes and campaigns during a membership change, when a stalled leader resigns and how
+ * long a candidate waits for votes, and logs elections. Uses no running Raft server.
  */
 @NullMarked
 package dev.stator.replication.ratis.election;

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis.leader;
 
+import dev.stator.replication.ratis.election.VotingRules;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -9,9 +10,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * Limits replication to a follower that a voter change removes: it is sent an entry only after a
- * majority of the remaining voters has fsynced it. Every majority of them then has a member whose
- * log is as long. Otherwise it could vote for nobody, and could not be elected itself.
+ * Limits replication to a follower that a voter change removes, as {@link
+ * VotingRules#maySendToDepartingVoter} requires.
  */
 public final class DepartingVoterLimit {
   private final RaftPeerId follower;
@@ -34,10 +34,8 @@ public final class DepartingVoterLimit {
       return false;
     }
     var indexes = fsynced.get();
-    var remaining = configuration.getCurrentPeers();
-    long holders =
-        remaining.stream().filter(peer -> indexes.getOrDefault(peer.getId(), -1L) >= index).count();
-    return 2 * holders <= remaining.size();
+    return !VotingRules.of(configuration)
+        .maySendToDepartingVoter(voter -> indexes.getOrDefault(voter, -1L) >= index);
   }
 
   /**

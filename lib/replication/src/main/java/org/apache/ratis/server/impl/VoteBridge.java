@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import dev.stator.replication.ratis.election.VotingRules;
 import dev.stator.replication.ratis.internals.RatisField;
 import java.io.IOException;
 import java.util.Objects;
@@ -13,19 +14,14 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a majority elect a leader when its members have received different parts of a membership
- * change. Raft's rules still hold: one persisted vote in a term, and none for an older log.
+ * Applies {@link VotingRules} to a Ratis division. Raft's rules still hold: one persisted vote in a
+ * term, and none for an older log.
  */
 public final class VoteBridge {
   private VoteBridge() {}
 
   /**
-   * Grants a vote to a candidate that is not in this member's configuration but has a more recent
-   * log, which may contain its addition. Ratis refuses such a vote. A member that was down during a
-   * move could then not elect the new voter, and only a leader can tell it of that voter.
-   *
-   * <p>A removed voter gains nothing, because its log is older than that of any member that knows
-   * of its removal. A new replica starts with a snapshot from the leader, and does not vote before.
+   * Grants a vote to a candidate outside this member's configuration, if the rules accept it.
    *
    * @return null if the vote is not granted here
    */
@@ -34,14 +30,12 @@ public final class VoteBridge {
     var server = (RaftServerImpl) division;
     var candidate = candidate(request);
     synchronized (server) {
-      if (!(server.isRunning() || isLearner(server))
-          || server.getRaftConf().containsInConf(candidate)
-          || hasLeader(server)) {
+      if (!(server.isRunning() || isLearner(server)) || hasLeader(server)) {
         return null;
       }
       var state = server.getState();
-      var own = state.getLastEntry();
-      if (own == null || own.compareTo(lastEntry(request)) >= 0) {
+      if (!rules(server)
+          .acceptsUnknownCandidate(candidate, lastEntry(request), state.getLastEntry())) {
         return null;
       }
       if (!request.getPreVote()) {
@@ -98,8 +92,8 @@ public final class VoteBridge {
         }
         state.persistMetadata();
       }
-      if (own.compareTo(lastEntry(request)) > 0) {
-        startElectionTimerIfJoining(server);
+      if (rules(server).learnerCampaigns(server.getId(), lastEntry(request), own)) {
+        startElectionTimer(server);
       }
       return reply(server, request, granted);
     }
@@ -111,16 +105,9 @@ public final class VoteBridge {
         && server.getInfo().getCurrentRole() != null;
   }
 
-  /**
-   * Ratis restarts a member as a learner if its latest configuration is the joint one that adds it.
-   * If it has the most recent log, it would neither vote for another member nor campaign.
-   */
-  private static void startElectionTimerIfJoining(RaftServerImpl server) {
-    var configuration = server.getRaftConf();
+  private static void startElectionTimer(RaftServerImpl server) {
     var lifeCycle = (LifeCycle) Objects.requireNonNull(RatisField.DIVISION_LIFE_CYCLE.get(server));
-    if (configuration.containsInConf(server.getId())
-        && !configuration.containsInBothConfs(server.getId())
-        && lifeCycle.compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
+    if (lifeCycle.compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
       server.getRole().startFollowerState(server, "has a more recent log than a candidate");
     }
   }
@@ -167,10 +154,13 @@ public final class VoteBridge {
     }
   }
 
-  /** A replica with an empty log knows no members yet, and is not departing. */
+  /** Runs for every append request, so the first check avoids an allocation. */
   private static boolean leaves(RaftServerImpl server) {
-    var configuration = server.getRaftConf();
-    return !configuration.containsInConf(server.getId())
-        && !configuration.getCurrentPeers().isEmpty();
+    return !server.getRaftConf().containsInConf(server.getId())
+        && rules(server).departs(server.getId());
+  }
+
+  private static VotingRules<RaftPeerId> rules(RaftServerImpl server) {
+    return VotingRules.of(server.getRaftConf());
   }
 }

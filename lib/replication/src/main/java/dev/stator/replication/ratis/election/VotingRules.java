@@ -1,0 +1,72 @@
+package dev.stator.replication.ratis.election;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules that Stator adds to Ratis, so that a majority can elect a leader when its members have
+ * received different parts of a membership change. The server and the simulator both use them.
+ *
+ * <p>A log is compared by its last entry, which is null if the log is empty.
+ *
+ * @param <M> the ID of a member
+ * @param current the voters of one member's latest configuration
+ * @param previous the old voters if that configuration is joint, and otherwise empty
+ */
+public record VotingRules<M>(List<M> current, List<M> previous) {
+  public static VotingRules<RaftPeerId> of(RaftConfiguration configuration) {
+    return new VotingRules<>(
+        ids(configuration.getCurrentPeers()), ids(configuration.getPreviousPeers()));
+  }
+
+  private static List<RaftPeerId> ids(Collection<RaftPeer> peers) {
+    return peers.stream().map(RaftPeer::getId).toList();
+  }
+
+  /**
+   * Whether a member still votes, but must not campaign. A replica with an empty log knows no
+   * members yet, and is not departing.
+   */
+  public boolean departs(M member) {
+    return !current.isEmpty() && !current.contains(member);
+  }
+
+  /**
+   * Whether to vote for a candidate outside the configuration, because its more recent log may
+   * contain its addition. Ratis refuses such a vote. A member that was down during a move could
+   * then not elect the new voter, and only a leader can tell it of that voter.
+   *
+   * <p>A removed voter gains nothing, because its log is older than that of any member that knows
+   * of its removal. A new replica starts with a snapshot from the leader, and does not vote before.
+   */
+  public <E extends Comparable<E>> boolean acceptsUnknownCandidate(
+      M candidate, E candidateLast, @Nullable E ownLast) {
+    return !current.contains(candidate) && ownLast != null && ownLast.compareTo(candidateLast) < 0;
+  }
+
+  /**
+   * Whether a learner starts to campaign when it is asked for its vote. Ratis restarts a member as
+   * a learner if its latest configuration is the joint one that adds it. With the most recent log,
+   * it would neither vote for another member nor campaign.
+   */
+  public <E extends Comparable<E>> boolean learnerCampaigns(M learner, E candidateLast, E ownLast) {
+    return current.contains(learner)
+        && !previous.isEmpty()
+        && !previous.contains(learner)
+        && ownLast.compareTo(candidateLast) > 0;
+  }
+
+  /**
+   * Whether a departing voter may be sent an entry: only after a majority of the remaining voters
+   * has fsynced it. Every majority of them then has a member whose log is as long. Otherwise the
+   * departing voter could vote for nobody, and could not be elected itself.
+   */
+  public boolean maySendToDepartingVoter(Predicate<M> hasFsyncedEntry) {
+    return 2 * current.stream().filter(hasFsyncedEntry).count() > current.size();
+  }
+}
