@@ -12,6 +12,8 @@
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>storage-node</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>control-plane</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>router</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>planted-bugs</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>replication-sim</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>dynamodb</artifactId></dependency>

@@ -35,6 +35,7 @@ import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.rpc.tail.GrpcTailStreams;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -80,7 +81,8 @@ record RequestPath(
                 config.inProcess(),
                 limits,
                 requestMemory,
-                registry));
+                registry,
+                Scheduler.SYSTEM));
     var storage =
         parts.add(
             new StorageClient(
@@ -88,7 +90,8 @@ record RequestPath(
                 exchanges,
                 limits,
                 config.eventualReadsFromLeader(),
-                new RoutingMetrics(registry)));
+                new RoutingMetrics(registry),
+                Scheduler.SYSTEM));
     var tables = new Tables(map::image);
     var shares =
         parts.add(new RouterShares(new CapacityClient(controlPlane)::report, System::nanoTime));

@@ -56,7 +56,7 @@ public final class Features {
           .with("dedup", FeatureModule.of(DedupFeature::new))
           .with("ttl", FeatureModule.of(_ -> new TtlFeature(), (_, next) -> next, TtlSweeper::new))
           .with("lsi", FeatureModule.of(LsiFeature::new))
-          .with("gsi", FeatureModule.of(_ -> new GsiFeature(), GsiCalls::new, GsiScheduler::new))
+          .with("gsi", FeatureModule.of(GsiFeature::new, GsiCalls::new, GsiScheduler::new))
           .with(
               "split",
               FeatureModule.of(SplitFeature::new, (_, next) -> next, SplitCoordinator::new))

@@ -21,6 +21,7 @@ import dev.stator.storage.partition.PartitionFeature;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.partition.SplitHooks;
 import dev.stator.storage.partition.environment.Initializer;
+import dev.stator.storage.partition.environment.ReplicaEnvironment;
 import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.row.StoredRange;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GsiFeature implements PartitionFeature {
 
-  private final GsiProgress progress = new GsiProgress();
+  private final GsiProgress progress;
   private IndexCache indexes;
   private GsiBackfills backfills;
   private GsiSources sources;
@@ -47,6 +48,10 @@ public final class GsiFeature implements PartitionFeature {
   private int queued;
 
   private long lastStamp;
+
+  public GsiFeature(ReplicaEnvironment environment) {
+    this.progress = new GsiProgress(environment.scheduler());
+  }
 
   @Override
   public List<RowFamily> rowFamilies() {

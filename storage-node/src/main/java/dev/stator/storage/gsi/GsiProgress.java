@@ -1,6 +1,8 @@
 package dev.stator.storage.gsi;
 
 import dev.stator.model.key.KeyRange;
+import dev.stator.runtime.concurrent.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * propagator reports what it has delivered. Thread-safe.
  */
 public final class GsiProgress {
-  private static final long AWAIT_TIMEOUT_SECONDS = 2;
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final Scheduler scheduler;
 
   private volatile long appended;
   private volatile Map<Integer, StoredBackfill> backfills = Map.of();
@@ -30,6 +34,10 @@ public final class GsiProgress {
   private final List<Waiter> waiters = new ArrayList<>();
 
   private record Waiter(KeyRange items, long stamp, CompletableFuture<Void> reached) {}
+
+  GsiProgress(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   /** Resets the progress when a store is opened. */
   void load(long lastStamp, Map<Integer, StoredBackfill> backfills) {
@@ -97,7 +105,8 @@ public final class GsiProgress {
   /** Sets the table and the current age of the oldest pending change in the shared queue. */
   public void pendingFor(int tableId, long ageMillis) {
     pendingTableId = tableId;
-    pendingSinceNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis));
+    pendingSinceNanos =
+        scheduler.nanoTime() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis));
   }
 
   public void nothingPending() {
@@ -137,7 +146,7 @@ public final class GsiProgress {
   /** Returns the age of the oldest pending change in the queue that all tables share. */
   public long sharedLagMillis() {
     var since = pendingSinceNanos;
-    return since == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+    return since == null ? 0 : TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - since);
   }
 
   /** Whether any change in the shared queue is not known to be propagated or deferred. */
@@ -185,7 +194,7 @@ public final class GsiProgress {
    */
   public CompletableFuture<Void> awaitPropagated(KeyRange items, long version) {
     long stamp = Math.min(version, appended);
-    var reached = new CompletableFuture<Void>().orTimeout(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    var reached = scheduler.orTimeout(new CompletableFuture<Void>(), AWAIT_TIMEOUT);
     synchronized (waiters) {
       if (!hasPropagated(items, stamp)) {
         var waiter = new Waiter(items, stamp, reached);

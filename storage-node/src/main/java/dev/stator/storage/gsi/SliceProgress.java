@@ -1,16 +1,23 @@
 package dev.stator.storage.gsi;
 
+import dev.stator.runtime.concurrent.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** How far the leader has propagated the deferred changes of one slice. Thread-safe. */
 public final class SliceProgress {
   private final int sliceId;
   private final int tableId;
+  private final Scheduler scheduler;
+  private final Semaphore progressed = new Semaphore(0);
   private long queuedStamp;
   private long sentStamp;
   private long pendingSinceNanos;
 
-  public SliceProgress(int sliceId, int tableId) {
+  public SliceProgress(int sliceId, int tableId, Scheduler scheduler) {
+    this.scheduler = scheduler;
+
     this.sliceId = sliceId;
     this.tableId = tableId;
   }
@@ -37,12 +44,15 @@ public final class SliceProgress {
 
   /** Sets the current age of the oldest change that is not propagated. */
   public synchronized void pendingFor(long ageMillis) {
-    pendingSinceNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis));
+    pendingSinceNanos =
+        scheduler.nanoTime() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis));
   }
 
   public synchronized void sent(long stamp) {
     sentStamp = stamp;
-    notifyAll();
+    if (progressed.availablePermits() == 0) {
+      progressed.release();
+    }
   }
 
   public synchronized boolean isPending() {
@@ -54,19 +64,23 @@ public final class SliceProgress {
   }
 
   public synchronized long lagMillis() {
-    return isPending() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - pendingSinceNanos) : 0;
+    return isPending()
+        ? TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - pendingSinceNanos)
+        : 0;
   }
 
-  /** Waits until nothing is pending, or until the lag or the wait reaches the limit. */
-  public synchronized void awaitSent(long lagMillisMax, long startNanos)
-      throws InterruptedException {
+  /**
+   * Waits until nothing is pending, or until the lag or the wait reaches the limit. One thread at a
+   * time.
+   */
+  public void awaitSent(long lagMillisMax, long startNanos) throws InterruptedException {
     while (isPending()) {
-      long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+      long waitedMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - startNanos);
       long remainingMillis = lagMillisMax - Math.max(waitedMillis, lagMillis());
       if (remainingMillis <= 0) {
         return;
       }
-      wait(remainingMillis);
+      var _ = scheduler.tryAcquire(progressed, Duration.ofMillis(remainingMillis));
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedState;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.partition.environment.ApplyMeter;
 import dev.stator.storage.partition.environment.ReplicaEnvironment;
@@ -288,6 +289,11 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
   /** Returns the time for deleting data by age, or 0 if the clock is not trusted. */
   public long deletionMillis() {
     return environment.clock().deletionMillis();
+  }
+
+  /** For background work and calls. Apply must not use it (INV-2). */
+  public Scheduler scheduler() {
+    return environment.scheduler();
   }
 
   @Override

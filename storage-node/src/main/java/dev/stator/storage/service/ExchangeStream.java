@@ -18,6 +18,7 @@ import dev.stator.runtime.admission.AdmissionQueue;
 import dev.stator.runtime.admission.Priority;
 import dev.stator.runtime.admission.SendQueue;
 import dev.stator.runtime.concurrent.FlushScope;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.memory.MemoryAccount;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -97,7 +98,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     public boolean isAbandoned() {
       return cancelled
           || broken
-          || (timeoutNanos > 0 && System.nanoTime() - receivedNanos >= timeoutNanos);
+          || (timeoutNanos > 0 && scheduler.nanoTime() - receivedNanos >= timeoutNanos);
     }
 
     @Override
@@ -123,6 +124,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     }
   }
 
+  private final Scheduler scheduler;
   private final ItemExchange node;
   private final MemoryAccount memory;
   private final ServerCallStreamObserver<ReplyBatch> replies;
@@ -144,15 +146,22 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
   private volatile @Nullable Thread sender;
 
   private ExchangeStream(
-      ItemExchange node, MemoryAccount memory, ServerCallStreamObserver<ReplyBatch> replies) {
+      ItemExchange node,
+      MemoryAccount memory,
+      ServerCallStreamObserver<ReplyBatch> replies,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.node = node;
     this.memory = memory;
     this.replies = replies;
   }
 
   static ExchangeStream open(
-      ItemExchange node, MemoryAccount memory, ServerCallStreamObserver<ReplyBatch> replies) {
-    var stream = new ExchangeStream(node, memory, replies);
+      ItemExchange node,
+      MemoryAccount memory,
+      ServerCallStreamObserver<ReplyBatch> replies,
+      Scheduler scheduler) {
+    var stream = new ExchangeStream(node, memory, replies, scheduler);
     replies.disableAutoRequest();
     replies.setOnCancelHandler(stream::markBroken); // also keeps onNext from throwing
     replies.setOnCloseHandler(stream::markBroken);
@@ -178,7 +187,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
 
   private void dispatch(List<NumberedCall> calls) {
     var byPartition = new HashMap<Long, List<Admitted>>();
-    long receivedNanos = System.nanoTime();
+    long receivedNanos = scheduler.nanoTime();
     long messageBytes = 0;
     for (var each : calls) {
       var call = each.call();
@@ -201,7 +210,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
       }
     }
     for (var ofPartition : byPartition.values()) {
-      Thread.startVirtualThread(() -> FlushScope.run(() -> ofPartition.forEach(this::start)));
+      scheduler.execute(() -> FlushScope.run(() -> ofPartition.forEach(this::start)));
     }
     readAhead =
         messageBytes > MemoryAccount.SMALL_BYTES_MAX ? READ_AHEAD_AFTER_LARGE_MESSAGE : READ_AHEAD;
@@ -236,7 +245,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
     if (deferred.equals(deferredFlush)) {
       deferred.run();
     } else {
-      Thread.startVirtualThread(deferred);
+      scheduler.execute(deferred);
     }
   }
 
@@ -286,7 +295,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
       enqueue(admitted, new StorageReply.Overloaded());
       return;
     }
-    var times = NodeTimer.measure(admitted.receivedNanos, System.nanoTime(), reply);
+    var times = NodeTimer.measure(admitted.receivedNanos, scheduler.nanoTime(), reply);
     queuedReplies.incrementAndGet();
     queue.add(new Queued(admitted.call, new NumberedReply(admitted.number, reply, times), bytes));
     if (!FlushScope.defer(deferredFlush)) {
@@ -313,7 +322,7 @@ final class ExchangeStream implements StreamObserver<CallBatch> {
         return;
       }
     }
-    Thread.startVirtualThread(this::sendQueued);
+    scheduler.execute(this::sendQueued);
   }
 
   private boolean hasFewQueuedBytes() {

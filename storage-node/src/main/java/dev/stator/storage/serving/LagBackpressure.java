@@ -3,10 +3,11 @@ package dev.stator.storage.serving;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.memory.MemoryAccount;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -39,7 +40,14 @@ public final class LagBackpressure {
    * @param reason the message of a rejection. If it is empty, routers retry before they throttle
    */
   public LagBackpressure(String reason) {
-    this(reason, millis -> CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
+    this(reason, Scheduler.SYSTEM);
+  }
+
+  public LagBackpressure(String reason, Scheduler scheduler) {
+    this(
+        reason,
+        millis ->
+            task -> scheduler.schedule(Duration.ofMillis(millis), () -> scheduler.execute(task)));
   }
 
   public LagBackpressure(String reason, LongFunction<Executor> afterMillis) {

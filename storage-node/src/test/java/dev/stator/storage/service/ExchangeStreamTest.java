@@ -22,6 +22,7 @@ import dev.stator.proto.wire.ReplyBatch;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.concurrent.FlushScope;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -237,7 +238,7 @@ class ExchangeStreamTest {
             return call(call);
           }
         };
-    var stream = ExchangeStream.open(node, memory, new OutOfDirectMemory());
+    var stream = ExchangeStream.open(node, memory, new OutOfDirectMemory(), Scheduler.SYSTEM);
     var get = new StorageCall.Get(1, 1, Bytes.EMPTY, true);
     stream.onNext(
         CallBatchCodec.toMessage(
@@ -273,7 +274,10 @@ class ExchangeStreamTest {
     var second = new CompletableFuture<StorageReply>();
     var stream =
         ExchangeStream.open(
-            call -> call.partitionId() == 1 ? first : second, memory, new OutOfDirectMemory());
+            call -> call.partitionId() == 1 ? first : second,
+            memory,
+            new OutOfDirectMemory(),
+            Scheduler.SYSTEM);
     stream.onNext(
         CallBatchCodec.toMessage(
             List.of(

@@ -9,6 +9,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.storage.Features;
 import dev.stator.storage.feature.FeatureModule;
+import dev.stator.storage.gsi.propagation.GsiLimits;
 import dev.stator.storage.gsi.propagation.GsiScheduler;
 import dev.stator.storage.gsi.propagation.GsiTransport;
 import dev.stator.storage.partition.ApplyContext;
@@ -69,7 +70,9 @@ final class IndexBugs {
         features.with(
             "gsi",
             FeatureModule.of(
-                gsi::create, gsi::serve, node -> new GsiScheduler(node, ResendingTransport::new)));
+                gsi::create,
+                gsi::serve,
+                node -> new GsiScheduler(node, ResendingTransport::new, GsiLimits.STANDARD)));
     return ForwardingFeature.decorate(
         resending,
         "gsi",

@@ -28,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -192,7 +193,7 @@ public final class GsiDriver {
     }
     int sliceId = List.copyOf(deferred.keySet()).get(random.nextInt(deferred.size()));
     var sent = Objects.requireNonNull(deferred.get(sliceId));
-    var batch = new GsiBatch();
+    var batch = new GsiBatch(Set.of(), BATCH_CHANGES_MAX);
     new DeferredQueue(replica.state().store(), sliceId).take(sent, taker(batch));
     if (batch.isEmpty() || random.nextInt(DEFER_ONE_IN) == 0) {
       await(List.of(sent.cursorOf(sliceId)));
@@ -211,7 +212,7 @@ public final class GsiDriver {
     if (recording.isDone() && cursor.compareTo(queue.sentThrough()) > 0) {
       recording = propose(progressCommand(List.of()), false);
     }
-    var batch = new GsiBatch(deferred.keySet());
+    var batch = new GsiBatch(deferred.keySet(), BATCH_CHANGES_MAX);
     queue.take(cursor, taker(batch));
     if (batch.isEmpty() || random.nextInt(REINDEX_WHILE_BUSY_ONE_IN) == 0) {
       reindex();

@@ -74,6 +74,11 @@ public final class SimulatedScheduler implements Scheduler {
   }
 
   @Override
+  public void execute(Runnable task) {
+    var _ = start("task", task);
+  }
+
+  @Override
   public Thread startPlatform(String name, Runnable task) {
     return start(name, task);
   }

@@ -29,6 +29,9 @@ public interface Scheduler {
   /** Starts a virtual thread. */
   Thread start(String name, Runnable task);
 
+  /** Starts an unnamed virtual thread, which costs less. For work that each request causes. */
+  void execute(Runnable task);
+
   /** Starts a daemon platform thread, for a task that computes or blocks in native code. */
   Thread startPlatform(String name, Runnable task);
 

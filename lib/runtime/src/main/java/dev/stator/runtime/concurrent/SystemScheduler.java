@@ -34,6 +34,11 @@ final class SystemScheduler implements Scheduler {
   }
 
   @Override
+  public void execute(Runnable task) {
+    Thread.startVirtualThread(task);
+  }
+
+  @Override
   public Thread startPlatform(String name, Runnable task) {
     return Thread.ofPlatform().daemon().name(name).start(task);
   }

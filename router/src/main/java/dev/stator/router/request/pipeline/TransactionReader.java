@@ -61,7 +61,7 @@ final class TransactionReader {
             false);
       }
       if (attempt == ATTEMPTS_MAX
-          || !TransactionClient.pause(backoff.nextWithJitter(), deadlineNanos, memory.timeline())) {
+          || !client.pause(backoff.nextWithJitter(), deadlineNanos, memory.timeline())) {
         var reasons = new ArrayList<>(Collections.nCopies(parts.size(), CancellationReason.NONE));
         conflicts.forEach(position -> reasons.set(position, CancellationReason.CONFLICT));
         return new TransactResult.Cancelled<>(reasons);

@@ -155,8 +155,7 @@ final class TransactionWriter {
         && (result instanceof TransactionResult.Aborted
             || (waitsForToken && result instanceof TransactionResult.InProgress))
         && !memory.isAbandoned()
-        && TransactionClient.pause(
-            backoff.nextWithJitter(), deadlineNanos, request.memory().timeline())) {
+        && client.pause(backoff.nextWithJitter(), deadlineNanos, request.memory().timeline())) {
       result = attempt(ledgerKey, fingerprint);
     }
     if (failure != null && result instanceof TransactionResult.Aborted) {

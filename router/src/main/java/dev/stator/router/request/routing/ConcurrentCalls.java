@@ -1,16 +1,15 @@
 package dev.stator.router.request.routing;
 
-import dev.stator.model.error.RequestException;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import dev.stator.runtime.concurrent.Parallel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Calls to partitions that run concurrently. Belongs to the request's thread.
@@ -64,26 +63,27 @@ final class ConcurrentCalls {
         }
       }
       if (!unanswered.isEmpty()) {
-        retry(unanswered, completion);
+        runAll(
+            unanswered.size(),
+            i -> completion.complete(unanswered.get(i), calls.get(unanswered.get(i))));
       }
     } catch (InterruptedException e) {
       throw RetryBackoff.interrupted();
     }
   }
 
-  private void retry(List<Integer> positions, Completion completion) throws InterruptedException {
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var running = new ArrayList<Future<?>>(positions.size());
-      for (int position : positions) {
-        running.add(threads.submit(() -> completion.complete(position, calls.get(position))));
-      }
-      for (var call : running) {
-        call.get();
-      }
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof RequestException failure
-          ? failure
-          : new IllegalStateException("A concurrent call failed", e);
+  /** Runs each task on its own thread. When all have ended, throws the first one's failure. */
+  static void runAll(int count, IntConsumer task) {
+    try {
+      var _ =
+          Parallel.map(
+              IntStream.range(0, count).boxed().toList(),
+              i -> {
+                task.accept(i);
+                return i;
+              });
+    } catch (InterruptedException e) {
+      throw RetryBackoff.interrupted();
     }
   }
 }

@@ -11,8 +11,6 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.router.request.routing.PendingGsiWrites.Latest;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +28,14 @@ final class GsiPropagationWaiter {
   private final PendingGsiWrites writes;
   private final int tableId;
   private final TableSchema table;
-  private final long deadlineNanos = System.nanoTime() + TIMEOUT_NANOS;
+  private final long deadlineNanos;
 
   GsiPropagationWaiter(StorageClient client, PendingGsiWrites writes, TableSchema table) {
     this.client = client;
     this.writes = writes;
     this.tableId = table.tableId();
     this.table = table;
+    this.deadlineNanos = client.scheduler.nanoTime() + TIMEOUT_NANOS;
   }
 
   void await() {
@@ -53,14 +52,12 @@ final class GsiPropagationWaiter {
 
   /** The lab delays an index so that reads see stale results. */
   private boolean isDelayedByFault() {
-    var faults = writes.faults.active(client.map.get(), System.currentTimeMillis());
+    var faults = writes.faults.active(client.map.get(), client.scheduler.currentTimeMillis());
     return StoredFaults.indexDelayMillis(faults, client.map.get(), table) > 0;
   }
 
   private void awaitAll(List<Latest> pending) {
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      pending.forEach(each -> threads.execute(() -> awaitOne(each)));
-    }
+    ConcurrentCalls.runAll(pending.size(), i -> awaitOne(pending.get(i)));
   }
 
   private void awaitOne(Latest latest) {

@@ -1,6 +1,7 @@
 package dev.stator.router.request.routing;
 
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderCache {
   private static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  private final Scheduler scheduler;
   private final Map<Long, Leader> leaders = new ConcurrentHashMap<>();
 
   /**
@@ -21,6 +23,10 @@ final class LeaderCache {
    * @param confirmedNanos about when a leader last answered, if one has
    */
   private record Leader(String nodeId, boolean answered, boolean confirmed, long confirmedNanos) {}
+
+  LeaderCache(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   /** The node to ask first. */
   String of(PartitionRecord partition) {
@@ -57,7 +63,7 @@ final class LeaderCache {
   /** {@code nodeId} answered as the leader. */
   void learn(long partitionId, String nodeId) {
     var known = leaders.get(partitionId);
-    long nowNanos = System.nanoTime();
+    long nowNanos = scheduler.nanoTime();
     if (known == null
         || !known.confirmed
         || nowNanos - known.confirmedNanos > RESOLUTION_NANOS

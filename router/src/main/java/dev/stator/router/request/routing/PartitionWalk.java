@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +33,9 @@ final class PartitionWalk {
   static void run(StorageClient client, List<KeyRange> ranges, Step step) {
     var groups = new ConcurrentLinkedQueue<>(byPartition(client, ranges));
     var failure = new AtomicReference<@Nullable RuntimeException>();
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = Math.min(groups.size(), CONCURRENCY); i > 0; i--) {
-        threads.execute(() -> {
+    ConcurrentCalls.runAll(
+        Math.min(groups.size(), CONCURRENCY),
+        _ -> {
           for (var group = groups.poll(); group != null; group = groups.poll()) {
             try {
               walk(group, step);
@@ -45,8 +44,6 @@ final class PartitionWalk {
             }
           }
         });
-      }
-    }
     var first = failure.get();
     if (first != null) {
       throw first;

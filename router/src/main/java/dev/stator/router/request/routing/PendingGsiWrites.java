@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.key.KeyRange;
 import dev.stator.proto.fault.StoredFaults;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ final class PendingGsiWrites {
   /** A read does not wait for the writes to a table whose indexes are delayed by a fault. */
   final StoredFaults.Cache faults = new StoredFaults.Cache();
 
+  private final Scheduler scheduler;
   private final Cache<Integer, Map<Long, Latest>> byTable =
       Caffeine.newBuilder()
           .expireAfterAccess(Duration.ofNanos(2 * RETENTION_NANOS))
@@ -35,15 +37,16 @@ final class PendingGsiWrites {
    * @param range the partition's range when the write was acknowledged
    * @param atNanos from {@link System#nanoTime}
    */
-  record Latest(long partitionId, KeyRange range, long version, long atNanos) {
-    private boolean isExpired() {
-      return System.nanoTime() - atNanos > RETENTION_NANOS;
-    }
+  record Latest(long partitionId, KeyRange range, long version, long atNanos) {}
+
+  PendingGsiWrites(Scheduler scheduler) {
+    this.scheduler = scheduler;
   }
 
   /** Records an acknowledged write. */
   void acknowledged(int tableId, PartitionRecord partition, long version) {
-    var latest = new Latest(partition.partitionId(), partition.range(), version, System.nanoTime());
+    var latest =
+        new Latest(partition.partitionId(), partition.range(), version, scheduler.nanoTime());
     byTable
         .get(tableId, _ -> new ConcurrentHashMap<>())
         .merge(
@@ -58,7 +61,7 @@ final class PendingGsiWrites {
     if (writes == null) {
       return List.of();
     }
-    writes.values().removeIf(Latest::isExpired);
+    writes.values().removeIf(latest -> scheduler.nanoTime() - latest.atNanos > RETENTION_NANOS);
     return List.copyOf(writes.values());
   }
 

@@ -60,7 +60,7 @@ final class ReplicaWriter {
 
   private List<StampedRow> settleSome(List<StampedRow> pending) {
     long deadlineNanos = client.deadlineNanos();
-    var backoff = new RetryBackoff(client.limits, deadlineNanos);
+    var backoff = new RetryBackoff(client, deadlineNanos);
     while (true) {
       var left = round(pending, deadlineNanos);
       if (left.size() < pending.size()) {

@@ -1,12 +1,15 @@
 package dev.stator.router.request.routing;
 
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -25,15 +28,18 @@ import org.jspecify.annotations.Nullable;
  * stay parked, however many there are.
  */
 final class RequestTimeouts implements AutoCloseable {
+  private final Scheduler scheduler;
   private final long tickNanos;
   private final Thread timer;
   private volatile Queue<Wait> arrivals = new ConcurrentLinkedQueue<>();
   private final Queue<LongWait> longWaits = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
-  RequestTimeouts(long timeoutMillis) {
+  RequestTimeouts(long timeoutMillis, Scheduler scheduler) {
+    this.scheduler = scheduler;
+
     tickNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 2;
-    timer = Thread.ofVirtual().name("request-timeouts").start(new EssentialTask(this::tick));
+    timer = scheduler.start("request-timeouts", new EssentialTask(this::tick));
   }
 
   /** One thread that waits for one answer. */
@@ -75,6 +81,15 @@ final class RequestTimeouts implements AutoCloseable {
       }
     }
     return future.isDone();
+  }
+
+  /** Blocks until the future is done or the deadline passes. This wait has its own timer. */
+  void awaitUntil(CompletableFuture<?> future, long deadlineNanos) throws InterruptedException {
+    try {
+      var _ = scheduler.get(future, Duration.ofNanos(deadlineNanos - scheduler.nanoTime()));
+    } catch (ExecutionException | TimeoutException e) {
+      // The caller checks the future.
+    }
   }
 
   /** The lock keeps the condition from running after its thread has continued. */
@@ -150,7 +165,7 @@ final class RequestTimeouts implements AutoCloseable {
     while (!closed) {
       int checks = longWaits.isEmpty() ? 1 : 2;
       for (int i = 0; i < checks; i++) {
-        LockSupport.parkNanos(this, tickNanos / checks);
+        scheduler.parkNanos(tickNanos / checks);
         longWaits.removeIf(LongWait::check);
       }
       seen.forEach(Wait::end);

@@ -2,10 +2,10 @@ package dev.stator.router.request.routing;
 
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
-import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.runtime.admission.AdmissionQueue;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.retry.Backoff;
-import java.util.concurrent.ThreadLocalRandom;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** The pauses between the attempts of one request. Belongs to the request's thread. */
@@ -22,7 +22,7 @@ final class RetryBackoff {
   /** Without a budget, retries are this many times fewer, and their pauses as much longer. */
   private static final int OVER_BUDGET_FACTOR = 4;
 
-  private final RoutingLimits limits;
+  private final StorageClient client;
   private final long deadlineNanos;
   private int retries;
 
@@ -34,8 +34,8 @@ final class RetryBackoff {
   /**
    * @param deadlineNanos the request's deadline, in {@link System#nanoTime}
    */
-  RetryBackoff(RoutingLimits limits, long deadlineNanos) {
-    this.limits = limits;
+  RetryBackoff(StorageClient client, long deadlineNanos) {
+    this.client = client;
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -49,7 +49,7 @@ final class RetryBackoff {
    * Whether the pauses so far are short enough that a split or election may still be in progress.
    */
   boolean inFastRetryPeriod() {
-    return firstPauseNanos == 0 || System.nanoTime() - firstPauseNanos < FAST_RETRY_NANOS;
+    return firstPauseNanos == 0 || client.scheduler.nanoTime() - firstPauseNanos < FAST_RETRY_NANOS;
   }
 
   /**
@@ -61,12 +61,13 @@ final class RetryBackoff {
   boolean pause(boolean transitory) {
     boolean fast = transitory && inFastRetryPeriod();
     if (firstPauseNanos == 0) {
-      firstPauseNanos = System.nanoTime();
+      firstPauseNanos = client.scheduler.nanoTime();
     }
     if (fast) {
-      return sleep(between(limits.firstPauseMillis(), 2 * limits.firstPauseMillis()));
+      return sleep(between(client.limits.firstPauseMillis(), 2 * client.limits.firstPauseMillis()));
     }
-    long millis = Backoff.delay(limits.firstPauseMillis(), limits.pauseMaxMillis(), retries++);
+    long millis =
+        Backoff.delay(client.limits.firstPauseMillis(), client.limits.pauseMaxMillis(), retries++);
     return sleep(between(millis / 2, millis));
   }
 
@@ -80,8 +81,8 @@ final class RetryBackoff {
 
   /** Whether less than half of a request's time is left until the deadline. */
   boolean isInSecondHalf() {
-    long halfNanos = TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()) / 2;
-    return deadlineNanos - System.nanoTime() < halfNanos;
+    long halfNanos = TimeUnit.MILLISECONDS.toNanos(client.limits.deadlineMillis()) / 2;
+    return deadlineNanos - client.scheduler.nanoTime() < halfNanos;
   }
 
   /**
@@ -93,7 +94,7 @@ final class RetryBackoff {
    */
   boolean countOverload(boolean withinBudget, long waitedNanos) {
     overloaded += withinBudget ? 1 : OVER_BUDGET_FACTOR;
-    return overloaded >= limits.overloadedAttemptsMax()
+    return overloaded >= client.limits.overloadedAttemptsMax()
         || (!withinBudget && waitedNanos >= AdmissionQueue.WAIT_NANOS_MAX);
   }
 
@@ -103,29 +104,31 @@ final class RetryBackoff {
    * @return false, without pausing, if the pause would pass the deadline
    */
   boolean pauseAfterOverload(boolean withinBudget) {
-    long longMillis = OVER_BUDGET_FACTOR * limits.pauseMaxMillis();
+    long longMillis = OVER_BUDGET_FACTOR * client.limits.pauseMaxMillis();
     return sleep(
         withinBudget
             ? Backoff.delay(
-                limits.firstPauseMillis(), limits.pauseMaxMillis(), Math.min(overloaded, 6))
+                client.limits.firstPauseMillis(),
+                client.limits.pauseMaxMillis(),
+                Math.min(overloaded, 6))
             : between(longMillis / 2, longMillis * 3 / 2));
   }
 
-  private static long between(long min, long max) {
-    return ThreadLocalRandom.current().nextLong(min, max + 1);
+  private long between(long min, long max) {
+    return client.scheduler.random().nextLong(min, max + 1);
   }
 
   private boolean sleep(long millis) {
-    return sleep(millis, deadlineNanos);
+    return sleep(client.scheduler, millis, deadlineNanos);
   }
 
   /** Returns false, without sleeping, if the sleep would pass the deadline. */
-  static boolean sleep(long millis, long deadlineNanos) {
-    if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis) >= deadlineNanos) {
+  static boolean sleep(Scheduler scheduler, long millis, long deadlineNanos) {
+    if (scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis) >= deadlineNanos) {
       return false;
     }
     try {
-      Thread.sleep(millis);
+      scheduler.sleep(Duration.ofMillis(millis));
       return true;
     } catch (InterruptedException e) {
       throw interrupted();

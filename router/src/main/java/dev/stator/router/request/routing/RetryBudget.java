@@ -3,6 +3,7 @@ package dev.stator.router.request.routing;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.router.request.routing.exchange.RetryTokens;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -22,16 +23,17 @@ final class RetryBudget {
 
   final RetryTokens afterOverload = new RetryTokens(10, OVERLOAD_BURST);
 
+  private final Scheduler scheduler;
   private final long roundNanos;
   private final Map<Long, Rounds> byPartition = new ConcurrentHashMap<>();
 
   /** The rounds over the replicas of one partition. */
   final class Rounds {
-    private long dueNanos = System.nanoTime();
+    private long dueNanos = scheduler.nanoTime();
     private volatile long answeredNanos = dueNanos;
 
     synchronized boolean tryStart() {
-      long nowNanos = System.nanoTime();
+      long nowNanos = scheduler.nanoTime();
       long aheadNanos = Math.max(0, dueNanos - nowNanos);
       if (aheadNanos > (ROUNDS_BURST - 1) * roundNanos) {
         return false;
@@ -42,7 +44,7 @@ final class RetryBudget {
 
     /** Records that a repeated read which needs no leader has succeeded. */
     void replicaAnswered() {
-      answeredNanos = System.nanoTime();
+      answeredNanos = scheduler.nanoTime();
     }
 
     boolean hasReplicaAnsweredSince(long nanos) {
@@ -50,7 +52,9 @@ final class RetryBudget {
     }
   }
 
-  RetryBudget(RoutingLimits limits) {
+  RetryBudget(RoutingLimits limits, Scheduler scheduler) {
+    this.scheduler = scheduler;
+
     this.roundNanos = TimeUnit.MILLISECONDS.toNanos(4 * limits.firstPauseMillis());
   }
 

@@ -10,12 +10,12 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ReplyMeter;
-import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.request.routing.replica.ReplicaRead;
 import dev.stator.router.request.routing.replica.ReplicaSelector;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.timing.Attempt;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -42,14 +42,14 @@ final class RetryLoop {
   }
 
   private final StorageClient client;
-  private final RoutingLimits limits;
+  private final Scheduler scheduler;
   private final Function<ClusterImage, @Nullable PartitionRecord> locate;
   private final boolean write;
   private final long deadlineNanos;
   private final RetryBackoff backoff;
   private final ReplyMeter replies;
   private final RequestMemory memory;
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   private Purpose purpose = Purpose.REQUEST;
   private boolean needsLeader;
   private boolean abandoned;
@@ -111,12 +111,13 @@ final class RetryLoop {
     this.replies = new ReplyMeter(memory);
     this.memory = memory;
     this.client = client;
-    this.limits = client.limits;
+    this.scheduler = client.scheduler;
+    this.startNanos = scheduler.nanoTime();
     this.capacityErrors = client.capacityErrors;
     this.locate = locate;
     this.write = write;
     this.deadlineNanos = deadlineNanos;
-    this.backoff = new RetryBackoff(client.limits, deadlineNanos);
+    this.backoff = new RetryBackoff(client, deadlineNanos);
   }
 
   RetryLoop withPurpose(Purpose other) {
@@ -448,7 +449,7 @@ final class RetryLoop {
         && node.equals(responsiveLeader(partition))
         && !mayHaveBeenApplied()) {
       permit.reacquire();
-      if (deadlineNanos - System.nanoTime() < attemptNanos()) {
+      if (deadlineNanos - scheduler.nanoTime() < attemptNanos()) {
         throw throttled(OverloadCause.ROUTER_BUSY); // The reply could come too late.
       }
     }
@@ -457,11 +458,12 @@ final class RetryLoop {
   private CompletableFuture<StorageReply> send(
       ItemExchange exchange, String node, StorageCall call) {
     // A node's refusal must arrive before the deadline, or a write's outcome would be unknown.
-    long nowNanos = lastAttempt == null ? startNanos : System.nanoTime();
+    long nowNanos = lastAttempt == null ? startNanos : scheduler.nanoTime();
     long timeoutNanos = Math.max((deadlineNanos - nowNanos) / 4 * 3, attemptNanos());
     boolean urgent = purpose == Purpose.COMPLETION || (lastSent != null && mayHaveBeenApplied());
     var attempt =
         new SentAttempt(
+            scheduler,
             call.partitionId(),
             node,
             lastAttempt,
@@ -481,7 +483,7 @@ final class RetryLoop {
   }
 
   private void recordUnsent(long partitionId, String node, String outcome) {
-    long nowNanos = System.nanoTime();
+    long nowNanos = scheduler.nanoTime();
     lastAttempt = new Attempt(partitionId, node, nowNanos, lastAttempt);
     lastAttempt.end(outcome, nowNanos);
   }
@@ -504,7 +506,7 @@ final class RetryLoop {
    */
   private @Nullable StorageReply await(
       PartitionRecord partition, String node, CompletableFuture<StorageReply> reply) {
-    long silentNanos = System.nanoTime() + attemptNanos();
+    long silentNanos = scheduler.nanoTime() + attemptNanos();
     client.timeouts.awaitCondition(
         () ->
             isFinished(partition)
@@ -522,7 +524,7 @@ final class RetryLoop {
   }
 
   private long attemptNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(limits.attemptMillis());
+    return TimeUnit.MILLISECONDS.toNanos(client.limits.attemptMillis());
   }
 
   /** Whether there is no more reason to wait for this partition. */
@@ -541,7 +543,7 @@ final class RetryLoop {
 
   /** Marks the node as silent if its time has passed and the budget allows asking another. */
   private boolean timesOut(PartitionRecord partition, String node, long silentNanos) {
-    long nowNanos = System.nanoTime();
+    long nowNanos = scheduler.nanoTime();
     if (nowNanos - deadlineNanos < 0) {
       if (nowNanos - silentNanos < 0) {
         return false;
@@ -618,18 +620,18 @@ final class RetryLoop {
     }
     memory.releaseAdmission();
     var rounds = client.budget.rounds(partition);
-    long sinceNanos = System.nanoTime();
+    long sinceNanos = scheduler.nanoTime();
     client.timeouts.awaitCondition(
         () ->
             isFinished(partition)
                 || overdue.hasLateReply()
-                || System.nanoTime() - deadlineNanos >= 0
+                || scheduler.nanoTime() - deadlineNanos >= 0
                 || (needsLeader
                     ? responsiveLeader(partition) != null
                     : rounds.hasReplicaAnsweredSince(sinceNanos))
                 || rounds.tryStart(),
         wake -> overdue.onReply(RetryLoop::isAnswer, wake));
-    if (lateAnswer() == null && System.nanoTime() - deadlineNanos >= 0) {
+    if (lateAnswer() == null && scheduler.nanoTime() - deadlineNanos >= 0) {
       throw deadlineExceeded();
     }
   }
@@ -653,7 +655,7 @@ final class RetryLoop {
     stopIfAbandoned();
     replies.reserveForDroppedReply();
     boolean withinBudget = cause == OverloadCause.ROUTER_MEMORY || mayRetryOverload();
-    if ((backoff.countOverload(withinBudget, System.nanoTime() - startNanos)
+    if ((backoff.countOverload(withinBudget, scheduler.nanoTime() - startNanos)
             || replies.isOverBudget())
         && mayThrottle) {
       throw throttled(cause);
@@ -727,7 +729,7 @@ final class RetryLoop {
     }
     if (purpose == Purpose.CONTINUATION
         && deadlineNanos - startNanos
-            < TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()) / 2) {
+            < TimeUnit.MILLISECONDS.toNanos(client.limits.deadlineMillis()) / 2) {
       return throttled(OverloadCause.NODE_BUSY); // slow but successful steps took most of the time
     }
     if (lastOverload == null && isLeaderBusy()) {

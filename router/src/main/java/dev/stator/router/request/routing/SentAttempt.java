@@ -6,6 +6,7 @@ import dev.stator.router.request.routing.exchange.ReplyMeter;
 import dev.stator.router.support.timing.Attempt;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.NodeTimer;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SentAttempt extends Attempt
     implements CallContext, BiFunction<@Nullable StorageReply, @Nullable Throwable, StorageReply> {
+  private final Scheduler scheduler;
   private final ReplyMeter replies;
   private final boolean inProcess;
   private final long timeoutNanos;
@@ -28,6 +30,7 @@ final class SentAttempt extends Attempt
   private @Nullable SentAttempt earlierUnanswered;
 
   SentAttempt(
+      Scheduler scheduler,
       long partitionId,
       String node,
       @Nullable Attempt previous,
@@ -35,7 +38,8 @@ final class SentAttempt extends Attempt
       boolean inProcess,
       long timeoutNanos,
       boolean urgent) {
-    super(partitionId, node, System.nanoTime(), previous);
+    super(partitionId, node, scheduler.nanoTime(), previous);
+    this.scheduler = scheduler;
     this.replies = replies;
     this.inProcess = inProcess;
     this.timeoutNanos = timeoutNanos;
@@ -67,7 +71,7 @@ final class SentAttempt extends Attempt
 
   @Override
   public boolean isAbandoned() {
-    return cancelled || System.nanoTime() - sentNanos() >= timeoutNanos;
+    return cancelled || scheduler.nanoTime() - sentNanos() >= timeoutNanos;
   }
 
   @Override
@@ -78,13 +82,13 @@ final class SentAttempt extends Attempt
   @Override
   public int timeoutMillis() {
     return Math.clamp(
-        (sentNanos() + timeoutNanos - System.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
+        (sentNanos() + timeoutNanos - scheduler.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
   }
 
   @Override
   public StorageReply apply(@Nullable StorageReply reply, @Nullable Throwable failure) {
     ended = true;
-    long nowNanos = System.nanoTime();
+    long nowNanos = scheduler.nanoTime();
     if (reply == null) {
       end("unreachable", nowNanos);
       throw failure instanceof CompletionException wrapped

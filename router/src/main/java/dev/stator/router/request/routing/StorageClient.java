@@ -22,6 +22,7 @@ import dev.stator.router.request.routing.replica.ReplicaSelector;
 import dev.stator.router.request.table.TableStats;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.rpc.map.PartitionLocationCache;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ public final class StorageClient implements AutoCloseable {
   /** From this cluster version, partitions keep outcomes and tokens across a clock jump. */
   private static final int JUMP_RULES_VERSION = 3;
 
+  final Scheduler scheduler;
   final Supplier<ClusterImage> map;
   final PartitionLocationCache locations;
   final ItemExchanges exchanges;
@@ -94,7 +96,10 @@ public final class StorageClient implements AutoCloseable {
       ItemExchanges exchanges,
       RoutingLimits limits,
       boolean eventualReadsFromLeader,
-      RoutingMetrics metrics) {
+      RoutingMetrics metrics,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+
     this.map = map;
     this.locations = new PartitionLocationCache(map, metrics::refreshed);
     this.metrics = metrics;
@@ -102,13 +107,13 @@ public final class StorageClient implements AutoCloseable {
     this.limits = limits;
     this.eventualReadsFromLeader = eventualReadsFromLeader;
     this.readsFromLeaders = eventualReadsFromLeader;
-    this.leaders = new LeaderCache();
-    this.itemReplicas = ReplicaSelector.forItems(map, exchanges);
-    this.searchReplicas = ReplicaSelector.forSearches(map, exchanges);
-    this.clocks = new PartitionClocks(System::currentTimeMillis, System::nanoTime);
-    this.budget = new RetryBudget(limits);
-    this.timeouts = new RequestTimeouts(FIRST_WAIT_MILLIS);
-    this.pendingGsiWrites = new PendingGsiWrites();
+    this.leaders = new LeaderCache(scheduler);
+    this.itemReplicas = ReplicaSelector.forItems(map, exchanges, scheduler);
+    this.searchReplicas = ReplicaSelector.forSearches(map, exchanges, scheduler);
+    this.clocks = new PartitionClocks(scheduler::currentTimeMillis, scheduler::nanoTime);
+    this.budget = new RetryBudget(limits, scheduler);
+    this.timeouts = new RequestTimeouts(FIRST_WAIT_MILLIS, scheduler);
+    this.pendingGsiWrites = new PendingGsiWrites(scheduler);
     this.capacityErrors = null;
   }
 
@@ -116,6 +121,7 @@ public final class StorageClient implements AutoCloseable {
       StorageClient shared,
       boolean readsFromLeaders,
       @Nullable Function<StorageReply.Throttled, RequestException> capacityErrors) {
+    this.scheduler = shared.scheduler;
     this.map = shared.map;
     this.locations = shared.locations;
     this.metrics = shared.metrics;
@@ -163,7 +169,9 @@ public final class StorageClient implements AutoCloseable {
   /** Returns the notAfter for a write of this key that starts now, by its partition's clock. */
   long notAfterMillis(Bytes key) {
     var partition = clocks.isEmpty() ? null : locations.image().partitionOf(key);
-    return (partition == null ? System.currentTimeMillis() : clocks.millis(partition.partitionId()))
+    return (partition == null
+            ? scheduler.currentTimeMillis()
+            : clocks.millis(partition.partitionId()))
         + limits.deadlineMillis();
   }
 
@@ -211,7 +219,7 @@ public final class StorageClient implements AutoCloseable {
       if (!learnClock(rowKey, outcome)
           || loop.mayHaveBeenApplied()
           || deadlines == DEADLINES_MAX
-          || System.nanoTime() - deadlineNanos >= 0) {
+          || scheduler.nanoTime() - deadlineNanos >= 0) {
         trackGsiWrite(schema, rowKey, outcome);
         return outcome;
       }
@@ -300,7 +308,7 @@ public final class StorageClient implements AutoCloseable {
 
   /** Like {@link #count(TableSchema)}, with a shorter timeout. */
   public TableStats count(TableSchema schema, Duration timeout) {
-    return TableCount.of(this, schema, System.nanoTime() + timeout.toNanos());
+    return TableCount.of(this, schema, scheduler.nanoTime() + timeout.toNanos());
   }
 
   /** The shards of a table's stream, in the order of their names. */
@@ -348,7 +356,7 @@ public final class StorageClient implements AutoCloseable {
 
   /** Returns the deadline of a request that starts now, in {@link System#nanoTime}. */
   long deadlineNanos() {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
+    return scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
   }
 
   /** Returns the last known leader of each partition. */

@@ -135,9 +135,9 @@ public final class TransactionClient implements Partitioner {
   /**
    * Pauses between attempts. Returns false, without pausing, if the pause would pass the deadline.
    */
-  public static boolean pause(Duration pause, long deadlineNanos, RequestTimeline timeline) {
-    long startNanos = System.nanoTime();
-    boolean paused = RetryBackoff.sleep(pause.toMillis(), deadlineNanos);
+  public boolean pause(Duration pause, long deadlineNanos, RequestTimeline timeline) {
+    long startNanos = client.scheduler.nanoTime();
+    boolean paused = RetryBackoff.sleep(client.scheduler, pause.toMillis(), deadlineNanos);
     if (paused) {
       timeline.addWait(Stage.CONFLICT, startNanos);
     }
@@ -252,7 +252,7 @@ public final class TransactionClient implements Partitioner {
 
   /** Leaves half a request timeout for learning an outcome, however long the earlier steps took. */
   private long extend(long deadlineNanos) {
-    long nowNanos = System.nanoTime();
+    long nowNanos = client.scheduler.nanoTime();
     long halfNanos = TimeUnit.MILLISECONDS.toNanos(client.limits.deadlineMillis()) / 2;
     return nowNanos + Math.max(deadlineNanos - nowNanos, halfNanos);
   }
@@ -263,7 +263,7 @@ public final class TransactionClient implements Partitioner {
       Supplier<StorageReply> first,
       long untilNanos,
       RequestMemory memory) {
-    var backoff = new RetryBackoff(client.limits, untilNanos);
+    var backoff = new RetryBackoff(client, untilNanos);
     var reply = first;
     var loops = new ArrayList<>(List.of(firstLoop));
     while (true) {

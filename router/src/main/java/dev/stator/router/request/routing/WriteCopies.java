@@ -7,10 +7,7 @@ import dev.stator.router.request.routing.exchange.ItemExchanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,10 +110,8 @@ final class WriteCopies {
             unanswered.stream().map(Copy::reply).toArray(CompletableFuture<?>[]::new));
     try {
       if (!timeouts.await(replies) && unanswered.getFirst().isAnswered()) {
-        replies.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        timeouts.awaitUntil(replies, deadlineNanos);
       }
-    } catch (ExecutionException | TimeoutException e) {
-      // The caller checks each copy.
     } catch (InterruptedException e) {
       throw RetryBackoff.interrupted();
     }

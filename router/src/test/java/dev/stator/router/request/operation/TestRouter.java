@@ -34,6 +34,7 @@ import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.router.support.admission.RouterAdmission;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.property.PropertyStore;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
@@ -93,7 +94,8 @@ public final class TestRouter {
             cluster,
             new RoutingLimits(Await.TIMEOUT.toMillis(), 1_200, 1, 4, 5, 8_192),
             true,
-            new RoutingMetrics(registry));
+            new RoutingMetrics(registry),
+            Scheduler.SYSTEM);
     var tables = new Tables(cluster::image);
     var shares =
         new RouterShares(

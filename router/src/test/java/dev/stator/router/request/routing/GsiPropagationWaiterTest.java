@@ -22,6 +22,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Scheduler;
 import io.prometheus.client.CollectorRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,8 @@ class GsiPropagationWaiterTest {
         _ -> (ItemExchange) this::call,
         LIMITS,
         waiting,
-        new RoutingMetrics(new CollectorRegistry()));
+        new RoutingMetrics(new CollectorRegistry()),
+        Scheduler.SYSTEM);
   }
 
   private synchronized ClusterImage map() {

@@ -15,6 +15,7 @@ import dev.stator.model.stream.ShardId;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,7 @@ class PartitionCursorTest extends StorageClientFixture {
     KEYS.subList(1, partitionCount).forEach(key -> partitions.cut(key, 0));
     partitions.publish();
     map = partitions.map();
-    client = new StorageClient(() -> map, nodes, limits, true, metrics);
+    client = new StorageClient(() -> map, nodes, limits, true, metrics, Scheduler.SYSTEM);
   }
 
   private StorageReply answer(StorageCall call) {

@@ -14,6 +14,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
 import io.prometheus.client.CollectorRegistry;
@@ -58,7 +59,12 @@ class RangeWalkTest {
     nodes.when("n1", call -> CompletableFuture.completedFuture(answer(call)));
     var client =
         new StorageClient(
-            partitions::map, nodes, LIMITS, true, new RoutingMetrics(new CollectorRegistry()));
+            partitions::map,
+            nodes,
+            LIMITS,
+            true,
+            new RoutingMetrics(new CollectorRegistry()),
+            Scheduler.SYSTEM);
     for (int round = 0; round < ROUNDS; round++) {
       var read = randomRead();
       var page = client.range(TABLE, read, RequestMemory.unlimited());

@@ -27,6 +27,7 @@ import dev.stator.proto.log.ReplicaCommand.StampedRow;
 import dev.stator.router.delivery.global.storage.ReplicaStorage.Applied;
 import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.runtime.concurrent.Scheduler;
 import io.prometheus.client.CollectorRegistry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +67,8 @@ class RoutedReplicaStorageTest {
           nodes,
           new RoutingLimits(60_000, 30_000, 1, 2, 2, 100),
           false,
-          new RoutingMetrics(new CollectorRegistry()));
+          new RoutingMetrics(new CollectorRegistry()),
+          Scheduler.SYSTEM);
   private final RoutedReplicaStorage storage = new RoutedReplicaStorage(client);
   private final TreeMap<Bytes, StampedRow> rows = new TreeMap<>();
   private final Map<Long, Long> floors = new HashMap<>();

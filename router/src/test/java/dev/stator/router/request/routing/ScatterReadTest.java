@@ -13,6 +13,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.vector.VectorMatches;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Await;
 import io.prometheus.client.CollectorRegistry;
 import java.util.List;
@@ -41,7 +42,12 @@ class ScatterReadTest implements ScatterRead.Reader {
     var map = ScriptedNodes.onePartition();
     var limits = new RoutingLimits(deadlineMillis, deadlineMillis - 1, 1, 4, 5, 100);
     return new StorageClient(
-        () -> map, nodes, limits, false, new RoutingMetrics(new CollectorRegistry()));
+        () -> map,
+        nodes,
+        limits,
+        false,
+        new RoutingMetrics(new CollectorRegistry()),
+        Scheduler.SYSTEM);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
+import dev.stator.runtime.concurrent.Scheduler;
 import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import org.junit.jupiter.api.parallel.Execution;
@@ -39,7 +40,8 @@ abstract class StorageClientFixture {
   }
 
   StorageClient client(RoutingLimits limits) {
-    return new StorageClient(ScriptedNodes::onePartition, nodes, limits, false, metrics);
+    return new StorageClient(
+        ScriptedNodes::onePartition, nodes, limits, false, metrics, Scheduler.SYSTEM);
   }
 
   Outcome write() {

@@ -15,6 +15,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ExchangeFailedException;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Await;
 import java.util.Collections;
 import java.util.List;
@@ -40,7 +41,9 @@ class StorageClientTest extends StorageClientFixture {
   /** A follower answers an eventually consistent read, and so would pass for the leader. */
   @Test
   void aReadThatMustReachTheLeaderIsNotAnsweredByAFormerLeader() {
-    client = new StorageClient(ScriptedNodes::onePartition, nodes, LIMITS, true, metrics);
+    client =
+        new StorageClient(
+            ScriptedNodes::onePartition, nodes, LIMITS, true, metrics, Scheduler.SYSTEM);
     var stale = new StorageReply.Found(null, 0, 0);
     var current = new StorageReply.Found(Bytes.utf8("item"), 4, 1);
     nodes.when(
@@ -55,7 +58,9 @@ class StorageClientTest extends StorageClientFixture {
 
   @Test
   void aRangeReadThatMustReachTheLeaderIsNotAnsweredByAFormerLeader() {
-    client = new StorageClient(ScriptedNodes::onePartition, nodes, LIMITS, true, metrics);
+    client =
+        new StorageClient(
+            ScriptedNodes::onePartition, nodes, LIMITS, true, metrics, Scheduler.SYSTEM);
     var page = new StorageReply.Ranged(RangePage.EMPTY);
     nodes.when(
         "n1",

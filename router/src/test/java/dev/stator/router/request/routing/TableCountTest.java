@@ -18,6 +18,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.request.table.TableStats;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
 import io.prometheus.client.CollectorRegistry;
@@ -60,7 +61,12 @@ class TableCountTest {
   private final ScriptedNodes nodes = new ScriptedNodes();
   private final StorageClient client =
       new StorageClient(
-          this::map, nodes, LIMITS, true, new RoutingMetrics(new CollectorRegistry()));
+          this::map,
+          nodes,
+          LIMITS,
+          true,
+          new RoutingMetrics(new CollectorRegistry()),
+          Scheduler.SYSTEM);
 
   TableCountTest() {
     for (int i = 0; i < 300; i++) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.proto.item.StorageReply;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** How long a failed condition waits for a copy of the write that is never answered. */
 class WriteCopiesTest {
-  private final RequestTimeouts timeouts = new RequestTimeouts(2);
+  private final RequestTimeouts timeouts = new RequestTimeouts(2, Scheduler.SYSTEM);
   private final WriteCopies copies = new WriteCopies();
 
   @AfterEach

@@ -84,7 +84,7 @@ final class DeferredSlices {
             .progress()
             .queued(own.getLast().stamp(), leader.ageMillis(own.getFirst().stamp())));
     publish();
-    long startNanos = System.nanoTime();
+    long startNanos = leader.scheduler().nanoTime();
     var delay = IndexDelay.of(leader);
     for (int sliceId : changes.keySet()) {
       if (delay.millis(sliceId) == 0) {

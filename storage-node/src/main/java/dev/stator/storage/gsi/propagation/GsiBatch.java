@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Queued index changes that are sent together, in log order. */
 public final class GsiBatch {
-  private static final int CHANGES_MAX = 512;
+
   private static final int BYTES_MAX = 512 << 10;
 
   private final List<GsiChange> changes = new ArrayList<>();
@@ -28,14 +28,13 @@ public final class GsiBatch {
   private int bytes;
   private final Set<Integer> deferredSlices;
 
-  public GsiBatch() {
-    this(Set.of());
-  }
+  private final int changesMax;
 
   /**
    * @param deferredSlices the slices whose changes count as part of the batch, but are not sent
    */
-  public GsiBatch(Set<Integer> deferredSlices) {
+  public GsiBatch(Set<Integer> deferredSlices, int changesMax) {
+    this.changesMax = changesMax;
     this.deferredSlices = deferredSlices;
   }
 
@@ -51,7 +50,7 @@ public final class GsiBatch {
 
   /** Whether the batch has reached a limit, so that the queue may have more changes. */
   boolean isFull() {
-    return changes.size() >= CHANGES_MAX || bytes >= BYTES_MAX;
+    return changes.size() >= changesMax || bytes >= BYTES_MAX;
   }
 
   /** Adds a change. Returns false if the batch is now full. */

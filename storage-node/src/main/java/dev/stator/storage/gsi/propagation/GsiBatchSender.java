@@ -2,6 +2,7 @@ package dev.stator.storage.gsi.propagation;
 
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.storage.gsi.propagation.GsiBatch.Row;
 import dev.stator.storage.gsi.propagation.GsiCommandBuilder.Command;
 import java.time.Duration;
@@ -9,28 +10,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to send index rows: in order to each partition, and to all partitions in parallel.
  */
 final class GsiBatchSender {
-  /** The log accepts commands of 1 MiB, and no single row has half of that. */
-  private static final int COMMAND_BYTES_MAX = 768 << 10;
 
   private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofMillis(50);
 
   private final GsiTransport targets;
   private final GsiCommandBuilder builder;
+  private final Scheduler scheduler;
   private volatile String trouble = "";
 
-  /** See {@link GsiCommandBuilder} for the parameters. */
-  GsiBatchSender(
-      GsiTransport targets, SourceRanges sources, long term, LongSupplier sequences, long through) {
+  GsiBatchSender(GsiTransport targets, GsiCommandBuilder builder, Scheduler scheduler) {
     this.targets = targets;
-    this.builder = new GsiCommandBuilder(sources, term, sequences, through, COMMAND_BYTES_MAX);
+    this.builder = builder;
+    this.scheduler = scheduler;
   }
 
   /** Returns the rows that were not acknowledged, in log order. */
@@ -66,16 +65,21 @@ final class GsiBatchSender {
       return deliver(only.getKey(), only.getValue());
     }
     var left = new ConcurrentHashMap<PartitionRecord, List<Row>>();
-    var sending = new ArrayList<Thread>();
+    var ended = new Semaphore(0);
     byTarget.forEach((target, commands) -> {
       left.put(target, rowsOf(commands));
-      sending.add(
-          Thread.ofVirtual()
-              .name("ship-to-" + target.partitionId())
-              .start(() -> left.put(target, deliver(target, commands))));
+      scheduler.start(
+          "ship-to-" + target.partitionId(),
+          () -> {
+            try {
+              left.put(target, deliver(target, commands));
+            } finally {
+              ended.release();
+            }
+          });
     });
-    for (var thread : sending) {
-      while (!thread.join(TIMEOUT_CHECK_INTERVAL)) {
+    for (int i = 0; i < byTarget.size(); i++) {
+      while (!scheduler.tryAcquire(ended, TIMEOUT_CHECK_INTERVAL)) {
         if (timedOut != null && timedOut.getAsBoolean()) {
           return unacknowledged(left);
         }

@@ -24,11 +24,12 @@ public final class GsiCalls implements CallHandler {
   private final Partition partition;
   private final CallHandler next;
   private final GsiProgress progress;
-  private final LagBackpressure backpressure = new LagBackpressure("");
+  private final LagBackpressure backpressure;
 
   public GsiCalls(Partition partition, CallHandler next) {
     this.partition = partition;
     this.next = next;
+    this.backpressure = new LagBackpressure("", partition.state().scheduler());
     this.progress = GsiFeature.progress(partition.state());
 
     partition.writeGate().waitFor(new QueueBacklog(partition.state().reader(), progress));

@@ -1,6 +1,7 @@
 package dev.stator.storage.gsi.propagation;
 
 import dev.stator.proto.fault.StoredFaults;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.replica.OpenReplica;
 import io.prometheus.client.Histogram;
@@ -19,7 +20,8 @@ record GsiLeaderTerm(
     GsiTransport targets,
     AtomicLong sequences,
     Histogram.Child lag,
-    StoredFaults.Cache faults) {
+    StoredFaults.Cache faults,
+    GsiLimits limits) {
   private static final double MILLIS_PER_SECOND = 1e3;
 
   boolean isCurrent() {
@@ -29,7 +31,14 @@ record GsiLeaderTerm(
 
   GsiBatchSender sender(SourceRanges sources, GsiBatch batch) {
     return new GsiBatchSender(
-        targets, sources, term, sequences::incrementAndGet, batch.lastStamp());
+        targets,
+        new GsiCommandBuilder(
+            sources, term, sequences::incrementAndGet, batch.lastStamp(), limits.commandBytesMax()),
+        scheduler());
+  }
+
+  Scheduler scheduler() {
+    return replica.state().scheduler();
   }
 
   long ageMillis(long stamp) {

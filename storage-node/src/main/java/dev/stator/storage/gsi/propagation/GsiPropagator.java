@@ -6,6 +6,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.Proposal;
 import dev.stator.runtime.admission.BackgroundPacer;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.storage.gsi.GsiFeature;
@@ -15,10 +16,10 @@ import dev.stator.storage.gsi.GsiQueueKey;
 import dev.stator.storage.gsi.StoredBackfill;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OpenReplica;
-import dev.stator.storage.serving.LagBackpressure;
 import dev.stator.storage.serving.WriteGate;
 import dev.stator.storage.store.StoreClosedException;
 import io.prometheus.client.Histogram;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -51,18 +52,8 @@ import org.slf4j.LoggerFactory;
 final class GsiPropagator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GsiPropagator.class);
 
-  private static final int REINDEX_ITEMS = 512;
   private static final int FULL_BATCHES_PER_REINDEX = 4;
-  private static final long PROPOSAL_SECONDS_MAX = 10;
-
-  private static final long RECORD_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /**
-   * Changes are deferred when a batch has taken this long and the lag has reached the next limit.
-   */
-  private static final long DEFER_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  private static final long DEFER_LAG_MILLIS = LagBackpressure.LAG_THRESHOLD_MILLIS / 2;
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
 
   /** The lag at which warnings start, and the interval between them. */
   private static final long WARNING_MILLIS = 3_000;
@@ -71,6 +62,8 @@ final class GsiPropagator implements AutoCloseable {
   private static final long BACKOFF_MILLIS_MAX = 500;
 
   private final OpenReplica replica;
+  private final Scheduler scheduler;
+  private final GsiLimits limits;
   private final GsiTransport targets;
   private final GsiBatchMemory memory;
   private final Histogram.Child lag;
@@ -97,8 +90,8 @@ final class GsiPropagator implements AutoCloseable {
   /** The latest backfill step, until its rows have been sent. */
   private @Nullable CompletableFuture<Boolean> reindexing;
 
-  private long warnedNanos = System.nanoTime();
-  private long recordedNanos = System.nanoTime() - RECORD_NANOS;
+  private long warnedNanos;
+  private long recordedNanos;
 
   /**
    * @param lag receives the propagation time of each change, in seconds
@@ -108,7 +101,12 @@ final class GsiPropagator implements AutoCloseable {
       GsiTransport targets,
       GsiBatchMemory memory,
       Histogram.Child lag,
-      BackgroundPacer pacer) {
+      BackgroundPacer pacer,
+      GsiLimits limits) {
+    this.limits = limits;
+    this.scheduler = replica.state().scheduler();
+    this.warnedNanos = scheduler.nanoTime();
+    this.recordedNanos = warnedNanos - limits.recordInterval().toNanos();
     this.backfillWork = pacer.start();
     this.replica = replica;
     this.targets = targets;
@@ -146,7 +144,7 @@ final class GsiPropagator implements AutoCloseable {
   /** Starts the propagating thread, or makes it run again. Never blocks. */
   void wake() {
     if (!closed && wakeups.getAndIncrement() == 0) {
-      Thread.ofVirtual().name("gsi-propagator-" + partitionId()).start(this::run);
+      scheduler.start("gsi-propagator-" + partitionId(), this::run);
     }
   }
 
@@ -263,7 +261,7 @@ final class GsiPropagator implements AutoCloseable {
   }
 
   private GsiLeaderTerm leader(long inTerm) {
-    return new GsiLeaderTerm(replica, inTerm, targets, sequences, lag, faults);
+    return new GsiLeaderTerm(replica, inTerm, targets, sequences, lag, faults, limits);
   }
 
   private DeferredSlices slices() {
@@ -276,7 +274,7 @@ final class GsiPropagator implements AutoCloseable {
 
   /** Returns the next changes, or null if there is no memory for them. */
   private @Nullable GsiBatch read() {
-    var batch = new GsiBatch(slices().ids());
+    var batch = new GsiBatch(slices().ids(), limits.batchChangesMax());
     queue().take(cursor, batch::take);
     var first = batch.firstSent();
     if (first != null) {
@@ -300,15 +298,15 @@ final class GsiPropagator implements AutoCloseable {
     var backoff = Backoff.ofMillis(BACKOFF_MILLIS_INITIAL, BACKOFF_MILLIS_MAX);
     var remaining = batch.rows();
     var leader = leader();
-    long startNanos = System.nanoTime();
+    long startNanos = scheduler.nanoTime();
     BooleanSupplier timedOut =
         () ->
-            System.nanoTime() - startNanos >= DEFER_AFTER_NANOS
-                && progress.sharedLagMillis() >= DEFER_LAG_MILLIS;
+            scheduler.nanoTime() - startNanos >= limits.deferAfter().toNanos()
+                && progress.sharedLagMillis() >= limits.deferLag().toMillis();
     while (true) {
       var range = replica.state().range();
       if (range == null) {
-        Thread.sleep(backoff.next());
+        scheduler.sleep(backoff.next());
         return null;
       }
       var rows = GsiBatch.toSend(remaining, range, replica.state().reader());
@@ -322,7 +320,7 @@ final class GsiPropagator implements AutoCloseable {
         return remaining;
       }
       warnIfLagging(sender.trouble());
-      Thread.sleep(backoff.next());
+      scheduler.sleep(backoff.next());
       if (!leads() || term != leader.term()) {
         return null;
       }
@@ -336,7 +334,7 @@ final class GsiPropagator implements AutoCloseable {
   }
 
   private void warnIfLagging(String failure) {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     if (progress.sharedLagMillis() > WARNING_MILLIS
         && now - warnedNanos > TimeUnit.MILLISECONDS.toNanos(WARNING_MILLIS)) {
       warnedNanos = now;
@@ -359,7 +357,7 @@ final class GsiPropagator implements AutoCloseable {
         recorded = reached;
         return true;
       }
-      Thread.sleep(backoff.next());
+      scheduler.sleep(backoff.next());
     }
     return false;
   }
@@ -376,9 +374,10 @@ final class GsiPropagator implements AutoCloseable {
 
   private void record() throws InterruptedException {
     var slices = slices();
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     boolean due =
-        slices.hasFinished() || (progress.hasDeferred() && now - recordedNanos >= RECORD_NANOS);
+        slices.hasFinished()
+            || (progress.hasDeferred() && now - recordedNanos >= limits.recordInterval().toNanos());
     // A slice that returned during the resend would join source ranges, and lose their watermarks.
     if (due && resentThroughStamp == 0) {
       var cursors = slices.unrecorded();
@@ -399,7 +398,8 @@ final class GsiPropagator implements AutoCloseable {
       unrecorded = false;
       return;
     }
-    if (!recording.isDone() || (now - recordedNanos < RECORD_NANOS && !mergeIsWaiting())) {
+    if (!recording.isDone()
+        || (now - recordedNanos < limits.recordInterval().toNanos() && !mergeIsWaiting())) {
       return;
     }
     recordedNanos = now;
@@ -444,7 +444,8 @@ final class GsiPropagator implements AutoCloseable {
     }
     backfillWork.beginStep();
     var reindex =
-        new LogCommand.Reindex(backfill.indexId(), backfillWork.nextStepItems(REINDEX_ITEMS));
+        new LogCommand.Reindex(
+            backfill.indexId(), backfillWork.nextStepItems(limits.reindexItemsMax()));
     reindexing = writes().pass(() -> propose(reindex, true)).thenApply(GsiPropagator::isDone);
     return true;
   }
@@ -455,8 +456,7 @@ final class GsiPropagator implements AutoCloseable {
       reindexing = null;
       long pauseNanos = backfillWork.endStep();
       if (pauseNanos > 0) {
-        CompletableFuture.delayedExecutor(pauseNanos, TimeUnit.NANOSECONDS, Runnable::run)
-            .execute(this::wake);
+        scheduler.schedule(Duration.ofNanos(pauseNanos), this::wake);
       }
     }
   }
@@ -488,9 +488,8 @@ final class GsiPropagator implements AutoCloseable {
   private CompletableFuture<Proposal<Outcome>> propose(LogCommand.Body body, boolean alone) {
     var log = replica.partition().log();
     byte[] command = CommandCodec.encode(LogCommand.of(body)).toArray();
-    return (alone ? log.proposeAlone(term, command) : log.proposeBackground(term, command))
-        .copy()
-        .orTimeout(PROPOSAL_SECONDS_MAX, TimeUnit.SECONDS);
+    var proposal = alone ? log.proposeAlone(term, command) : log.proposeBackground(term, command);
+    return scheduler.orTimeout(proposal.copy(), PROPOSAL_TIMEOUT);
   }
 
   /** Whether a table's index changes of all entries up to this one have been propagated. */

@@ -7,6 +7,7 @@ import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Shipment;
 import dev.stator.runtime.admission.BackgroundPacer;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
@@ -31,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class GsiScheduler implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(GsiScheduler.class);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-  private static final long REPLY_TIMEOUT_MILLIS = 10_000;
+
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
   private final Replicas replicas;
   private final BackgroundPacer pacer;
@@ -54,14 +54,19 @@ public final class GsiScheduler implements FeatureService {
   private final Histogram lag;
   private final Histogram.Child observed;
   private final Map<Long, GsiPropagator> propagators = new ConcurrentHashMap<>();
-  private final BackgroundLoop loop = new BackgroundLoop("gsi-scheduler", this::poll);
+  private final BackgroundLoop loop;
+  private final Scheduler scheduler;
+  private final GsiLimits limits;
 
   public GsiScheduler(NodeContext node) {
-    this(node, UnaryOperator.identity());
+    this(node, UnaryOperator.identity(), GsiLimits.STANDARD);
   }
 
-  /** Uses a decorated transport. */
-  public GsiScheduler(NodeContext node, UnaryOperator<GsiTransport> transport) {
+  /** Uses a decorated transport, or other limits. */
+  public GsiScheduler(NodeContext node, UnaryOperator<GsiTransport> transport, GsiLimits limits) {
+    this.limits = limits;
+    this.scheduler = node.scheduler();
+    this.loop = new BackgroundLoop(scheduler, "gsi-scheduler", this::poll);
     this.replicas = node.replicas();
     this.pacer = node.pacer();
     this.indexLoad = node.indexLoad();
@@ -145,7 +150,7 @@ public final class GsiScheduler implements FeatureService {
             e);
       }
     }
-    return POLL_INTERVAL;
+    return limits.pollInterval();
   }
 
   private GsiPropagator propagator(OpenReplica replica) {
@@ -154,7 +159,8 @@ public final class GsiScheduler implements FeatureService {
         (id, known) ->
             known != null && known.isOf(replica)
                 ? known
-                : new GsiPropagator(replica, targets, new GsiBatchMemory(memory), observed, pacer));
+                : new GsiPropagator(
+                    replica, targets, new GsiBatchMemory(memory), observed, pacer, limits));
   }
 
   /** Wakes the partition's propagator if this node is its leader. Never blocks. */
@@ -208,11 +214,7 @@ public final class GsiScheduler implements FeatureService {
       return new Shipment(new OrderResult.NotLeader(null));
     }
     try {
-      var reply =
-          replica
-              .partition()
-              .proposeDerived(command)
-              .get(REPLY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      var reply = scheduler.get(replica.partition().proposeDerived(command), REPLY_TIMEOUT);
       return switch (reply) {
         case StorageReply.Written(Outcome.Done _) ->
             new Shipment(

@@ -1,5 +1,6 @@
 package dev.stator.storage.gsi.propagation;
 
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.storage.gsi.DeferredQueue;
@@ -10,7 +11,6 @@ import dev.stator.storage.gsi.SliceProgress;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.store.StoreClosedException;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -25,6 +25,7 @@ final class SlicePropagator {
   private static final long WARNING_MILLIS = 10_000;
 
   private final GsiLeaderTerm leader;
+  private final Scheduler scheduler;
   private final SliceProgress progress;
   private final GsiBatchMemory memory;
   private final Runnable onProgress;
@@ -34,7 +35,7 @@ final class SlicePropagator {
 
   // The state of the running attempt.
   private Backoff backoff = newBackoff();
-  private long warnedNanos = System.nanoTime();
+  private long warnedNanos;
 
   /**
    * @param onProgress called when a batch was sent or the term has ended; must not block
@@ -46,7 +47,10 @@ final class SlicePropagator {
       GsiBatchMemory memory,
       Runnable onProgress) {
     this.leader = leader;
-    this.progress = new SliceProgress(sliceId, leader.replica().state().reader().ownerId(sliceId));
+    this.scheduler = leader.scheduler();
+    this.warnedNanos = scheduler.nanoTime();
+    this.progress =
+        new SliceProgress(sliceId, leader.replica().state().reader().ownerId(sliceId), scheduler);
     this.cursor = cursor;
     this.memory = memory;
     this.onProgress = onProgress;
@@ -72,16 +76,18 @@ final class SlicePropagator {
   /** Starts sending if changes are pending. Never blocks. */
   void start() {
     if (!closed && progress.isPending() && running.compareAndSet(false, true)) {
-      Thread.ofVirtual().name("gsi-slice-propagator").start(this::attempt);
+      startAttempt();
     }
+  }
+
+  private void startAttempt() {
+    scheduler.start("gsi-slice-propagator", this::attempt);
   }
 
   private void attempt() {
     boolean active = !closed && leader.isCurrent();
     if (active && !trySend()) {
-      CompletableFuture.delayedExecutor(
-              backoff.next().toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread)
-          .execute(this::attempt);
+      scheduler.schedule(backoff.next(), this::startAttempt);
       return;
     }
     backoff = newBackoff();
@@ -110,7 +116,7 @@ final class SlicePropagator {
 
   private boolean sendBatch() throws InterruptedException {
     var state = leader.replica().state();
-    var batch = new GsiBatch();
+    var batch = new GsiBatch(Set.of(), leader.limits().batchChangesMax());
     long delayMillis = IndexDelay.of(leader).millis(progress.sliceId());
     new DeferredQueue(state.store(), progress.sliceId())
         .take(cursor, (key, change) -> isDue(change, delayMillis) && batch.take(key, change));
@@ -144,7 +150,7 @@ final class SlicePropagator {
   }
 
   private void warnIfLagging(String failure) {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     if (now - warnedNanos > TimeUnit.MILLISECONDS.toNanos(WARNING_MILLIS)) {
       warnedNanos = now;
       var table = leader.replica().state().reader().table(progress.tableId());

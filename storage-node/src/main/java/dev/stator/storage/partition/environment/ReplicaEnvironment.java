@@ -1,5 +1,6 @@
 package dev.stator.storage.partition.environment;
 
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.store.StoreResources;
@@ -31,4 +32,36 @@ public record ReplicaEnvironment(
     Consumer<Throwable> onFault,
     Runnable onReshape,
     long collectionBytesMax,
-    Failpoints failpoints) {}
+    Failpoints failpoints,
+    Scheduler scheduler) {
+
+  /** Uses the system's scheduler. */
+  public ReplicaEnvironment(
+      long partitionId,
+      ReplicaFolder folder,
+      boolean hasBase,
+      StoreResources resources,
+      MemoryAccount deduplicationMemory,
+      ReplicaClock clock,
+      SnapshotSource snapshots,
+      Executor background,
+      Consumer<Throwable> onFault,
+      Runnable onReshape,
+      long collectionBytesMax,
+      Failpoints failpoints) {
+    this(
+        partitionId,
+        folder,
+        hasBase,
+        resources,
+        deduplicationMemory,
+        clock,
+        snapshots,
+        background,
+        onFault,
+        onReshape,
+        collectionBytesMax,
+        failpoints,
+        Scheduler.SYSTEM);
+  }
+}

@@ -11,6 +11,7 @@ import dev.stator.proto.log.LogCommand.IndexRowChange;
 import dev.stator.proto.log.LogCommand.IndexRows;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient.Shipment;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.storage.gsi.propagation.GsiBatch.Row;
 import dev.stator.storage.row.StoredRange;
 import java.util.ArrayList;
@@ -62,9 +63,7 @@ class GsiBatchSenderTest {
     var targets =
         new GsiLeaderTransport(
             "n1", GsiBatchSenderTest::map, this::arrive, node -> null, (_, _) -> {});
-    var sending =
-        new GsiBatchSender(
-            targets, SourceRanges.shared(ALL, Set.of()), 1, new AtomicLong()::incrementAndGet, 99);
+    var sending = new GsiBatchSender(targets, builder(), Scheduler.SYSTEM);
     assertEquals(List.of(), sending.send(rows));
     assertEquals(
         rows.stream().map(Row::change).toList(),
@@ -91,12 +90,19 @@ class GsiBatchSenderTest {
                 id == 1 && holds(command, moved) ? movedTo(child) : arrive(id, command),
             node -> null,
             (_, _) -> {});
-    var sending =
-        new GsiBatchSender(
-            targets, SourceRanges.shared(ALL, Set.of()), 1, new AtomicLong()::incrementAndGet, 99);
+    var sending = new GsiBatchSender(targets, builder(), Scheduler.SYSTEM);
     assertEquals(List.of(kept, moved), sending.send(List.of(kept, moved)));
     assertEquals(List.of(), sending.send(List.of(kept, moved)));
     assertEquals(2, arrived.size());
+  }
+
+  private static GsiCommandBuilder builder() {
+    return new GsiCommandBuilder(
+        SourceRanges.shared(ALL, Set.of()),
+        1,
+        new AtomicLong()::incrementAndGet,
+        99,
+        GsiLimits.STANDARD.commandBytesMax());
   }
 
   private static boolean holds(Bytes command, Row row) {

@@ -141,7 +141,8 @@ class GsiIsolationTest {
             new GsiLeaderTransport("n1", this::map, this::arrive, _ -> null, (_, _) -> {}),
             new GsiBatchMemory(memory),
             Histogram.build("lag", "lag").create().labels(),
-            BackgroundPacer.idle());
+            BackgroundPacer.idle(),
+            GsiLimits.STANDARD);
     progress().onChange(propagator::wake);
   }
 

@@ -107,7 +107,8 @@ class GsiPropagatorTest {
         new GsiLeaderTransport("n1", () -> map(), this::arrive, node -> null, (_, _) -> {}),
         new GsiBatchMemory(memory),
         Histogram.build("lag", "lag").create().labels(),
-        pacer);
+        pacer,
+        GsiLimits.STANDARD);
   }
 
   @AfterEach

@@ -15,6 +15,7 @@ import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.admission.AdmissionQueue;
 import dev.stator.runtime.admission.Priority;
 import dev.stator.runtime.admission.SendQueue;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.memory.MemoryAccount;
 import io.grpc.ManagedChannel;
@@ -57,12 +58,13 @@ import org.slf4j.LoggerFactory;
  * <p><b>Cancellation.</b> A cancelled call gets Overloaded at once if it has not been sent.
  * Otherwise the node is told, and its reply shows whether the call had an effect.
  */
-final class ItemExchangeClient implements ItemExchange, AutoCloseable {
+public final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ItemExchangeClient.class);
   private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
   private static final StorageReply SILENT =
       new StorageReply.Unavailable("the node does not reply");
 
+  private final Scheduler scheduler;
   private final String address;
   private final ManagedChannel channel;
   private final RoutingLimits limits;
@@ -80,7 +82,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   private final AtomicInteger callsInFlight = new AtomicInteger();
 
   /** When a reply last arrived, or the stream stopped being idle. */
-  private volatile long activeNanos = System.nanoTime();
+  private volatile long activeNanos;
 
   private volatile @Nullable Stream stream;
   private volatile boolean closed;
@@ -110,20 +112,23 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
     }
   }
 
-  record ByteCounters(Counter.Child sent, Counter.Child received) {}
+  public record ByteCounters(Counter.Child sent, Counter.Child received) {}
 
-  ItemExchangeClient(
+  public ItemExchangeClient(
       String address,
       ManagedChannel channel,
       RoutingLimits limits,
       MemoryAccount memory,
-      ByteCounters counters) {
+      ByteCounters counters,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.activeNanos = scheduler.nanoTime();
     this.counters = counters;
     this.memory = memory;
     this.address = address;
     this.channel = channel;
     this.limits = limits;
-    this.sender = Thread.ofVirtual().name("send-" + address).start(new EssentialTask(this::send));
+    this.sender = scheduler.start("send-" + address, new EssentialTask(this::send));
   }
 
   @Override
@@ -140,7 +145,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
     int inFlight = callsInFlight.incrementAndGet();
     if (inFlight == 1) {
-      activeNanos = System.nanoTime();
+      activeNanos = scheduler.nanoTime();
     } else if (inFlight > limits.callsInFlightMax() && isSilent()) {
       callsInFlight.decrementAndGet();
       return CompletableFuture.completedFuture(SILENT);
@@ -166,7 +171,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
   }
 
   private boolean isSilent() {
-    return System.nanoTime() - activeNanos
+    return scheduler.nanoTime() - activeNanos
         >= Math.min(
             AdmissionQueue.WAIT_NANOS_MAX / 2,
             TimeUnit.MILLISECONDS.toNanos(limits.attemptMillis()));
@@ -349,7 +354,7 @@ final class ItemExchangeClient implements ItemExchange, AutoCloseable {
 
     @Override
     public void onNext(ReplyBatch batch) {
-      activeNanos = System.nanoTime();
+      activeNanos = scheduler.nanoTime();
       for (NumberedReply reply : ReplyBatchCodec.fromMessage(batch)) {
         var answered = pending.remove(reply.number());
         if (answered != null) {

@@ -4,6 +4,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.rpc.relay.PeerRoutes;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.memory.MemoryAccount;
 import io.grpc.ManagedChannel;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeExchanges implements ItemExchanges, AutoCloseable {
   private static final int STREAMS_PER_NODE = Math.max(1, GrpcChannels.eventLoops() / 2);
 
+  private final Scheduler scheduler;
   private final MemoryAccount memory;
   private final Supplier<ClusterImage> map;
   private final GrpcChannels channels;
@@ -47,7 +49,10 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
       Function<String, @Nullable ItemExchange> inProcess,
       RoutingLimits limits,
       MemoryAccount memory,
-      CollectorRegistry registry) {
+      CollectorRegistry registry,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+
     this.ownZone = ownZone;
     this.routes = routes;
     this.bytes =
@@ -83,7 +88,7 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
     }
     return streams.computeIfAbsent(
         node.serviceAddress(),
-        _ -> new NodeStreams(connect(node, 0), connect(node, STREAMS_PER_NODE)));
+        _ -> new NodeStreams(connect(node, 0), connect(node, STREAMS_PER_NODE), scheduler));
   }
 
   /** A link has one tunnel at a time, and closes it before it opens the next. */
@@ -122,7 +127,8 @@ public final class NodeExchanges implements ItemExchanges, AutoCloseable {
     var counters =
         new ItemExchangeClient.ByteCounters(
             bytes.labels(node.az(), "sent"), bytes.labels(node.az(), "received"));
-    return new ItemExchangeClient(node.serviceAddress(), channel, limits, memory, counters);
+    return new ItemExchangeClient(
+        node.serviceAddress(), channel, limits, memory, counters, scheduler);
   }
 
   private List<ItemExchangeClient> connect(NodeRecord node, int firstConnection) {

@@ -6,9 +6,9 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.admission.SendQueue;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The direct streams to one node. Large calls, and reads whose replies are likely to be large, use
@@ -19,6 +19,7 @@ final class NodeStreams implements ItemExchange {
   private static final int HINTS = 1_021;
   private static final byte SMALL_REPLIES_MIN = 8;
 
+  private final Scheduler scheduler;
   private final List<? extends ItemExchange> small;
   private final List<? extends ItemExchange> large;
 
@@ -28,7 +29,10 @@ final class NodeStreams implements ItemExchange {
    */
   private final byte[] hints = new byte[HINTS];
 
-  NodeStreams(List<? extends ItemExchange> small, List<? extends ItemExchange> large) {
+  NodeStreams(
+      List<? extends ItemExchange> small, List<? extends ItemExchange> large, Scheduler scheduler) {
+    this.scheduler = scheduler;
+
     this.small = small;
     this.large = large;
   }
@@ -61,8 +65,8 @@ final class NodeStreams implements ItemExchange {
         });
   }
 
-  private static ItemExchange any(List<? extends ItemExchange> streams) {
-    return streams.get(ThreadLocalRandom.current().nextInt(streams.size()));
+  private ItemExchange any(List<? extends ItemExchange> streams) {
+    return streams.get(scheduler.random().nextInt(streams.size()));
   }
 
   @Override

@@ -9,17 +9,18 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.router.request.routing.exchange.RetryTokens;
 import dev.stator.rpc.node.CallContext;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class ReplicaSelector {
   private final boolean searches;
   private final LongSupplier nanoClock;
   private final Executor probes;
+  private final Supplier<RandomGenerator> random;
   private final Map<String, NodeReads> nodes = new ConcurrentHashMap<>();
   private volatile Preferred preferred = new Preferred(ClusterImage.EMPTY, Set.of());
 
@@ -63,21 +65,27 @@ public final class ReplicaSelector {
       ItemExchanges exchanges,
       boolean searches,
       LongSupplier nanoClock,
-      Executor probes) {
+      Executor probes,
+      Supplier<RandomGenerator> random) {
     this.map = map;
     this.exchanges = exchanges;
     this.searches = searches;
     this.nanoClock = nanoClock;
     this.probes = probes;
+    this.random = random;
   }
 
-  public static ReplicaSelector forItems(Supplier<ClusterImage> map, ItemExchanges exchanges) {
-    return new ReplicaSelector(map, exchanges, false, System::nanoTime, Thread::startVirtualThread);
+  public static ReplicaSelector forItems(
+      Supplier<ClusterImage> map, ItemExchanges exchanges, Scheduler scheduler) {
+    return new ReplicaSelector(
+        map, exchanges, false, scheduler::nanoTime, scheduler::execute, scheduler::random);
   }
 
   /** Vector searches use much CPU and few bytes, so they ignore zones and are rarely repeated. */
-  public static ReplicaSelector forSearches(Supplier<ClusterImage> map, ItemExchanges exchanges) {
-    return new ReplicaSelector(map, exchanges, true, System::nanoTime, Thread::startVirtualThread);
+  public static ReplicaSelector forSearches(
+      Supplier<ClusterImage> map, ItemExchanges exchanges, Scheduler scheduler) {
+    return new ReplicaSelector(
+        map, exchanges, true, scheduler::nanoTime, scheduler::execute, scheduler::random);
   }
 
   /** Returns the replica with the lowest cost, or null if all are excluded. Ties are random. */
@@ -95,7 +103,7 @@ public final class ReplicaSelector {
         best = node;
         bestCost = cost;
         ties = 1;
-      } else if (cost == bestCost && ThreadLocalRandom.current().nextInt(++ties) == 0) {
+      } else if (cost == bestCost && random.get().nextInt(++ties) == 0) {
         best = node;
       }
     }

@@ -17,6 +17,7 @@ import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.ItemServiceGrpc;
 import dev.stator.proto.wire.ReplyBatch;
 import dev.stator.rpc.node.CallContext;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.memory.MemoryAccount;
@@ -69,7 +70,12 @@ class ItemExchangeClientTest {
   private ItemExchangeClient connect(RoutingLimits limits) {
     var address = "127.0.0.1:" + server.port();
     return new ItemExchangeClient(
-        address, channels.to(address), limits, new MemoryAccount(1 << 20), counters);
+        address,
+        channels.to(address),
+        limits,
+        new MemoryAccount(1 << 20),
+        counters,
+        Scheduler.SYSTEM);
   }
 
   @AfterEach
@@ -111,7 +117,12 @@ class ItemExchangeClientTest {
     var address = "127.0.0.1:" + TestPorts.reserve();
     try (var refused =
         new ItemExchangeClient(
-            address, channels.to(address), LIMITS, new MemoryAccount(1 << 20), counters)) {
+            address,
+            channels.to(address),
+            LIMITS,
+            new MemoryAccount(1 << 20),
+            counters,
+            Scheduler.SYSTEM)) {
       assertRefused(refused.call(get(1)));
     }
   }
@@ -140,7 +151,8 @@ class ItemExchangeClientTest {
             .intercept(refuseBeforeSending)
             .build();
     try (var refused =
-        new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20), counters)) {
+        new ItemExchangeClient(
+            "node", channel, LIMITS, new MemoryAccount(1 << 20), counters, Scheduler.SYSTEM)) {
       assertRefused(refused.call(get(1)));
       lateReply.complete(refused.call(get(2)));
       assertRefused(lateReply.join());
@@ -175,7 +187,8 @@ class ItemExchangeClientTest {
             .intercept(blockSender)
             .build();
     try (var blocked =
-        new ItemExchangeClient("node", channel, LIMITS, new MemoryAccount(1 << 20), counters)) {
+        new ItemExchangeClient(
+            "node", channel, LIMITS, new MemoryAccount(1 << 20), counters, Scheduler.SYSTEM)) {
       var replies = List.of(blocked.call(get(1)), blocked.call(get(2)), blocked.call(get(3)));
       queued.complete(true);
       for (var reply : replies) {

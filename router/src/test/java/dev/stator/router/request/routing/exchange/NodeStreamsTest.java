@@ -6,6 +6,7 @@ import dev.stator.model.Bytes;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class NodeStreamsTest {
   private final List<String> used = new ArrayList<>();
   private final NodeStreams streams =
-      new NodeStreams(List.of(stream("small")), List.of(stream("large")));
+      new NodeStreams(List.of(stream("small")), List.of(stream("large")), Scheduler.SYSTEM);
   private int replyBytes;
 
   private ItemExchange stream(String name) {

@@ -14,6 +14,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +51,8 @@ class ReplicaSelectorTest implements ItemExchanges {
   private ReplicaSelector selector = selector(false);
 
   private ReplicaSelector selector(boolean searches) {
-    return new ReplicaSelector(() -> image, this, searches, () -> nowNanos, Runnable::run);
+    return new ReplicaSelector(
+        () -> image, this, searches, () -> nowNanos, Runnable::run, Scheduler.SYSTEM::random);
   }
 
   @Override
