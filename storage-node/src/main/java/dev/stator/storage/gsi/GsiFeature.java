@@ -198,6 +198,7 @@ public final class GsiFeature implements PartitionFeature {
   }
 
   private void endEntry(ApplyContext entry) {
+    sources.endEntry();
     if (queued > 0) {
       queued = 0;
       entry.afterCommit(() -> progress.appended(lastStamp));

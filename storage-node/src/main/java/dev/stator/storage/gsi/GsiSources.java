@@ -3,8 +3,10 @@ package dev.stator.storage.gsi;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.proto.log.LogCommand.IndexSource;
+import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreBatch;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -22,12 +24,29 @@ import java.util.TreeMap;
  * stamp up to which all changes are applied here. A new leader can therefore safely resend older
  * changes. The watermark of merged ranges is unknown, so there older changes can be applied again,
  * and a row can briefly return to an earlier state until the later changes are resent too.
+ *
+ * <p><b>Memory.</b> A table can have thousands of partitions, so only some senders are cached. The
+ * cache includes all that the current entry has changed, which the store does not have yet.
  */
 final class GsiSources {
-  private final TreeMap<Bytes, StoredGsiSource> byStart;
+  static final int CACHED_MAX = 128;
+
+  private final PartitionStore store;
+  private final TreeMap<Bytes, StoredGsiSource> byStart = new TreeMap<>();
 
   GsiSources(PartitionStore store) {
-    this.byStart = new TreeMap<>(GsiRows.sources(store));
+    this.store = store;
+  }
+
+  /** Empties the cache if it is over its limit. Call it after an entry's last command. */
+  void endEntry() {
+    if (byStart.size() > CACHED_MAX) {
+      byStart.clear();
+    }
+  }
+
+  Collection<StoredGsiSource> cached() {
+    return byStart.values();
   }
 
   /** Whether a sender is later than every earlier sender for any part of its range. */
@@ -62,7 +81,7 @@ final class GsiSources {
    * are reset, because the two partitions have applied different changes.
    */
   void merge(Collection<IndexSource> theirs, StoreBatch batch) {
-    for (var mine : List.copyOf(byStart.values())) {
+    for (var mine : overlapping(KeyRange.ALL)) {
       put(mine.through(0), batch);
     }
     for (var each : theirs) {
@@ -90,12 +109,49 @@ final class GsiSources {
   }
 
   private void put(StoredGsiSource sender, StoreBatch batch) {
-    byStart.put(sender.range().start(), sender);
-    batch.put(GsiRows.SOURCE, GsiRows.SOURCE.key(sender.range().start()), sender.encode());
+    // The keys of a command are views of its log entry, which the cache must not retain.
+    var start = Bytes.wrap(sender.range().start().toArray());
+    byte[] value = sender.encode();
+    byStart.put(start, StoredGsiSource.decode(start, value));
+    batch.put(GsiRows.SOURCE, GsiRows.SOURCE.key(start), value);
   }
 
   private List<StoredGsiSource> overlapping(KeyRange range) {
+    var known = cachedIn(range);
+    if (known.size() == 1 && covers(known.getFirst().range(), range)) {
+      return known;
+    }
+    for (var stored : storedIn(range)) {
+      // A changed row is replaced by cached ones that cover its whole range.
+      if (cachedIn(stored.range()).isEmpty()) {
+        byStart.put(stored.range().start(), stored);
+      }
+    }
+    return cachedIn(range);
+  }
+
+  private List<StoredGsiSource> cachedIn(KeyRange range) {
     return range.overlapping(byStart, StoredGsiSource::range);
+  }
+
+  /** Returns at least the stored senders that overlap a range. A known range needs no cursor. */
+  private List<StoredGsiSource> storedIn(KeyRange range) {
+    byte[] key = GsiRows.SOURCE.key(range.start());
+    var same = store.get(key, value -> StoredGsiSource.decode(RowFamily.suffix(key), value));
+    if (same != null && covers(same.range(), range)) {
+      return List.of(same);
+    }
+    var found = new ArrayList<StoredGsiSource>();
+    byte[] end = range.end() == null ? GsiRows.SOURCE.end() : GsiRows.SOURCE.key(range.end());
+    try (var cursor = store.cursor(GsiRows.SOURCE, GsiRows.SOURCE.key(), end)) {
+      boolean more = cursor.seekToLast();
+      while (more) {
+        var start = RowFamily.suffix(cursor.key());
+        found.add(StoredGsiSource.decode(start, cursor.value()));
+        more = start.compareTo(range.start()) > 0 && cursor.previous();
+      }
+    }
+    return found;
   }
 
   private static boolean covers(KeyRange range, KeyRange part) {
