@@ -10,6 +10,7 @@ import dev.stator.control.data.datajob.DataJobSupervisor;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.MapChanges;
 import dev.stator.control.data.datajob.NodeTasks;
+import dev.stator.model.cluster.RestorePoint;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the services that data jobs use during one term of this member's leadership. */
@@ -29,7 +30,9 @@ record DataJobTerms(
 
   @Override
   public @Nullable DataServices confirm() throws InterruptedException {
-    var context = confirmation.confirm();
+    long term = current();
+    var context = term < 0 ? null : confirmation.confirm();
+    long fencingTerm = RestorePoint.of(member.image()).fencingTerm(term);
     return context == null
         ? null
         : new DataServices(
@@ -37,7 +40,12 @@ record DataJobTerms(
             member::metadata,
             context,
             new PartitionLeaders(reports),
-            new NodeTasks(member::image, reports, member::fencedChannel, new StoreIdCache(stores)),
+            new NodeTasks(
+                member::image,
+                reports,
+                member::fencedChannel,
+                new StoreIdCache(stores),
+                fencingTerm),
             stores,
             new ArchiveKeys(member.config().security(), member::image),
             member.clock());

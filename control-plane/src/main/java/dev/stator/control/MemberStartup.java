@@ -1,5 +1,7 @@
 package dev.stator.control;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.control.cluster.membership.MemberDirectory;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.AdmitMember;
@@ -183,7 +185,7 @@ final class MemberStartup {
       if (leadership.serving()) {
         try {
           leadership.propose(
-              Bytes.EMPTY, new AdmitMember(config.memberId(), folder.folderId(), ""));
+              ANY_TERM, Bytes.EMPTY, new AdmitMember(config.memberId(), folder.folderId(), ""));
         } catch (DeposedException e) {
           LOG.debug("Not admitted yet: {}", e.getMessage());
         }

@@ -31,8 +31,8 @@ public final class BalancerLog implements Balancer.ControlLog {
   }
 
   @Override
-  public MetadataResult propose(SubmitJob command) throws InterruptedException {
-    var result = leadership.propose(Bytes.EMPTY, command);
+  public MetadataResult propose(long term, SubmitJob command) throws InterruptedException {
+    var result = leadership.propose(term, Bytes.EMPTY, command);
     wakeReconcilers.run();
     return result;
   }

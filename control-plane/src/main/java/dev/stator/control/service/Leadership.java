@@ -4,7 +4,6 @@ import dev.stator.control.cluster.membership.ControlPlaneGroup;
 import dev.stator.control.cluster.membership.MemberDirectory;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCodec;
-import dev.stator.control.core.metadata.MetadataCodec.Requested;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
@@ -41,13 +40,11 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
       new GroupStatus("STARTING", null, false, 0, -1, -1, List.of(), Long.MAX_VALUE, true, "");
 
   private final Predicate<MetadataCommand> backdatesStreamEnd;
-  private final Supplier<Metadata> metadata;
   private final PropertyQuotas quotas;
   private volatile @Nullable ReplicatedLog<MetadataResult> log;
   private CompletableFuture<Boolean> voterChange = CompletableFuture.completedFuture(true);
 
   public Leadership(Predicate<MetadataCommand> backdatesStreamEnd, Supplier<Metadata> metadata) {
-    this.metadata = metadata;
     this.quotas = new PropertyQuotas(metadata);
     this.backdatesStreamEnd = backdatesStreamEnd;
   }
@@ -93,6 +90,12 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     return joined == null ? null : joined.lag();
   }
 
+  @Override
+  public long servingTerm() {
+    var joined = log;
+    return joined == null ? 0 : joined.servingTerm();
+  }
+
   /** Whether this member believes that it leads. It may just have been deposed. */
   public boolean serving() {
     return status().serving();
@@ -122,10 +125,10 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   }
 
   @Override
-  public boolean setVoter(String memberId, boolean votes, ControlPlaneMembers members)
+  public boolean setVoter(long term, String memberId, boolean votes, ControlPlaneMembers members)
       throws InterruptedException {
     try {
-      return startVoterChange(memberId, votes, members)
+      return startVoterChange(term, memberId, votes, members)
           .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       return false;
@@ -137,9 +140,9 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
    * removal would otherwise seem complete just before it gets a vote.
    */
   private synchronized CompletableFuture<Boolean> startVoterChange(
-      String memberId, boolean votes, ControlPlaneMembers members) {
+      long term, String memberId, boolean votes, ControlPlaneMembers members) {
     var joined = log;
-    if (joined == null || !voterChange.isDone() || !serving()) {
+    if (joined == null || !voterChange.isDone() || term == 0 || term != servingTerm()) {
       return CompletableFuture.completedFuture(false);
     }
     var ids = new HashSet<>(status().voters());
@@ -197,54 +200,28 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
    *     command may or may not be applied
    */
   @Override
-  public MetadataResult propose(Bytes requestId, MetadataCommand command)
+  public MetadataResult propose(long term, Bytes requestId, MetadataCommand command)
       throws InterruptedException {
-    return propose(new Requested(requestId, command));
-  }
-
-  /**
-   * Like {@link #propose(Bytes, MetadataCommand)}, for a command that was decided from the state of
-   * one term. It must not take effect in a later term of this member, because other leaders may
-   * have changed that state.
-   */
-  MetadataResult proposeInTerm(long term, MetadataCommand command) throws InterruptedException {
-    return propose(new Requested(Bytes.EMPTY, command, term));
-  }
-
-  private MetadataResult propose(Requested requested) throws InterruptedException {
     var joined = log;
     if (joined == null) {
       throw new DeposedException("this member is still starting");
     }
-    if (backdatesStreamEnd.test(requested.command())) {
+    if (backdatesStreamEnd.test(command)) {
       throw new DeposedException(
           "a stream cannot end until storage nodes confirm the time, and any clock jump is corrected or accepted. Run 'stator doctor'");
     }
     return quotas.propose(
-        requested.requestId(),
-        requested.command(),
-        checked ->
-            append(joined, new Requested(requested.requestId(), checked, requested.fencedTerm())));
+        requestId,
+        command,
+        checked -> append(joined, term, MetadataCodec.encode(requestId, checked)));
   }
 
-  private MetadataResult append(ReplicatedLog<MetadataResult> joined, Requested requested)
+  private MetadataResult append(ReplicatedLog<MetadataResult> joined, long term, byte[] encoded)
       throws InterruptedException {
-    // Before version 3, apply does not compare terms, so only the check below protects.
-    byte[] encoded =
-        metadata.get().image().clusterVersion() >= Requested.FENCE_SINCE_VERSION
-            ? MetadataCodec.encode(requested)
-            : MetadataCodec.encode(requested.requestId(), requested.command());
-    requireTerm(requested, joined.status().term());
     try {
-      var proposal =
-          joined
-              .propose(ReplicatedLog.ANY_TERM, encoded)
-              .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var proposal = joined.propose(term, encoded).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return switch (proposal) {
-        case Proposal.Committed<MetadataResult>(var position, var result) -> {
-          requireTerm(requested, position.term());
-          yield result;
-        }
+        case Proposal.Committed<MetadataResult>(var _, var result) -> result;
         case Proposal.NotLeader<MetadataResult>(var leader) ->
             throw new DeposedException("this member does not lead; the leader is " + leader);
         case Proposal.Overloaded<MetadataResult>() ->
@@ -256,12 +233,6 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
       throw new DeposedException("no majority of members answered within " + TIMEOUT);
     } catch (ExecutionException e) {
       throw new DeposedException("the log failed: " + e.getCause());
-    }
-  }
-
-  private static void requireTerm(Requested requested, long term) {
-    if (!requested.appliesIn(term)) {
-      throw new DeposedException("term " + requested.fencedTerm() + " has ended");
     }
   }
 }

@@ -71,6 +71,7 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
    * may it join and become a voter again.
    */
   private boolean admit(GreetRequest request) throws InterruptedException {
+    long term = leadership.servingTerm();
     var id = request.getMemberId();
     if (!stays(id)) {
       // It may still be a voter, so it must not start from an empty directory.
@@ -83,17 +84,18 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
     if (lost && !request.getAutomatic() && members.get().recorded()) {
       throw new DeposedException(id + " must be removed, and join with a new ID");
     }
-    if (lost && !leadership.setVoter(id, /* votes= */ false, members.get())) {
+    if (lost && !leadership.setVoter(term, id, /* votes= */ false, members.get())) {
       throw new DeposedException("the lost member is still a voter");
     }
-    leadership.propose(Bytes.EMPTY, new AdmitMember(id, request.getFolderId(), lost ? known : ""));
+    leadership.propose(
+        term, Bytes.EMPTY, new AdmitMember(id, request.getFolderId(), lost ? known : ""));
     boolean votes = leadership.status().voters().contains(id);
     boolean here = request.getFolderId().equals(state.metadata().members().get(id));
     return votes
         || (request.getWantsVote()
             && here
             && stays(id)
-            && leadership.setVoter(id, /* votes= */ true, members.get()));
+            && leadership.setVoter(term, id, /* votes= */ true, members.get()));
   }
 
   private boolean stays(String memberId) {

@@ -4,12 +4,13 @@ import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.control.core.reconcile.ReconcileContext;
+import dev.stator.model.Bytes;
 
 /** The reconcile context for one term of this member's leadership. */
 public record TermContext(Leadership leadership, long term, OrderClient orders)
     implements ReconcileContext {
   @Override
   public MetadataResult propose(MetadataCommand command) throws InterruptedException {
-    return leadership.proposeInTerm(term, command);
+    return leadership.propose(term, Bytes.EMPTY, command);
   }
 }

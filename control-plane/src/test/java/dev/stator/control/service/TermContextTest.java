@@ -12,7 +12,6 @@ import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.control.core.reconcile.FakeNodes;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
 import dev.stator.model.Bytes;
-import dev.stator.replication.GroupStatus;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
 import dev.stator.replication.ReplicatedLog;
@@ -33,7 +32,6 @@ class TermContextTest {
 
   @TempDir Path folder;
   private MetadataState state;
-  private long reportedTerm = 1;
   private long entryTerm = 1;
   private long index;
   private byte[] lastEntry;
@@ -43,7 +41,6 @@ class TermContextTest {
   void aLaterTermRejectsTheProposal(int clusterVersion) throws Exception {
     var context = contextOfTerm1(clusterVersion);
     var before = state.metadata().image();
-    reportedTerm = 3;
     entryTerm = 3;
 
     assertThrows(DeposedException.class, () -> context.propose(CHANGE));
@@ -51,12 +48,12 @@ class TermContextTest {
   }
 
   @Test
-  void applyRejectsAProposalWhoseTermEndsAfterTheCheck() throws Exception {
-    var context = contextOfTerm1(3);
+  void applyRejectsALateCommandThatAnEarlierReleaseLogged() throws Exception {
+    contextOfTerm1(3);
     var before = state.metadata().image();
     entryTerm = 3;
 
-    assertThrows(DeposedException.class, () -> context.propose(CHANGE));
+    commit(MetadataCodec.encode(new MetadataCodec.Requested(Bytes.EMPTY, CHANGE, 1)));
     assertEquals(before, state.metadata().image());
   }
 
@@ -91,20 +88,12 @@ class TermContextTest {
             new Class<?>[] {ReplicatedLog.class},
             (_, method, arguments) ->
                 switch (method.getName()) {
-                  case "status" ->
-                      new GroupStatus(
-                          "LEADER",
-                          "c1",
-                          true,
-                          reportedTerm,
-                          index,
-                          index,
-                          List.of("c1"),
-                          0,
-                          true,
-                          "");
                   case "propose" ->
-                      CompletableFuture.completedFuture(commit((byte[]) arguments[1]));
+                      CompletableFuture.completedFuture(
+                          arguments[0].equals(entryTerm)
+                                  || arguments[0].equals(ReplicatedLog.ANY_TERM)
+                              ? commit((byte[]) arguments[1])
+                              : new Proposal.NotLeader<>("c1"));
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

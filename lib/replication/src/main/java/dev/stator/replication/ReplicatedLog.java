@@ -189,7 +189,8 @@ public interface ReplicatedLog<R> {
    * Changes the voters to {@code peers}, replacing at most one. The new voter joins before the old
    * one leaves, so there may be an extra voter if this completes with false; a repeated call
    * continues from there. A leader does not remove itself: it transfers leadership to a remaining
-   * voter and completes with false, and the call must be repeated there.
+   * voter and completes with false, and the call must be repeated there. No step starts after the
+   * current term has ended.
    */
   CompletableFuture<Boolean> changeVoters(List<Peer> peers);
 

@@ -73,6 +73,7 @@ public final class ListState implements ReplicatedState<String> {
   private volatile Runnable beforeCopies = () -> {};
   private volatile Runnable afterCopies = () -> {};
   private volatile Runnable beforeSwap = () -> {};
+  private volatile Runnable beforeStamp = () -> {};
   private volatile Runnable beforeApply = () -> {};
 
   /**
@@ -105,6 +106,7 @@ public final class ListState implements ReplicatedState<String> {
 
   @Override
   public byte[] stamp() {
+    beforeStamp.run();
     return new byte[] {1, 2, 3};
   }
 
@@ -278,5 +280,10 @@ public final class ListState implements ReplicatedState<String> {
   @Override
   public DiskNotice diskNotice() {
     return diskNotice;
+  }
+
+  /** Runs a step after an entry's commands have left the queue, and before it is appended. */
+  void beforeStamp(Runnable step) {
+    beforeStamp = step;
   }
 }

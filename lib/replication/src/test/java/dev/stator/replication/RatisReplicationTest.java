@@ -74,4 +74,48 @@ class RatisReplicationTest {
           });
     }
   }
+
+  /** The sending thread is paused after the queue has checked the term. */
+  @Test
+  void anEntryIsNotAppendedInALaterTermOfItsLeader() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 2, false).startAll()) {
+      var before = cluster.put("before").position();
+      var leader = cluster.awaitServing();
+      var other = cluster.peers().get(leader.equals("n1") ? 1 : 0);
+      var log = cluster.log(leader);
+      long term = log.status().term();
+      var paused = new CompletableFuture<Void>();
+      var resume = new CompletableFuture<Void>();
+      cluster
+          .state(leader)
+          .beforeStamp(() -> {
+            paused.complete(null);
+            resume.join();
+          });
+      var late =
+          CompletableFuture.supplyAsync(
+              () -> log.propose(term, new byte[1]), Thread::startVirtualThread);
+      try {
+        cluster.await("the sender is paused", () -> paused.isDone() || late.isDone());
+        cluster.stop(other.id());
+        cluster.await("the leader steps down", () -> !log.status().role().equals("LEADER"));
+        cluster.start(other, cluster.peers());
+        cluster.await(
+            "it leads again",
+            () -> {
+              Futures.get(cluster.log(other.id()).transferLeadership(leader));
+              var status = log.status();
+              return status.role().equals("LEADER")
+                  && status.appliedIndex() > before.index()
+                  && status.appliedIndex() == log.lastIndex();
+            });
+      } finally {
+        resume.complete(null);
+      }
+
+      assertInstanceOf(Proposal.NotLeader.class, Futures.get(Futures.get(late)));
+      cluster.put("after");
+      assertEquals(List.of("before", "after"), cluster.state(cluster.awaitServing()).entries());
+    }
+  }
 }

@@ -319,4 +319,26 @@ abstract class ReplicatedLogContract {
         IllegalArgumentException.class,
         () -> log.propose(ANY_TERM, new byte[ReplicaLimits.COMMAND_BYTES_MAX + 1]));
   }
+
+  @Test
+  void aLeaderThatIsElectedAgainRejectsTheCommandsOfItsEarlierTerm() {
+    long earlier = put("before").position().term();
+    var first = cluster.leader();
+    for (var next : List.of(otherThan(first), first)) {
+      for (int i = 0; i < 50 && !cluster.leader().equals(next); i++) {
+        cluster.get(cluster.log(cluster.leader()).transferLeadership(next));
+      }
+    }
+    var log = cluster.log(first);
+
+    for (var late :
+        List.of(
+            log.propose(earlier, command("late")),
+            log.proposeAlone(earlier, command("late")),
+            log.proposeBackground(earlier, command("late")))) {
+      assertInstanceOf(Proposal.NotLeader.class, cluster.get(late));
+    }
+    put("after");
+    assertEquals(List.of("before", "after"), read(cluster.leader()));
+  }
 }

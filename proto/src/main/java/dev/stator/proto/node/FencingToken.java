@@ -2,7 +2,7 @@ package dev.stator.proto.node;
 
 /**
  * Identifies delayed orders from a deposed control plane leader. A node keeps the highest token per
- * partition and refuses lower ones, and those below the term in the last reply to a heartbeat.
+ * partition and refuses lower ones, and those below the latest term that it knows.
  *
  * @param term the Raft term of the control plane's leader, plus the base of the last metadata
  *     restore

@@ -18,7 +18,6 @@ public final class ControlPlaneContact {
   private final LongSupplier nanoTime;
   private long lastSentNanos;
   private long gaps;
-  private volatile long fencingTerm;
   private volatile long slowUntilNanos;
 
   /** The right of one task to write. */
@@ -43,25 +42,6 @@ public final class ControlPlaneContact {
       gaps++;
     }
     lastSentNanos = sentNanos;
-  }
-
-  /**
-   * The latest reply counts, not the highest term: a metadata restore starts above the stored
-   * tokens only.
-   *
-   * @param term 0 if the reply has none
-   */
-  public void learnFencingTerm(long term) {
-    if (term != 0) {
-      fencingTerm = term;
-    }
-  }
-
-  /**
-   * Returns the term in the fencing tokens of the control plane's leader, or 0 if it is unknown.
-   */
-  public long fencingTerm() {
-    return fencingTerm;
   }
 
   /** The verdict expires, so that an outage of the control plane does not prolong it. */

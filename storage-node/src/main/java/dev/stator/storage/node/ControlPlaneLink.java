@@ -19,6 +19,7 @@ import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.storage.feature.ControlPlaneContact;
+import dev.stator.storage.replica.TermFence;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -112,18 +113,22 @@ final class ControlPlaneLink implements AutoCloseable {
   /**
    * Starts sending a report twice a second. {@code clockOffset} receives the offset in each reply.
    */
-  synchronized void startHeartbeats(Supplier<NodeReport> report, LongConsumer clockOffset) {
+  synchronized void startHeartbeats(
+      Supplier<NodeReport> report, TermFence fence, LongConsumer clockOffset) {
     // A stalled disk can block all carriers of virtual threads.
     heartbeats =
-        new BackgroundLoop("heartbeat", () -> sendHeartbeat(report, clockOffset)).withoutRetries();
+        new BackgroundLoop("heartbeat", () -> sendHeartbeat(report, fence, clockOffset))
+            .withoutRetries();
     heartbeats.start();
   }
 
-  private Duration sendHeartbeat(Supplier<NodeReport> report, LongConsumer clockOffset) {
+  private Duration sendHeartbeat(
+      Supplier<NodeReport> report, TermFence fence, LongConsumer clockOffset) {
     try {
       long sentNanos = System.nanoTime();
-      var result = client.heartbeat(report.get());
-      contact.learnFencingTerm(result.fencingTerm());
+      long sentTerm = fence.term();
+      var result = client.heartbeat(report.get(), sentTerm);
+      fence.learn(sentTerm, result.fencingTerm());
       contact.accepted(sentNanos);
       contact.learnSlow(result.slow());
       leaderKnownUntilNanos = System.nanoTime() + LEADER_KNOWN_FOR.toNanos();

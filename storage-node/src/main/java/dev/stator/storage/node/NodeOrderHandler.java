@@ -163,7 +163,7 @@ final class NodeOrderHandler implements NodeOrders {
 
   @Override
   public OrderResult transferLeadership(FencingToken token, long partitionId, String to) {
-    var refused = tokens.checkIfPresent(token, partitionId);
+    var refused = tokens.checkTerm(token);
     if (refused != null) {
       return refused;
     }
@@ -181,7 +181,7 @@ final class NodeOrderHandler implements NodeOrders {
 
   @Override
   public VersionedResult propose(FencingToken token, long partitionId, Bytes command) {
-    var refused = tokens.checkIfPresent(token, partitionId);
+    var refused = tokens.checkTerm(token);
     return refused == null
         ? leaders.propose(partitionId, command)
         : new VersionedResult(refused, 0);
@@ -194,7 +194,7 @@ final class NodeOrderHandler implements NodeOrders {
 
   @Override
   public Verification verify(FencingToken token, long partitionId, long verifyId) {
-    var refused = tokens.checkIfPresent(token, partitionId);
+    var refused = tokens.checkTerm(token);
     return refused == null ? leaders.verify(partitionId, verifyId) : new Verification(refused, -1);
   }
 

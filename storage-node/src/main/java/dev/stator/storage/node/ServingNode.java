@@ -50,6 +50,7 @@ import dev.stator.storage.replica.Catalog;
 import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.replica.PartialSnapshotSweeper;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.replica.TermFence;
 import dev.stator.storage.scrub.DisputeResolver;
 import dev.stator.storage.scrub.NodeScrubber;
 import dev.stator.storage.serving.CallResources;
@@ -62,6 +63,7 @@ import dev.stator.storage.store.file.ReplicaFolder;
 import dev.stator.storage.vector.VectorHealth;
 import io.grpc.Channel;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -80,6 +82,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ServingNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServingNode.class);
+  private static final Duration TERM_SAVE_INTERVAL = Duration.ofMillis(500);
 
   private final StorageNodeConfig config;
   private final Features features;
@@ -91,6 +94,8 @@ final class ServingNode implements AutoCloseable {
   private final SurvivorPromoter recovery;
   private final LostKeys lostKeys;
   private final List<FeatureService> services;
+  private final TermFence termFence;
+  private final OrderTokens tokens;
   private final NodeOrderHandler orders;
   private final TaskRunner tasks;
   private final TailPublisher tails;
@@ -225,7 +230,8 @@ final class ServingNode implements AutoCloseable {
             config.plantedBugs(),
             config.limits().stores().replicasMax(),
             latency::report);
-    var tokens = new OrderTokens(identity.nodeId(), replicas, contact::fencingTerm);
+    this.termFence = closing.add(TermFence.open(folder.root(), config.durable()));
+    this.tokens = new OrderTokens(identity.nodeId(), replicas, termFence);
     this.recovery =
         new SurvivorPromoter(
             identity, replicas, tokens, resources, replication.recovery(), lostKeys);
@@ -382,6 +388,7 @@ final class ServingNode implements AutoCloseable {
     watcher.start();
     closing.add(new BackgroundLoop("leader-eviction", eviction)).start();
     closing.add(confirmer).start();
+    closing.add(new BackgroundLoop("term-fence", this::saveTerm)).start();
 
     var upgrader = new SemanticsUpgrader(replicas, versionFile);
     closing.add(upgrader);
@@ -393,6 +400,11 @@ final class ServingNode implements AutoCloseable {
       closing.add(service);
       service.start();
     }
+  }
+
+  private Duration saveTerm() {
+    termFence.save();
+    return TERM_SAVE_INTERVAL;
   }
 
   /**
@@ -452,6 +464,14 @@ final class ServingNode implements AutoCloseable {
 
   TailPublisher tails() {
     return tails;
+  }
+
+  TermFence termFence() {
+    return termFence;
+  }
+
+  OrderTokens tokens() {
+    return tokens;
   }
 
   TaskRunner tasks() {

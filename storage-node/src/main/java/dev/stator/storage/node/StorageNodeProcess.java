@@ -42,6 +42,7 @@ import dev.stator.storage.cachetail.TailPublisher;
 import dev.stator.storage.datatask.TaskRunner;
 import dev.stator.storage.encryption.EncryptingCodec;
 import dev.stator.storage.recovery.SurvivorPromoter;
+import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.row.ValueCodec;
 import dev.stator.storage.service.DataTaskService;
 import dev.stator.storage.service.FeedService;
@@ -159,7 +160,8 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
             target.check(new NodeCounterEndpoint(() -> counters)),
             target.check(new NodeDiagnosticsEndpoint(facts())),
             target.check(
-                GenerationHeader.rejectOlder(this::generation, new DataTaskService(this::tasks))),
+                GenerationHeader.rejectOlder(
+                    this::generation, new DataTaskService(this::tasks, this::tokens))),
             target.check(
                 GenerationHeader.rejectOlder(
                     this::generation, new ReplicaRecoveryService(this::recovery))),
@@ -190,7 +192,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     var node = serving;
     if (node != null && !closed) {
       directoryChecked = true;
-      controlPlane.startHeartbeats(node.reports()::report, node.clock()::offset);
+      controlPlane.startHeartbeats(node.reports()::report, node.termFence(), node.clock()::offset);
     }
   }
 
@@ -417,6 +419,11 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   private @Nullable TailPublisher tails() {
     var node = serving;
     return node == null ? null : node.tails();
+  }
+
+  private @Nullable OrderTokens tokens() {
+    var node = serving;
+    return node == null ? null : node.tokens();
   }
 
   private @Nullable TaskRunner tasks() {

@@ -202,10 +202,14 @@ public final class SurvivorPromoter {
    * Makes the replica the only voter, after creating it for a refill. The node's own map must order
    * this, so the node already rejects the abandoned replicas and can tell them so when they start.
    *
-   * @param token rejects earlier orders, such as a late removal of this replica. Null if the
+   * @param token rejects earlier orders, such as a late removal of this replica. Absent if the
    *     control plane runs an earlier release
    */
-  public OrderResult promote(@Nullable FencingToken token, long partitionId, long term) {
+  public OrderResult promote(FencingToken token, long partitionId, long term) {
+    var late = tokens.checkTerm(token);
+    if (late != null) {
+      return late;
+    }
     var map = replicas.map();
     var recovery = PartitionRecovery.of(map.propertySet(), partitionId);
     var self = replicas.address(nodeId, partitionId);
@@ -217,7 +221,7 @@ public final class SurvivorPromoter {
       return new OrderResult.Refused(nodeId + " has no cluster map with this recovery yet.");
     }
     try {
-      var refused = token == null ? null : tokens.raise(token, partitionId);
+      var refused = token.equals(FencingToken.NONE) ? null : tokens.raise(token, partitionId);
       if (refused != null) {
         return refused;
       }
@@ -250,7 +254,11 @@ public final class SurvivorPromoter {
   }
 
   /** See {@link SurvivorResumer}. */
-  public OrderResult resume(ResumeOrder order) {
+  public OrderResult resume(FencingToken token, ResumeOrder order) {
+    var late = tokens.checkTerm(token);
+    if (late != null) {
+      return late;
+    }
     var map = replicas.map();
     var recovery = PartitionRecovery.of(map.propertySet(), order.partitionId());
     if (recovery == null || recovery.term() != order.term() || recovery.restored()) {

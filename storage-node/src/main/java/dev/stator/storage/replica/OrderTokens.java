@@ -3,32 +3,28 @@ package dev.stator.storage.replica;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import java.io.IOException;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the fencing tokens of the control plane's orders with the highest one that the catalog
- * has for their partition, and with the term of the control plane's leader. The term also stops a
- * late order on a node to which the new leader has sent none. Thread-safe.
+ * has for their partition, and with the node's {@link TermFence} (INV-12). Thread-safe.
  */
 public final class OrderTokens {
   private final String nodeId;
   private final Replicas replicas;
-  private final LongSupplier leaderTerm;
+  private final TermFence fence;
 
-  public OrderTokens(String nodeId, Replicas replicas, LongSupplier leaderTerm) {
-    this.leaderTerm = leaderTerm;
+  public OrderTokens(String nodeId, Replicas replicas, TermFence fence) {
+    this.fence = fence;
     this.nodeId = nodeId;
     this.replicas = replicas;
   }
 
   /** Returns the rejection of an order that is stale or is for another node, or null. */
   public @Nullable OrderResult check(FencingToken token, long partitionId) {
-    if (!token.nodeId().isEmpty() && !token.nodeId().equals(nodeId)) {
-      return new OrderResult.Refused("The order is for " + token.nodeId() + ", this is " + nodeId);
-    }
-    if (token.term() < leaderTerm.getAsLong()) {
-      return new OrderResult.Refused("The order is from a former leader of the control plane");
+    var refused = checkSender(token);
+    if (refused != null) {
+      return refused;
     }
     var entry = replicas.catalog().get(partitionId);
     if (entry != null
@@ -44,6 +40,22 @@ public final class OrderTokens {
    */
   public @Nullable OrderResult checkIfPresent(FencingToken token, long partitionId) {
     return token.equals(FencingToken.NONE) ? null : check(token, partitionId);
+  }
+
+  /**
+   * Like {@link #checkIfPresent}, for an order that may run concurrently with others of its term.
+   */
+  public @Nullable OrderResult checkTerm(FencingToken token) {
+    return token.equals(FencingToken.NONE) ? null : checkSender(token);
+  }
+
+  private @Nullable OrderResult checkSender(FencingToken token) {
+    if (!token.nodeId().isEmpty() && !token.nodeId().equals(nodeId)) {
+      return new OrderResult.Refused("The order is for " + token.nodeId() + ", this is " + nodeId);
+    }
+    return fence.admits(token.term())
+        ? null
+        : new OrderResult.Refused("The order is from a former leader of the control plane");
   }
 
   /** Like {@link #check}, and stores the token durably, so that earlier orders are rejected. */

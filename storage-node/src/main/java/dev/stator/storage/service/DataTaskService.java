@@ -1,12 +1,15 @@
 package dev.stator.storage.service;
 
 import dev.stator.proto.cluster.WireBytes;
+import dev.stator.proto.node.NodeCodec;
+import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.wire.DataTaskRequest;
 import dev.stator.proto.wire.DataTaskServiceGrpc;
 import dev.stator.proto.wire.DataTaskUpdate;
 import dev.stator.proto.wire.DataTaskUpdate.State;
 import dev.stator.rpc.node.DataTaskClient.Outcome;
 import dev.stator.storage.datatask.TaskRunner;
+import dev.stator.storage.replica.OrderTokens;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -20,20 +23,27 @@ import org.jspecify.annotations.Nullable;
 /** Passes tasks to the node's {@link TaskRunner}, and streams their progress and outcome. */
 public final class DataTaskService extends DataTaskServiceGrpc.DataTaskServiceImplBase {
   private final Supplier<@Nullable TaskRunner> runner;
+  private final Supplier<@Nullable OrderTokens> tokens;
 
-  /**
-   * @param runner returns null until the node serves
-   */
-  public DataTaskService(Supplier<@Nullable TaskRunner> runner) {
+  /** The suppliers return null until the node serves. */
+  public DataTaskService(
+      Supplier<@Nullable TaskRunner> runner, Supplier<@Nullable OrderTokens> tokens) {
+    this.tokens = tokens;
     this.runner = runner;
   }
 
   @Override
   public void runTask(DataTaskRequest request, StreamObserver<DataTaskUpdate> observer) {
     var tasks = runner.get();
-    if (tasks == null) {
+    var orderTokens = tokens.get();
+    if (tasks == null || orderTokens == null) {
       observer.onError(
           Status.UNAVAILABLE.withDescription("the node is starting").asRuntimeException());
+      return;
+    }
+    if (orderTokens.checkTerm(NodeCodec.decode(request.getToken()))
+        instanceof OrderResult.Refused(var why)) {
+      observer.onError(Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException());
       return;
     }
     var call = (ServerCallStreamObserver<DataTaskUpdate>) observer;

@@ -51,6 +51,7 @@ public final class ReplicaRecoveryService
 
   @Override
   public void promoteSurvivor(PromoteSurvivorRequest request, StreamObserver<OrderReply> reply) {
+    var token = NodeCodec.decode(request.getToken());
     if (request.hasResume()) {
       var resume = request.getResume();
       var order =
@@ -59,10 +60,9 @@ public final class ReplicaRecoveryService
               request.getTerm(),
               resume.getEndedBeforeJobId(),
               resume.getMayUnfreeze());
-      answer(reply, node -> NodeCodec.encode(node.resume(order)));
+      answer(reply, node -> NodeCodec.encode(node.resume(token, order)));
       return;
     }
-    var token = request.hasToken() ? NodeCodec.decode(request.getToken()) : null;
     answer(
         reply,
         node -> NodeCodec.encode(node.promote(token, request.getPartitionId(), request.getTerm())));

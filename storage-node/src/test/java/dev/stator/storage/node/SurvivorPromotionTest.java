@@ -326,6 +326,7 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     var outcome =
         DataTaskClient.run(
             channels.to(nodes.get(leader()).serviceAddress()),
+            token(""),
             IndexScan.TASK.name(),
             ArchiveJson.write(scan),
             "",

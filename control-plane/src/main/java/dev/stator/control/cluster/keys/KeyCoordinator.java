@@ -176,10 +176,11 @@ public final class KeyCoordinator implements AutoCloseable {
   }
 
   private Duration plan() {
+    long term = group.servingTerm();
     var now = metadata.get();
     var image = now.image();
     customerKeys.accept(image);
-    if (!group.status().serving()
+    if (term == 0
         || image.clusterId().isEmpty()
         || image.clusterVersion() < ClusterProperties.SINCE_VERSION) {
       disposal.reset();
@@ -200,7 +201,7 @@ public final class KeyCoordinator implements AutoCloseable {
                 clock.time())
             .plan();
     try {
-      var result = edit.isEmpty() ? new MetadataResult.Done() : commit(Bytes.EMPTY, edit);
+      var result = edit.isEmpty() ? new MetadataResult.Done() : commit(term, Bytes.EMPTY, edit);
       noteProblem(result);
     } catch (ReconcileContext.DeposedException e) {
       LOG.debug("Key management stops: {}", e.getMessage());
@@ -222,8 +223,9 @@ public final class KeyCoordinator implements AutoCloseable {
     writeProblem = problem;
   }
 
-  private MetadataResult commit(Bytes requestId, KeyEdit edit) throws InterruptedException {
-    var result = group.propose(requestId, edit.command());
+  private MetadataResult commit(long term, Bytes requestId, KeyEdit edit)
+      throws InterruptedException {
+    var result = group.propose(term, requestId, edit.command());
     if (result instanceof MetadataResult.Done) {
       edit.warnings().forEach(warning -> LOG.warn("{}", warning));
     }
@@ -233,6 +235,7 @@ public final class KeyCoordinator implements AutoCloseable {
   /** Commits an administrator's change, and computes it again after a conflict. */
   long change(Bytes requestId, BiConsumer<EncryptionState, KeyEdit> editor)
       throws InterruptedException {
+    long term = group.servingTerm();
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       var image = image();
       if (!EncryptionState.isEnabled(image)
@@ -243,7 +246,7 @@ public final class KeyCoordinator implements AutoCloseable {
       var state = stateOf(image);
       var edit = new KeyEdit(state);
       editor.accept(state, edit);
-      var result = commit(requestId, edit);
+      var result = commit(term, requestId, edit);
       if (result instanceof MetadataResult.Done) {
         return image().version();
       }

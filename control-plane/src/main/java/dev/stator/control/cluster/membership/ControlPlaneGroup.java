@@ -13,8 +13,16 @@ public interface ControlPlaneGroup {
   /** Whether this member leads, or has recently heard from the leader. */
   boolean inTouch();
 
-  /** Commits a command and returns its result, or throws if this member does not lead. */
-  MetadataResult propose(Bytes requestId, MetadataCommand command) throws InterruptedException;
+  /** Returns the term in which this member leads, or 0. */
+  long servingTerm();
+
+  /**
+   * Commits a command and returns its result, or throws if this member does not lead.
+   *
+   * @param term see {@link dev.stator.replication.ReplicatedLog#propose}
+   */
+  MetadataResult propose(long term, Bytes requestId, MetadataCommand command)
+      throws InterruptedException;
 
   /**
    * Gives one member a vote or takes it away. A leader that is to lose its vote transfers its
@@ -23,6 +31,6 @@ public interface ControlPlaneGroup {
    * @param members supplies the addresses of all voters
    * @return true if the change is committed and no other is in progress
    */
-  boolean setVoter(String memberId, boolean votes, ControlPlaneMembers members)
+  boolean setVoter(long term, String memberId, boolean votes, ControlPlaneMembers members)
       throws InterruptedException;
 }

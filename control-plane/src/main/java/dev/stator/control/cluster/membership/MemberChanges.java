@@ -76,6 +76,7 @@ public final class MemberChanges {
 
   /** Records a new member. Returns false, and records nothing, if that member is unreachable. */
   public boolean join(JoinRequest request) throws InterruptedException {
+    long term = group.servingTerm();
     joining.lockInterruptibly();
     try {
       var before = metadata.get();
@@ -93,9 +94,9 @@ public final class MemberChanges {
       }
       // A single member has not recorded its directory yet. Without that, it could later vote from
       // an empty one. An ID that is not in the record has never voted, so its directory may change.
-      admit(new AdmitMember(directory.selfId(), folderId, ""));
-      admit(new AdmitMember(candidate.id(), request.folderId(), knownFolderId));
-      record(before.image(), candidate);
+      admit(term, new AdmitMember(directory.selfId(), folderId, ""));
+      admit(term, new AdmitMember(candidate.id(), request.folderId(), knownFolderId));
+      record(term, before.image(), candidate);
       return true;
     } finally {
       joining.unlock();
@@ -110,14 +111,15 @@ public final class MemberChanges {
     }
   }
 
-  private void admit(AdmitMember command) throws InterruptedException {
-    if (group.propose(Bytes.EMPTY, command) instanceof MetadataResult.Refused(var reason)) {
+  private void admit(long term, AdmitMember command) throws InterruptedException {
+    if (group.propose(term, Bytes.EMPTY, command) instanceof MetadataResult.Refused(var reason)) {
       throw new RefusedException(reason);
     }
   }
 
   /** Starts the removal of a member. Returns whether the removal is complete. */
   public boolean remove(String memberId) throws InterruptedException {
+    long term = group.servingTerm();
     var image = metadata.get().image();
     var members = changeable(image);
     var member = members.find(memberId);
@@ -129,7 +131,7 @@ public final class MemberChanges {
     if (member.stays()) {
       var running = running(members, memberId);
       refuseIf(MemberRules.removalRefusal(members, group.status().voters(), memberId, running));
-      record(image, member.withState(State.LEAVING));
+      record(term, image, member.withState(State.LEAVING));
     }
     return member.removed();
   }
@@ -174,14 +176,15 @@ public final class MemberChanges {
    *
    * @throws DeposedException if the record has changed since; callers then retry
    */
-  void record(ClusterImage image, ControlPlaneMember member) throws InterruptedException {
+  void record(long term, ClusterImage image, ControlPlaneMember member)
+      throws InterruptedException {
     var next = directory.resolve(ControlPlaneMembers.of(image)).with(member);
     var change =
         PropertyChange.replace(
             ControlPlaneMembers.KEY,
             image.properties().get(ControlPlaneMembers.KEY),
             next.format());
-    var result = group.propose(Bytes.EMPTY, new ChangeProperties(List.of(change)));
+    var result = group.propose(term, Bytes.EMPTY, new ChangeProperties(List.of(change)));
     if (result instanceof MetadataResult.Refused(var reason)) {
       throw new DeposedException("the members were not changed: " + reason);
     }

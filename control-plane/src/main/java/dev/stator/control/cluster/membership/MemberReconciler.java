@@ -29,16 +29,18 @@ public final class MemberReconciler implements Reconciler {
 
   @Override
   public List<Work> due(Metadata metadata) {
+    long term = group.servingTerm();
     var image = metadata.image();
     return MemberRules.unsettled(ControlPlaneMembers.of(image), group.status().voters()).stream()
-        .map(member -> new Work("members", "member/" + member.id(), _ -> settle(image, member)))
+        .map(member ->
+            new Work("members", "member/" + member.id(), _ -> settle(term, image, member)))
         .toList();
   }
 
-  private boolean settle(ClusterImage image, ControlPlaneMember member)
+  private boolean settle(long term, ClusterImage image, ControlPlaneMember member)
       throws InterruptedException {
     if (member.state() == State.JOINING) {
-      changes.record(image, member.withState(State.VOTER));
+      changes.record(term, image, member.withState(State.VOTER));
       return true;
     }
     var members = ControlPlaneMembers.of(image);
@@ -49,11 +51,11 @@ public final class MemberReconciler implements Reconciler {
       LOG.warn("The removal of {} waits until a majority of {} is running", member.id(), staying);
       return false;
     }
-    if (!group.setVoter(member.id(), /* votes= */ false, members)) {
+    if (!group.setVoter(term, member.id(), /* votes= */ false, members)) {
       return false;
     }
     if (!member.removed()) {
-      changes.record(image, member.withState(State.REMOVED));
+      changes.record(term, image, member.withState(State.REMOVED));
     }
     return true;
   }

@@ -44,6 +44,7 @@ public final class NodeRemover {
   }
 
   public NodeRemoval remove(String nodeId) throws InterruptedException {
+    long term = group.servingTerm();
     var current = metadata.get();
     var image = current.image();
     MemberChanges.requireFinalized(image, "Removing a node");
@@ -67,14 +68,14 @@ public final class NodeRemover {
             .toList();
     if (!held.isEmpty() && node.replacedBy() == null) {
       held.forEach(partition -> requireTarget(current, partition, node));
-      return submit(drain);
+      return submit(term, drain);
     }
     var voting = partitionWhereItVotes(nodeId);
     if (voting != null) {
       return new NodeRemoval.Waiting(
           "%s is still a voter of partition %d.".formatted(nodeId, voting));
     }
-    if (group.propose(Bytes.EMPTY, new RemoveNode(nodeId))
+    if (group.propose(term, Bytes.EMPTY, new RemoveNode(nodeId))
         instanceof MetadataResult.Refused(var reason)) {
       return new NodeRemoval.Waiting(reason);
     }
@@ -103,8 +104,8 @@ public final class NodeRemover {
     }
   }
 
-  private NodeRemoval submit(JobSpec.Drain drain) throws InterruptedException {
-    var result = group.propose(Bytes.EMPTY, new SubmitJob(drain, ""));
+  private NodeRemoval submit(long term, JobSpec.Drain drain) throws InterruptedException {
+    var result = group.propose(term, Bytes.EMPTY, new SubmitJob(drain, ""));
     wakeReconcilers.run();
     return switch (result) {
       case MetadataResult.Job(var job) -> new NodeRemoval.Draining(job);

@@ -184,6 +184,7 @@ public final class RecoveryCoordinator {
    */
   public long start(Bytes requestId, List<RecoveryPlan> confirmed, RecoveryOptions options)
       throws InterruptedException {
+    long term = group.servingTerm();
     var current = metadata.get();
     if (current.remembered().containsKey(requestId)) {
       return current.image().version();
@@ -197,7 +198,7 @@ public final class RecoveryCoordinator {
     }
     var command = start.command();
     if (command != null) {
-      if (group.propose(requestId, command) instanceof MetadataResult.Refused(var reason)) {
+      if (group.propose(term, requestId, command) instanceof MetadataResult.Refused(var reason)) {
         throw new RefusedException(reason + " Run the command again.");
       }
       LOG.warn(

@@ -43,7 +43,8 @@ public final class MemberComparison {
    * @param repair whether to repair the members that differ from a majority
    */
   public synchronized List<MemberDigest> compare(boolean repair) throws InterruptedException {
-    change(PropertyChange.put(ComparedState.REQUEST_KEY, UUID.randomUUID().toString()));
+    long term = group.servingTerm();
+    change(term, PropertyChange.put(ComparedState.REQUEST_KEY, UUID.randomUUID().toString()));
     long index = own.index();
     var digests =
         Parallel.map(
@@ -56,7 +57,7 @@ public final class MemberComparison {
           index,
           tally.digests(),
           tally.outvoted());
-      change(PropertyChange.remove(MetadataState.MEMBERS_EQUAL_KEY));
+      change(term, PropertyChange.remove(MetadataState.MEMBERS_EQUAL_KEY));
       if (repair) {
         digests.stream()
             .filter(each -> tally.majority().contains(each.memberId()))
@@ -76,8 +77,8 @@ public final class MemberComparison {
             .collect(Collectors.toMap(MemberDigest::memberId, MemberDigest::digest)));
   }
 
-  private void change(PropertyChange change) throws InterruptedException {
-    if (group.propose(Bytes.EMPTY, new MetadataCommand.ChangeProperties(List.of(change)))
+  private void change(long term, PropertyChange change) throws InterruptedException {
+    if (group.propose(term, Bytes.EMPTY, new MetadataCommand.ChangeProperties(List.of(change)))
         instanceof MetadataResult.Refused(var why)) {
       throw new RefusedException("The members cannot be compared: " + why);
     }

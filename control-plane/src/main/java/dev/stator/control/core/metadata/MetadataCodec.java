@@ -52,11 +52,11 @@ public final class MetadataCodec {
   /**
    * A command and the request it belongs to, whose id may be empty.
    *
-   * @param fencedTerm the only Raft term in which the command takes effect, or {@link #ANY_TERM}
+   * @param fencedTerm the only Raft term in which the command takes effect, or {@link #ANY_TERM}.
+   *     Only the logs of earlier releases have a term here
    */
   public record Requested(Bytes requestId, MetadataCommand command, long fencedTerm) {
     public static final long ANY_TERM = 0;
-    public static final int FENCE_SINCE_VERSION = 3;
 
     public Requested(Bytes requestId, MetadataCommand command) {
       this(requestId, command, ANY_TERM);

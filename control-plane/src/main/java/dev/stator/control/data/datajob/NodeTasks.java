@@ -9,6 +9,7 @@ import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.rpc.node.DataTaskClient;
 import dev.stator.rpc.node.DataTaskClient.Listener;
 import dev.stator.rpc.node.DataTaskClient.Outcome;
@@ -33,6 +34,7 @@ public final class NodeTasks {
   private final NodeReports reports;
   private final Function<String, Channel> channels;
   private final StoreIdCache storeId;
+  private final long fencingTerm;
   private final Map<String, Integer> running = new HashMap<>();
   private final Map<String, Long> failedAtNanos = new HashMap<>();
 
@@ -40,7 +42,9 @@ public final class NodeTasks {
       Supplier<ClusterImage> map,
       NodeReports reports,
       Function<String, Channel> channels,
-      StoreIdCache storeId) {
+      StoreIdCache storeId,
+      long fencingTerm) {
+    this.fencingTerm = fencingTerm;
     this.storeId = storeId;
     this.map = map;
     this.reports = reports;
@@ -72,6 +76,7 @@ public final class NodeTasks {
         var outcome =
             DataTaskClient.run(
                 channels.apply(node.serviceAddress()),
+                token(node),
                 type.name(),
                 ArchiveJson.write(request),
                 storeIdFor(type),
@@ -115,6 +120,7 @@ public final class NodeTasks {
       var outcome =
           DataTaskClient.run(
               channels.apply(node.serviceAddress()),
+              token(node),
               type.name(),
               request,
               storeIdFor(type),
@@ -124,6 +130,11 @@ public final class NodeTasks {
       }
       Thread.sleep(Duration.ofSeconds(attempt));
     }
+  }
+
+  /** Tasks run concurrently, so they have no steps. */
+  private FencingToken token(NodeRecord node) {
+    return new FencingToken(fencingTerm, 0, node.nodeId());
   }
 
   private String storeIdFor(TaskType<?, ?> type) throws IOException {

@@ -57,9 +57,11 @@ public final class Balancer {
   private volatile History history = History.NONE;
 
   /** The control plane's log, as this member has it. */
-  public interface ControlLog extends JobSubmitter.Proposer {
+  public interface ControlLog {
     /** Returns the term in which this member leads, or -1. */
     long servingTerm();
+
+    MetadataResult propose(long term, SubmitJob command) throws InterruptedException;
 
     Metadata metadata();
   }
@@ -113,7 +115,7 @@ public final class Balancer {
       for (var action : actions) {
         // A round with many actions must not look like a suspended process.
         listening.observe(term);
-        if (maySubmit(term) && !submit(action)) {
+        if (maySubmit(term) && !submit(term, action)) {
           refused.add(action.job());
         }
       }
@@ -159,14 +161,14 @@ public final class Balancer {
   }
 
   /** Returns false if the action was refused. */
-  private boolean submit(Action action) throws InterruptedException {
+  private boolean submit(long term, Action action) throws InterruptedException {
     var command =
         new SubmitJob(
             action.job(), JobRecord.BALANCER + " " + action.rule().name(), action.reason());
     var refusal = AutomaticJobChecks.refusal(log.metadata(), reports, action.job());
     var result =
         refusal == null
-            ? submitter.submit(Bytes.EMPTY, command, log)
+            ? submitter.submit(Bytes.EMPTY, command, checked -> log.propose(term, checked))
             : new MetadataResult.Refused(refusal);
     if (result instanceof MetadataResult.Job(var job)) {
       metrics.submitted(job);

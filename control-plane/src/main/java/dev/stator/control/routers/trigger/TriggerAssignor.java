@@ -48,7 +48,8 @@ public final class TriggerAssignor {
     /** The term in which a majority confirms this member's leadership, or -1. */
     long confirm() throws InterruptedException;
 
-    MetadataResult propose(Bytes requestId, MetadataCommand command) throws InterruptedException;
+    MetadataResult propose(long term, Bytes requestId, MetadataCommand command)
+        throws InterruptedException;
   }
 
   /**
@@ -93,10 +94,10 @@ public final class TriggerAssignor {
         // The metadata may be stale, but this answer grants nothing.
         return new TriggerLeases(TriggerLeaseClock.LEASE, Set.of(), List.of());
       }
-      confirm();
-      saveProgress(held);
+      long term = confirm();
+      saveProgress(term, held);
       var kept = renewLeases(held);
-      var taken = held.leaves() ? List.<TriggerRecord>of() : assign(held, kept.size());
+      var taken = held.leaves() ? List.<TriggerRecord>of() : assign(term, held, kept.size());
       return new TriggerLeases(TriggerLeaseClock.LEASE, kept, taken);
     } finally {
       lock.unlock();
@@ -107,19 +108,20 @@ public final class TriggerAssignor {
     return held.local() && !(exposed && held.localByDefault());
   }
 
-  private void confirm() throws InterruptedException {
+  private long confirm() throws InterruptedException {
     long term = log.confirm();
     if (term < 0) {
       throw new DeposedException("this member does not lead");
     }
     leases.enter(term);
+    return term;
   }
 
-  private void saveProgress(HeldTriggers held) throws InterruptedException {
+  private void saveProgress(long term, HeldTriggers held) throws InterruptedException {
     var changed =
         held.held().stream().map(HeldTriggers.Held::progress).filter(this::hasChanged).toList();
     if (!changed.isEmpty()) {
-      log.propose(Bytes.EMPTY, new NoteTriggers(changed));
+      log.propose(term, Bytes.EMPTY, new NoteTriggers(changed));
     }
   }
 
@@ -153,7 +155,8 @@ public final class TriggerAssignor {
    * Assigns unassigned triggers up to this router's share. Only a few per poll, because the
    * router's existing leases must not expire while it waits for the answer.
    */
-  private List<TriggerRecord> assign(HeldTriggers held, int own) throws InterruptedException {
+  private List<TriggerRecord> assign(long term, HeldTriggers held, int own)
+      throws InterruptedException {
     var taken = new ArrayList<TriggerRecord>();
     var running =
         metadata.get().triggers().values().stream().filter(each -> !each.paused()).toList();
@@ -166,7 +169,7 @@ public final class TriggerAssignor {
           && (runsLocalTriggers(held) || !trigger.spec().local())
           && !leases.held(trigger)) {
         var command = new TakeTrigger(trigger.triggerId(), trigger.token(), held.router());
-        if (log.propose(Bytes.EMPTY, command) instanceof MetadataResult.Trigger(var now)) {
+        if (log.propose(term, Bytes.EMPTY, command) instanceof MetadataResult.Trigger(var now)) {
           leases.renew(now, TriggerHealth.UNKNOWN);
           taken.add(now);
         }

@@ -46,8 +46,11 @@ final class JobHandler {
   }
 
   private MetadataResult propose(Bytes requestId, JobSpec spec) throws InterruptedException {
+    long term = leadership.servingTerm();
     return submitter.submit(
-        requestId, new SubmitJob(spec, ""), command -> leadership.propose(requestId, command));
+        requestId,
+        new SubmitJob(spec, ""),
+        command -> leadership.propose(term, requestId, command));
   }
 
   /** Lists one job, or all retained jobs. A queued job's progress names the job that blocks it. */

@@ -50,13 +50,15 @@ final class NodeHandler {
   }
 
   RegisterNodeReply register(RegisterNodeRequest request) throws InterruptedException {
+    long term = leadership.servingTerm();
     var node = RegistrationCodec.decode(request);
     if (!node.replaces().isEmpty() && reports.alive(node.replaces())) {
       throw Responder.refused(
           "Node " + node.replaces() + " is alive: stop it before you replace it.");
     }
     var result =
-        leadership.propose(Bytes.wrap(request.getRequestId().toByteArray()), new AdmitNode(node));
+        leadership.propose(
+            term, Bytes.wrap(request.getRequestId().toByteArray()), new AdmitNode(node));
     String nodeId = Responder.expect(MetadataResult.Admitted.class, result).nodeId();
     reports.registered(nodeId);
     wakeReconcilers.run();
@@ -66,7 +68,7 @@ final class NodeHandler {
         .build();
   }
 
-  HeartbeatReply heartbeat(HeartbeatRequest request) {
+  HeartbeatReply heartbeat(HeartbeatRequest request) throws InterruptedException {
     var report = decode(request);
     if (!history.latest().nodes().containsKey(report.nodeId())) {
       throw Responder.refused("There is no node " + report.nodeId() + " in this cluster.");
@@ -82,11 +84,17 @@ final class NodeHandler {
             .setClockOffsetMillis(offset)
             .setSlow(reports.slowness().isSlow(report.nodeId()))
             .setReportId(reportId);
-    var status = leadership.status();
-    if (status.serving()) {
-      reply.setFencingTerm(RestorePoint.of(history.latest()).fencingTerm(status.term()));
+    return reply.setFencingTerm(fencingTerm(request.getFencingTerm())).build();
+  }
+
+  /** Returns the term for a node's fence, or 0. A deposed leader must not lower it. */
+  private long fencingTerm(long nodeTerm) throws InterruptedException {
+    var restore = RestorePoint.of(history.latest());
+    long term = leadership.servingTerm();
+    if (restore.fencingTerm(term) < nodeTerm) {
+      term = leadership.confirm();
     }
-    return reply.build();
+    return term > 0 ? restore.fencingTerm(term) : 0;
   }
 
   private NodeReport decode(HeartbeatRequest request) {

@@ -1,5 +1,7 @@
 package dev.stator.control.service.metadata;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -35,7 +37,7 @@ final class PropertyHandler {
     PropertyAccess.check(PropertyCodec.decode(request.getChangesList()), history.latest());
     var command =
         new MetadataCommand.ChangeProperties(PropertyCodec.decode(request.getChangesList()));
-    var result = leadership.propose(WireBytes.in(request.getRequestId()), command);
+    var result = leadership.propose(ANY_TERM, WireBytes.in(request.getRequestId()), command);
     if (result.equals(PropertyRules.CONFLICT)) {
       return ChangePropertiesReply.getDefaultInstance();
     }

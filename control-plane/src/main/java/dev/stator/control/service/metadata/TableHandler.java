@@ -1,5 +1,7 @@
 package dev.stator.control.service.metadata;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataCommand.DeleteTable;
@@ -111,7 +113,8 @@ final class TableHandler {
             ClusterImage.tableKey(request.getAccount(), request.getRegion(), request.getName()),
             request.getRevision(),
             request.getTableId());
-    return reply(leadership.propose(Bytes.wrap(request.getRequestId().toByteArray()), command));
+    return reply(
+        leadership.propose(ANY_TERM, Bytes.wrap(request.getRequestId().toByteArray()), command));
   }
 
   IndexBuildsReply indexBuilds() {
@@ -126,7 +129,7 @@ final class TableHandler {
       Bytes requestId, MetadataCommand command, MetadataLimits.Reservation reservation)
       throws InterruptedException {
     try {
-      return leadership.propose(requestId, command);
+      return leadership.propose(ANY_TERM, requestId, command);
     } finally {
       reservation.release();
     }

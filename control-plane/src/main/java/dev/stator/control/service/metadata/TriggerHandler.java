@@ -1,5 +1,7 @@
 package dev.stator.control.service.metadata;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.metadata.MetadataCommand.AddTrigger;
@@ -92,7 +94,7 @@ final class TriggerHandler {
     String key = AuthorizationValue.PROPERTY_PREFIX + UUID.nameUUIDFromBytes(requestId.toArray());
     change(PropertyChange.put(key, StoredSecret.encode(security, key, header.text())));
     var add = new AddTrigger(spec.withTarget(new TriggerTarget.Http(http.url(), key)));
-    var result = leadership.propose(requestId, add);
+    var result = leadership.propose(ANY_TERM, requestId, add);
     // A retry gets its original result even if the trigger has been removed since.
     if (!(result instanceof MetadataResult.Trigger(var added) && assignor.exists(added))) {
       change(PropertyChange.remove(key));
@@ -102,7 +104,8 @@ final class TriggerHandler {
 
   private void change(PropertyChange change) throws InterruptedException {
     var result =
-        leadership.propose(Bytes.EMPTY, new MetadataCommand.ChangeProperties(List.of(change)));
+        leadership.propose(
+            ANY_TERM, Bytes.EMPTY, new MetadataCommand.ChangeProperties(List.of(change)));
     var _ = Responder.expect(MetadataResult.Done.class, result);
   }
 
@@ -131,7 +134,7 @@ final class TriggerHandler {
 
   private TriggerReply propose(Bytes requestId, MetadataCommand command)
       throws InterruptedException {
-    return reply(leadership.propose(requestId, command));
+    return reply(leadership.propose(ANY_TERM, requestId, command));
   }
 
   private static TriggerReply reply(MetadataResult result) {

@@ -40,12 +40,13 @@ final class UpgradeHandler {
    * it sees the new version, like one that starts later.
    */
   UpgradeStatusMessage finalizeUpgrade() throws InterruptedException {
+    long term = leadership.servingTerm();
     var status = survey.collect(history.latest());
     if (status.state() != UpgradeStatus.State.READY) {
       return status.encode();
     }
     int target = status.targetVersion();
-    var result = leadership.propose(Bytes.EMPTY, new RaiseClusterVersion(target));
+    var result = leadership.propose(term, Bytes.EMPTY, new RaiseClusterVersion(target));
     var _ = Responder.expect(MetadataResult.Done.class, result);
     LOG.info("Raised the cluster version from {} to {}", status.clusterVersion(), target);
     return new UpgradeStatus(target, status.members(), status.partitionVersions()).encode();

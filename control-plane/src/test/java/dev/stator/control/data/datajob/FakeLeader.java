@@ -32,7 +32,7 @@ public final class FakeLeader implements ReconcileContext {
         () -> null,
         this,
         null,
-        new NodeTasks(() -> image, new NodeReports(() -> 0, () -> 0), null, null),
+        new NodeTasks(() -> image, new NodeReports(() -> 0, () -> 0), null, null, 1),
         new ObjectStores(ObjectStoreConfig.directory(store)),
         new ArchiveKeys(Security.NONE, () -> image),
         new ClusterClock(

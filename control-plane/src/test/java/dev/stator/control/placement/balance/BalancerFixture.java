@@ -65,7 +65,7 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
   }
 
   @Override
-  public MetadataResult propose(SubmitJob command) {
+  public MetadataResult propose(long term, SubmitJob command) {
     control.pass(proposalTime);
     return control.commit(command);
   }

@@ -96,7 +96,7 @@ class TriggerAssignorTest {
           }
 
           @Override
-          public MetadataResult propose(Bytes requestId, MetadataCommand command) {
+          public MetadataResult propose(long term, Bytes requestId, MetadataCommand command) {
             return apply(command);
           }
         };

@@ -425,20 +425,24 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
 
   @Override
   public CompletableFuture<Boolean> changeVoters(List<Peer> peers) {
+    long term = log.term();
     var wanted = RatisCalls.peers(peers);
     return new VoterChange(
             server.getId(),
             log,
             wanted,
-            this::setVoters,
-            this::transferLeadership,
+            voters -> setVoters(term, voters),
+            peer ->
+                log.isInTerm(term)
+                    ? transferLeadership(peer)
+                    : CompletableFuture.completedFuture(false),
             executor,
             timers)
         .make(List.copyOf(voterPeers()));
   }
 
-  private CompletableFuture<Boolean> setVoters(List<RaftPeer> wanted) {
-    var changed = change(wanted);
+  private CompletableFuture<Boolean> setVoters(long term, List<RaftPeer> wanted) {
+    var changed = change(term, wanted);
     keepWriting(changed);
     return changed;
   }
@@ -458,14 +462,22 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         });
   }
 
-  private CompletableFuture<Boolean> change(List<RaftPeer> wanted) {
+  /**
+   * Ratis compares the voters atomically, so another leader's change after the check of the term
+   * also fails this one.
+   */
+  private CompletableFuture<Boolean> change(long term, List<RaftPeer> wanted) {
     return CompletableFuture.supplyAsync(
             () ->
                 succeeded(
                     () -> {
+                      var current = voterPeers();
+                      if (!log.isInTerm(term)) {
+                        throw new IOException("term " + term + " has ended");
+                      }
                       DivisionBridge.forgetFormerMembers(log.division());
                       return server.setConfigurationAsync(
-                          calls.changeVoters(RatisCalls.id(groupId), voterPeers(), wanted));
+                          calls.changeVoters(RatisCalls.id(groupId), current, wanted));
                     },
                     "voters " + wanted),
             executor)

@@ -438,4 +438,18 @@ class GroupCommitTest {
     assertEquals(new Proposal.Overloaded<String>(), propose("one too many").join());
     assertEquals(new Proposal.Overloaded<String>(), proposeAlone("one too many").join());
   }
+
+  @Test
+  void aCommandWhoseTermEndsInTheQueueFailsNoOtherCommand() {
+    commit.hold(true);
+    var late = List.of(commit.propose(1, new byte[1]), commit.proposeAlone(1, new byte[1]));
+    propose("any");
+    currentTerm = 3;
+    commit.propose(3, "current".getBytes(StandardCharsets.UTF_8));
+    commit.hold(false);
+
+    late.forEach(each -> assertEquals(new Proposal.NotLeader<>(null), each.getNow(null)));
+    assertEquals(List.of(List.of("any", "current")), entries);
+    assertEquals(3, settle(0).term);
+  }
 }

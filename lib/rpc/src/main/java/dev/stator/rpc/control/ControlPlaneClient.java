@@ -117,9 +117,14 @@ public final class ControlPlaneClient implements AutoCloseable {
    */
   public record HeartbeatResult(long clockOffsetMillis, long fencingTerm, boolean slow) {}
 
-  /** Sends a node's report to the leader. */
+  /** Sends the report of a node that knows no fencing term. */
   public HeartbeatResult heartbeat(NodeReport report) {
-    var reply = heartbeats.send(report);
+    return heartbeat(report, 0);
+  }
+
+  /** Sends a node's report to the leader, with the fencing term that the node knows. */
+  public HeartbeatResult heartbeat(NodeReport report, long fencingTerm) {
+    var reply = heartbeats.send(report, fencingTerm);
     return new HeartbeatResult(
         reply.getClockOffsetMillis(), reply.getFencingTerm(), reply.getSlow());
   }

@@ -28,9 +28,9 @@ final class NodeHeartbeats {
     this.calls = calls;
   }
 
-  HeartbeatReply send(NodeReport report) {
+  HeartbeatReply send(NodeReport report, long fencingTerm) {
     long startNanos = System.nanoTime();
-    var reply = calls.leader(TIMEOUT, stub -> attempt(stub, report, startNanos));
+    var reply = calls.leader(TIMEOUT, stub -> attempt(stub, report, fencingTerm, startNanos));
     if (reply.getReportId() != 0) {
       accepted.set(new Accepted(report, reply.getReportId()));
     }
@@ -38,12 +38,12 @@ final class NodeHeartbeats {
   }
 
   private HeartbeatReply attempt(
-      ControlPlaneServiceBlockingStub stub, NodeReport report, long startNanos) {
+      ControlPlaneServiceBlockingStub stub, NodeReport report, long fencingTerm, long startNanos) {
     var base = accepted.getAndSet(null);
     if (base != null) {
       try {
         var changes = ReportChangesCodec.encode(report, base.report(), base.reportId());
-        return stub.heartbeat(withCurrentTime(changes, startNanos));
+        return stub.heartbeat(withTermAndTime(changes, fencingTerm, startNanos));
       } catch (StatusRuntimeException e) {
         // A leader refuses changes to a report that it does not have.
         if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION) {
@@ -51,16 +51,18 @@ final class NodeHeartbeats {
         }
       }
     }
-    return stub.heartbeat(withCurrentTime(NodeCodec.encode(report), startNanos));
+    return stub.heartbeat(withTermAndTime(NodeCodec.encode(report), fencingTerm, startNanos));
   }
 
   /**
    * A retry with the first attempt's time would skew the median, and nodes with correct clocks
    * would reject writes.
    */
-  private static HeartbeatRequest withCurrentTime(HeartbeatRequest request, long startNanos) {
+  private static HeartbeatRequest withTermAndTime(
+      HeartbeatRequest request, long fencingTerm, long startNanos) {
     long elapsedMillis = (System.nanoTime() - startNanos) / 1_000_000;
     return request.toBuilder()
+        .setFencingTerm(fencingTerm)
         .setPhysicalMillis(request.getPhysicalMillis() + elapsedMillis)
         .build();
   }

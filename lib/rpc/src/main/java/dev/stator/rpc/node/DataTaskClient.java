@@ -2,6 +2,8 @@ package dev.stator.rpc.node;
 
 import com.google.protobuf.ByteString;
 import dev.stator.model.Bytes;
+import dev.stator.proto.node.FencingToken;
+import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.wire.DataTaskRequest;
 import dev.stator.proto.wire.DataTaskServiceGrpc;
 import dev.stator.proto.wire.DataTaskUpdate;
@@ -44,13 +46,19 @@ public final class DataTaskClient {
 
   /** Blocks until the task ends. An interrupt cancels it. */
   public static Outcome run(
-      Channel channel, String type, byte[] request, String storeId, Listener listener)
+      Channel channel,
+      FencingToken token,
+      String type,
+      byte[] request,
+      String storeId,
+      Listener listener)
       throws InterruptedException {
     var call = channel.newCall(DataTaskServiceGrpc.getRunTaskMethod(), CallOptions.DEFAULT);
     var updates = new Updates(listener);
     ClientCalls.asyncServerStreamingCall(
         call,
         DataTaskRequest.newBuilder()
+            .setToken(NodeCodec.encode(token))
             .setType(type)
             .setStoreId(storeId)
             .setRequest(ByteString.copyFrom(request))

@@ -65,13 +65,18 @@ public final class ChecksummedFile {
 
   /** Atomically and durably replaces a file. */
   public static void write(Path file, byte[] content) throws IOException {
+    write(file, content, /* fsync= */ true);
+  }
+
+  /** Atomically replaces a file. */
+  public static void write(Path file, byte[] content, boolean fsync) throws IOException {
     DurableFile.replace(
         file,
         out -> {
           out.write(new Header(content.length, crc(content, content.length)).encode());
           out.write(content);
         },
-        /* fsync= */ true);
+        fsync);
   }
 
   /** Verifies a file and opens its content. Returns null if it is missing or damaged. */
