@@ -90,11 +90,27 @@ public final class TermFence implements AutoCloseable {
       return;
     }
     saving.lock();
-    try {long current = term.get(); if (!closed && savedTerm != current) {write(current);}} finally {saving.unlock();}}
+    try {
+      long current = term.get();
+      if (!closed && savedTerm != current) {
+        write(current);
+      }
+    } finally {
+      saving.unlock();
+    }
+  }
 
-private void write(long current) {
-try {ChecksummedFile.write(file, ByteBuffer.allocate(Long.BYTES).putLong(current).array(), fsync); savedTerm = current;} catch (IOException e) {
-if (warnedTerm != current) {warnedTerm = current; LOG.warn("Cannot write {}, which will be retried: {}", file, e.toString());}}}
+  private void write(long current) {
+    try {
+      ChecksummedFile.write(file, ByteBuffer.allocate(Long.BYTES).putLong(current).array(), fsync);
+      savedTerm = current;
+    } catch (IOException e) {
+      if (warnedTerm != current) {
+        warnedTerm = current;
+        LOG.warn("Cannot write {}, which will be retried: {}", file, e.toString());
+      }
+    }
+  }
 
   /** Saves the term for the last time. */
   @Override
