@@ -64,8 +64,17 @@ final class StreamReads {
   }
 
   Optional<Shard> shard(TableStream stream, String id, RequestContext request) {
-    var shards = request.access().isEnforced() ? listAndRemember(stream) : shards(stream);
-    return shards.stream().filter(each -> each.id().toString().equals(id)).findFirst();
+    var parsed = ShardId.parse(id);
+    if (parsed == null) {
+      return Optional.empty();
+    }
+    return request.access().isEnforced()
+        ? findAndRemember(stream, parsed)
+        : findShard(stream, parsed);
+  }
+
+  private Optional<Shard> findShard(TableStream stream, ShardId id) {
+    return storage.shard(stream.table().schema(), stream.label(), id);
   }
 
   /**
@@ -75,13 +84,13 @@ final class StreamReads {
   private boolean isInStream(StreamPlan.ReadRecords plan) {
     var stream = streams.apply(plan.stream());
     return knownShards.getIfPresent(new StreamShard(stream, plan.shard())) != null
-        || listAndRemember(stream).stream().anyMatch(each -> each.id().equals(plan.shard()));
+        || findAndRemember(stream, plan.shard()).isPresent();
   }
 
-  private List<Shard> listAndRemember(TableStream stream) {
-    var shards = shards(stream);
-    shards.forEach(shard -> knownShards.put(new StreamShard(stream, shard.id()), true));
-    return shards;
+  private Optional<Shard> findAndRemember(TableStream stream, ShardId id) {
+    var shard = findShard(stream, id);
+    shard.ifPresent(_ -> knownShards.put(new StreamShard(stream, id), true));
+    return shard;
   }
 
   ChangePage records(StreamPlan.ReadRecords plan, RequestContext request) {

@@ -11,6 +11,7 @@ import dev.stator.proto.item.StorageReply;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,24 @@ final class ShardWalk {
       from = cursor.firstKey(reply.range().end());
     }
     return new ArrayList<>(found.values());
+  }
+
+  /**
+   * Finds one shard of the stream. The partition that holds its records lists it, so the others are
+   * asked only if the map is outdated or the stream has no such shard.
+   */
+  Optional<Shard> find(ShardId id) {
+    var holder = client.locations.image().partitionOrSurvivor(id.partitionId());
+    var reply =
+        holder == null
+            ? null
+            : retryLoop(holder.start()).run(partitionId -> call(partitionId, holder.start()), true);
+    List<Shard> held = reply instanceof StorageReply.Shards listed ? listed.shards() : List.of();
+    return withId(held, id).or(() -> withId(run(), id));
+  }
+
+  private static Optional<Shard> withId(List<Shard> shards, ShardId id) {
+    return shards.stream().filter(shard -> shard.id().equals(id)).findFirst();
   }
 
   private void add(Shard shard) {

@@ -26,6 +26,7 @@ import dev.stator.runtime.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -314,6 +315,11 @@ public final class StorageClient implements AutoCloseable {
   /** The shards of a table's stream, in the order of their names. */
   public List<Shard> shards(TableSchema schema, String label) {
     return new ShardWalk(this, schema, label).run();
+  }
+
+  /** Finds one shard of a table's stream, usually with one call. */
+  public Optional<Shard> shard(TableSchema schema, String label, ShardId id) {
+    return new ShardWalk(this, schema, label).find(id);
   }
 
   /** Like {@link #shards}, and every shard that is not returned sorts after those that are. */

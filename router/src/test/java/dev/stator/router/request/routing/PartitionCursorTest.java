@@ -19,6 +19,7 @@ import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -80,6 +81,25 @@ class PartitionCursorTest extends StorageClientFixture {
   }
 
   @Test
+  void oneShardIsFoundWithOneCall() {
+    start(COUNT, LIMITS);
+    nodes.when(ShiftingPartitions.NODE, call -> CompletableFuture.completedFuture(answer(call)));
+    var shard = shardsIn(KeyRange.ALL).get(200);
+    assertEquals(Optional.of(shard), client.shard(TABLE, "label", shard.id()));
+    assertEquals(1, nodes.calls.size());
+    assertEquals(Optional.empty(), client.shard(TABLE, "label", new ShardId(COUNT, 7)));
+  }
+
+  @Test
+  void aShardIsFoundIfTheMapLacksItsPartition() {
+    start(5, LIMITS);
+    partitions.cut(KEYS.get(5), 0);
+    nodes.when(ShiftingPartitions.NODE, call -> CompletableFuture.completedFuture(answer(call)));
+    var shard = shardsIn(KeyRange.ALL).get(5);
+    assertEquals(Optional.of(shard), client.shard(TABLE, "label", shard.id()));
+  }
+
+  @Test
   void anUnavailablePartitionFailsTheCount() {
     start(5, SHORT_DEADLINE);
     nodes.when(
@@ -113,7 +133,7 @@ class PartitionCursorTest extends StorageClientFixture {
   private static List<Shard> shardsIn(KeyRange range) {
     return IntStream.range(0, COUNT)
         .filter(i -> range.contains(KEYS.get(i)))
-        .mapToObj(i -> new Shard(new ShardId(i, 1), null, SequenceNumber.FIRST, null))
+        .mapToObj(i -> new Shard(new ShardId(i, i + 1L), null, SequenceNumber.FIRST, null))
         .toList();
   }
 }
