@@ -40,6 +40,12 @@ public final class Subscriptions implements Invalidations, AutoCloseable {
    */
   private static final int SMALL_CLUSTER_NODES_MAX = 16;
 
+  /** How many further nodes are probed at once while a range is not current. */
+  private static final int SEARCHED_NODES = 16;
+
+  /** Gives a searched node time to connect and to answer. */
+  private static final int PROBES_PER_SEARCH_STEP = 4;
+
   private final Supplier<ClusterImage> map;
   private final TailStreams streams;
   private final InvalidationListener listener;
@@ -52,6 +58,7 @@ public final class Subscriptions implements Invalidations, AutoCloseable {
   private final Map<String, NodeStream> nodes = new HashMap<>();
   private final BackgroundLoop loop = new BackgroundLoop("cache-subscription", this::probe);
   private final AtomicBoolean started;
+  private long searchProbes;
   private boolean closed;
 
   /**
@@ -135,16 +142,32 @@ public final class Subscriptions implements Invalidations, AutoCloseable {
   }
 
   /**
-   * Selects the nodes with replicas of the slices. The map can be outdated, so all nodes are probed
-   * while a range is not current, and a node stays selected while it sends updates.
+   * Selects the nodes with replicas of the slices. The map can be outdated, so the others are
+   * probed in turn while a range is not current, and a node stays selected while it sends updates.
    */
   private Set<String> addressesToProbe(ClusterImage image, Set<Integer> sliceIds) {
-    boolean all =
-        image.nodes().size() <= SMALL_CLUSTER_NODES_MAX || lag().compareTo(STALENESS_MAX) >= 0;
-    var nodeIds = all ? image.nodes().keySet() : replicaNodes.of(image.partitionMap(), sliceIds);
+    var nodeIds =
+        image.nodes().size() <= SMALL_CLUSTER_NODES_MAX
+            ? image.nodes().keySet()
+            : replicaNodes.of(image.partitionMap(), sliceIds);
+    Set<String> searched =
+        lag().compareTo(STALENESS_MAX) >= 0 ? nextSearchedNodes(image) : Set.of();
     return image.nodes().values().stream()
-        .filter(node -> nodeIds.contains(node.nodeId()) || sendsUpdates(node))
+        .filter(node ->
+            nodeIds.contains(node.nodeId())
+                || searched.contains(node.nodeId())
+                || sendsUpdates(node))
         .map(NodeRecord::serviceAddress)
+        .collect(Collectors.toSet());
+  }
+
+  private Set<String> nextSearchedNodes(ClusterImage image) {
+    int steps = Math.max(1, Math.ceilDiv(image.nodes().size(), SEARCHED_NODES));
+    long step = (searchProbes++ / PROBES_PER_SEARCH_STEP) % steps;
+    return image.nodes().keySet().stream()
+        .sorted()
+        .skip(step * SEARCHED_NODES)
+        .limit(SEARCHED_NODES)
         .collect(Collectors.toSet());
   }
 

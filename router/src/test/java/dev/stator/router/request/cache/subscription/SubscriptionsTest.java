@@ -336,12 +336,29 @@ class SubscriptionsTest {
     advance(Invalidations.STALENESS_MAX.toMillis());
     assertFalse(subscriptions.isCurrent(ALL));
 
+    for (int probes = 0; !nodes.containsKey("n77"); probes++) {
+      assertTrue(probes < 252);
+      subscriptions.probe();
+    }
     leadForFiveSeconds("n77");
     assertEquals(Set.of("n1", "n2", "n3", "n77"), connectedNodes());
     assertTrue(subscriptions.isCurrent(ALL));
 
     leadForFiveSeconds("n2");
     assertEquals(Set.of("n1", "n2", "n3"), connectedNodes());
+  }
+
+  @Test
+  void aRangeWithoutALeaderAddsAtMost16NodesToEachProbe() {
+    useLargeCluster("n1", "n2", "n3");
+    subscriptions.watch(TABLE);
+    for (int i = 0; i < 300; i++) {
+      advance(TailProbe.INTERVAL.toMillis());
+      subscriptions.probe();
+      assertTrue(connectedNodes().containsAll(Set.of("n1", "n2", "n3")));
+      assertTrue(connectedNodes().size() <= 3 + 16);
+    }
+    assertEquals(1_000, nodes.size());
   }
 
   /** The cluster has 1,000 nodes, and node n0 holds the keys before and after the table. */
