@@ -14,6 +14,7 @@ import dev.stator.rpc.node.DataTaskClient;
 import dev.stator.rpc.node.DataTaskClient.Listener;
 import dev.stator.rpc.node.DataTaskClient.Outcome;
 import dev.stator.rpc.node.LeaderSearch;
+import dev.stator.runtime.memory.MemoryBudget;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,6 +30,13 @@ public final class NodeTasks {
   private static final int INTERNAL_ERROR_ATTEMPTS = 3;
 
   private static final Duration AVOIDED_AFTER_FAILURE = Duration.ofSeconds(10);
+
+  private static final int TASKS_PER_NODE = 4;
+
+  private static final int SMALL_HEAP_TASKS_MAX = 256;
+
+  /** A task holds a thread, a call and its request on the leader, and several jobs can run. */
+  private static final long HEAP_BYTES_PER_TASK = 1 << 20;
 
   private final Supplier<ClusterImage> map;
   private final NodeReports reports;
@@ -58,7 +66,12 @@ public final class NodeTasks {
 
   /** Returns how many tasks one job should run at once. */
   public int parallelism() {
-    return Math.clamp(4 * reports.aliveCount(), 4, 256);
+    return parallelism(reports.aliveCount(), MemoryBudget.heapBytes());
+  }
+
+  static int parallelism(long nodes, long heapBytes) {
+    int tasksMax = Math.max(SMALL_HEAP_TASKS_MAX, (int) (heapBytes / HEAP_BYTES_PER_TASK));
+    return Math.clamp(TASKS_PER_NODE * nodes, TASKS_PER_NODE, tasksMax);
   }
 
   /**
