@@ -21,6 +21,7 @@ import dev.stator.model.key.Keyspace;
 import dev.stator.model.pitr.Damage;
 import dev.stator.model.pitr.PitrArchive;
 import dev.stator.model.pitr.Window;
+import dev.stator.proto.pitr.PitrConsumers;
 import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.proto.recovery.CopyBack;
 import dev.stator.runtime.health.UnexpectedExceptions;
@@ -455,7 +456,7 @@ final class ArchiveWriter {
         state.withNewSpan(
             next.closedMillis(),
             new ArchiveState.Consumer(
-                tableId, "pitr/" + layout.archiveId() + "/" + next.sequence(), 0),
+                tableId, PitrConsumers.name(layout.archiveId(), next.sequence()), 0),
             key));
     if (clock.needsReset(tip())) {
       chain.resetClock(cluster.nowMillis());

@@ -16,6 +16,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.feed.FeedSubscription;
+import dev.stator.proto.pitr.PitrConsumers;
 import dev.stator.rpc.node.DataTaskClient;
 import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
@@ -86,7 +87,11 @@ final class LeaderPitrCluster implements PitrCluster {
 
   @Override
   public void unregister(int tableId, String consumer) throws IOException, InterruptedException {
-    rounds.consumers().remove(tableId, consumer);
+    if (image().clusterVersion() >= PitrConsumers.NODES_REMOVE_SINCE_VERSION) {
+      rounds.consumers().stopRecording(tableId, consumer);
+    } else {
+      rounds.consumers().remove(tableId, consumer);
+    }
   }
 
   @Override

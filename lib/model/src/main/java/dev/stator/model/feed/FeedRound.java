@@ -37,8 +37,8 @@ public final class FeedRound {
   public FeedRound(ClusterImage image, FeedSubscription subscription) {
     this.image = image;
     this.subscription = subscription;
-    for (var partition : image.partitions().values()) {
-      if (hasItems(partition.range())) {
+    for (var range : subscription.ranges()) {
+      for (var partition : image.partitionMap().overlapping(range)) {
         pending.put(partition.partitionId(), partition);
       }
     }

@@ -105,7 +105,8 @@ public final class FeedConsumers {
 
   /**
    * Removes a consumer only from the partitions that have keys of its table now. The others record
-   * nothing, and remove a backup's consumer when its job has ended.
+   * nothing, and remove the consumer when the map shows that its backup or PITR archive no longer
+   * reads it.
    */
   public void stopRecording(FeedSubscription subscription)
       throws IOException, InterruptedException {
@@ -176,9 +177,10 @@ public final class FeedConsumers {
     for (int attempt = 1; ; attempt++) {
       var image = images.get();
       var partitions =
-          image.partitions().values().stream()
-              .filter(
-                  partition -> overlaps(partition, targets) && !done.contains(new Epoch(partition)))
+          targets.stream()
+              .flatMap(range -> image.partitionMap().overlapping(range).stream())
+              .distinct()
+              .filter(partition -> !done.contains(new Epoch(partition)))
               .toList();
       var results =
           callAll(

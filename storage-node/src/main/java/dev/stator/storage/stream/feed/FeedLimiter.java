@@ -8,6 +8,7 @@ import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.FencingToken;
+import dev.stator.proto.pitr.PitrConsumers;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.UnexpectedExceptions;
@@ -57,6 +58,7 @@ public final class FeedLimiter implements FeatureService {
   private final LongSupplier spareDiskBytes;
   private final Function<String, Channel> channels;
   private final FeedFindings findings = new FeedFindings(System::nanoTime);
+  private final PitrConsumers pitrConsumers = new PitrConsumers();
   private final BackgroundLoop loop = new BackgroundLoop("feed-limiter", this::checkAll);
 
   public FeedLimiter(NodeContext node) {
@@ -160,11 +162,13 @@ public final class FeedLimiter implements FeatureService {
     long now = physicalMillis.getAsLong();
     // A cluster backup has a consumer with the same name on every table.
     var abandoned = new HashMap<String, Boolean>();
-    for (var consumer : FeedRows.consumers(replica.state().reader().store())) {
+    var store = replica.state().reader().store();
+    for (var consumer : FeedRows.consumers(store)) {
       var key = consumer.key();
       if (map.version() > 0
           && (abandoned.computeIfAbsent(
                   key.name(), name -> BackupRequests.isAbandonedConsumer(map, name, now))
+              || (pitrConsumers.isObsolete(map, key.name()) && !isRecording(store, consumer))
               || isLeftOverFromDrop(consumer, map, now))) {
         var remove = LogCommand.of(new FeedCommand.RemoveConsumer(key.tableId(), key.name()));
         var _ =
@@ -187,9 +191,12 @@ public final class FeedLimiter implements FeatureService {
   private static boolean hasAbandonedConsumer(PartitionStore store, long idleBeforeMillis) {
     return FeedRows.consumers(store).stream()
         .filter(consumer -> consumer.activeButIdle(idleBeforeMillis))
-        .anyMatch(consumer ->
-            FeedView.read(store, consumer.key()).shards().stream()
-                .noneMatch(unread -> unread.shard().open()));
+        .anyMatch(consumer -> !isRecording(store, consumer));
+  }
+
+  private static boolean isRecording(PartitionStore store, StoredConsumer consumer) {
+    return FeedView.read(store, consumer.key()).shards().stream()
+        .anyMatch(unread -> unread.shard().open());
   }
 
   static long backlogBytes(PartitionStore store) {
