@@ -4,19 +4,11 @@ import static dev.stator.runtime.health.Finding.Check.BACKUPS;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
-import dev.stator.model.cluster.TableDescriptor;
-import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.datajob.ObjectStoreProperty;
 import dev.stator.model.pitr.PitrArchive;
-import dev.stator.model.tablebackup.BackupArn;
-import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.pitr.PitrProperties;
-import dev.stator.proto.tablebackup.BackupRecords;
 import dev.stator.proto.tablebackup.BackupSchedules;
-import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.health.Finding;
-import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.text.Figures;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 
 /** Reports data that no recent backup protects. The rules read only the cluster map. */
 public final class BackupAgeRules {
@@ -34,8 +25,6 @@ public final class BackupAgeRules {
 
   /** The same as in the alert rules. */
   private static final Duration PITR_LAG_FAILURE = Duration.ofMinutes(2);
-
-  private static final Duration MANUAL_BACKUP_AGE_MAX = Duration.ofDays(7);
 
   /** The archives of the last check by their text, so that only changed ones are decoded. */
   private Map<String, PitrArchive> decoded = Map.of();
@@ -60,9 +49,7 @@ public final class BackupAgeRules {
     archives.forEach(archive -> pitr(archive, watermarkMillis, nowMillis).ifPresent(findings::add));
     var schedules = BackupSchedules.all(image);
     schedules.forEach(schedule -> findings.addAll(schedule(image, schedule, nowMillis)));
-    if (schedules.isEmpty()) {
-      unprotected(image, archives, nowMillis).ifPresent(findings::add);
-    }
+    findings.addAll(CoverageRules.check(image, schedules, nowMillis));
     return findings;
   }
 
@@ -116,60 +103,5 @@ public final class BackupAgeRules {
               advice));
     }
     return findings;
-  }
-
-  private static Optional<Finding> withoutPitr(ClusterImage image, List<PitrArchive> archives) {
-    var archived =
-        archives.stream().map(each -> each.table().tableUuid()).collect(Collectors.toSet());
-    var tables =
-        image.tables().values().stream()
-            .filter(table -> table.status() == TableRecord.Status.ACTIVE)
-            .map(TableDescriptor::of)
-            .filter(table -> !archived.contains(table.tableUuid()))
-            .map(table -> "table " + table.name())
-            .sorted()
-            .toList();
-    return tables.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            BACKUPS.warning(
-                tables,
-                "There is no backup schedule, no point-in-time recovery, and no backup from the last %d days."
-                    .formatted(MANUAL_BACKUP_AGE_MAX.toDays()),
-                "Enable point-in-time recovery, or add a schedule with 'stator backup schedule add NAME --cluster'."));
-  }
-
-  /** A cluster whose nodes are all on loopback is taken to be for development. */
-  private static Optional<Finding> unprotected(
-      ClusterImage image, List<PitrArchive> archives, long nowMillis) {
-    if (image.tables().isEmpty()
-        || image.nodes().values().stream()
-            .allMatch(node -> Hosts.isLocalOnly(Hosts.hostOf(node.serviceAddress())))) {
-      return Optional.empty();
-    }
-    if (ClusterBackupRecords.isDrill(image)
-        || ClusterBackupRecords.own(image).stream()
-            .anyMatch(
-                backup -> nowMillis - backup.createdMillis() <= MANUAL_BACKUP_AGE_MAX.toMillis())) {
-      return Optional.empty();
-    }
-    // A shared object store also lists the backups of other clusters.
-    String oldestId = BackupArn.id(Math.max(0, nowMillis - MANUAL_BACKUP_AGE_MAX.toMillis()), 0);
-    if (BackupRecords.after(image, oldestId)
-        .anyMatch(each ->
-            each.status() == BackupRecord.Status.AVAILABLE
-                && each.clusterId().equals(image.clusterId()))) {
-      return Optional.empty();
-    }
-    if (!archives.isEmpty()) {
-      return withoutPitr(image, archives);
-    }
-    return Optional.of(
-        BACKUPS.warning(
-            List.of(),
-            "The cluster has no backup schedule, no point-in-time recovery, and no backup from the last %d days."
-                .formatted(MANUAL_BACKUP_AGE_MAX.toDays()),
-            (ObjectStoreProperty.isConfigured(image) ? "" : ObjectStoreProperty.MISSING + " ")
-                + "Add a schedule with 'stator backup schedule add NAME --cluster'."));
   }
 }

@@ -8,26 +8,33 @@ import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.pitr.PitrArchive;
 import dev.stator.model.pitr.PitrSettings;
 import dev.stator.model.pitr.Window;
+import dev.stator.model.settings.BackupSettings;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
+import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.proto.tablebackup.BackupRecords;
 import dev.stator.proto.tablebackup.BackupSchedules;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
+import dev.stator.runtime.health.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class BackupAgeRulesTest {
   private static final long HOUR = 3_600_000;
+  private static final String UNPROTECTED = "WARNING table Orders: There is no backup schedule";
   private static final TableRecord TABLE =
       new TableRecord(
           "a",
@@ -77,15 +84,15 @@ class BackupAgeRulesTest {
 
   @Test
   void aClusterWithoutBackupsIsReportedUnlessItIsOnLoopback() {
-    assertFinding(HOUR, "WARNING The cluster has no backup schedule");
+    assertFinding(HOUR, UNPROTECTED);
     var other = new ClusterImage("other", 1, Map.of(), new TreeMap<>(), Map.of());
     apply(BackupRecords.put(image, backup(other).with(BackupRecord.Status.AVAILABLE)));
     var own = backup(cluster("db1"));
     apply(BackupRecords.put(image, own));
-    assertFinding(HOUR, "WARNING The cluster has no backup schedule");
+    assertFinding(HOUR, UNPROTECTED);
     apply(BackupRecords.put(image, own.with(BackupRecord.Status.AVAILABLE)));
     assertFinding(169 * HOUR, "");
-    assertFinding(170 * HOUR, "WARNING The cluster has no backup schedule");
+    assertFinding(170 * HOUR, UNPROTECTED);
 
     image = cluster("127.0.0.1");
     assertFinding(HOUR, "");
@@ -99,7 +106,7 @@ class BackupAgeRulesTest {
     var archive = PitrArchive.started(new PitrSettings("id", 1), "c", other);
     apply(PitrProperties.put(image, archive.with(List.of(new Window(0, HOUR)), true)));
     apply(PropertyChange.put(PitrProperties.WATERMARK, Long.toString(HOUR)));
-    assertFinding(HOUR, "WARNING table Orders: There is no backup schedule");
+    assertFinding(HOUR, UNPROTECTED);
   }
 
   @Test
@@ -111,6 +118,7 @@ class BackupAgeRulesTest {
 
   @Test
   void pitrThatHasStoppedWarnsAndThenFails() {
+    enablePitr();
     var archive = PitrArchive.started(new PitrSettings("id", 1), "c", TableDescriptor.of(TABLE));
     apply(PitrProperties.put(image, archive));
     assertFinding(HOUR, "WARNING table Orders: Point-in-time recovery has no restorable time");
@@ -122,5 +130,58 @@ class BackupAgeRulesTest {
         HOUR + 30_001,
         "WARNING table Orders: Point-in-time recovery is behind: changes after 1970-01-01T01:00:00Z");
     assertFinding(HOUR + 120_001, "FAILURE table Orders");
+  }
+
+  @Test
+  void aScheduleProtectsOnlyItsOwnTables() {
+    apply(BackupSchedules.add(scheduleOf("Other")));
+    Predicate<Finding> namesTable = finding -> finding.subjects().contains("table Orders");
+    assertTrue(rules.check(image, HOUR).stream().anyMatch(namesTable));
+    apply(BackupSchedules.add(scheduleOf("Orders")));
+    assertTrue(rules.check(image, HOUR).stream().noneMatch(namesTable));
+  }
+
+  @Test
+  void aClusterBackupProtectsOnlyTheTablesThatItHas() {
+    apply(ClusterBackupRecords.put(image, clusterBackup(List.of(TABLE.tableUuid()))));
+    assertFinding(HOUR, UNPROTECTED);
+    apply(ClusterBackupRecords.put(image, clusterBackup(List.of())));
+    assertFinding(HOUR, "");
+    assertFinding(170 * HOUR, UNPROTECTED);
+  }
+
+  @Test
+  void withAPitrDefaultEveryTableWithoutPitrIsNamedEvenOnLoopback() {
+    image = cluster("127.0.0.1");
+    apply(BackupSchedules.add(new BackupSchedule("all", List.of(), HOUR, HOUR, 1, 0, true)));
+    apply(BackupSettings.PITR_DEFAULT_DAYS.set("7"));
+    assertFinding(HOUR, "WARNING table Orders: Point-in-time recovery is disabled");
+    enablePitr();
+    assertFinding(HOUR, "");
+  }
+
+  private void enablePitr() {
+    apply(PropertyChange.put(PitrSettings.key(TABLE), new PitrSettings("id", 1).encode()));
+  }
+
+  private static BackupSchedule scheduleOf(String table) {
+    return new BackupSchedule(
+        table, List.of(ClusterImage.tableKey("a", "r", table)), HOUR, HOUR, 1, 0);
+  }
+
+  private static ClusterBackup clusterBackup(List<String> failedUuids) {
+    return new ClusterBackup(
+        BackupArn.id(HOUR, 0),
+        "c",
+        "",
+        HOUR,
+        1,
+        0,
+        0,
+        failedUuids.size(),
+        "",
+        failedUuids,
+        false,
+        BackupRecord.Check.NONE);
   }
 }

@@ -123,7 +123,12 @@ final class ArchiveRecords {
     var known = all(image).stream().map(PitrArchive::id).collect(Collectors.toSet());
     for (var table : PitrSettings.tables(image)) {
       var settings = PitrSettings.of(image, table);
-      if (settings != null && !known.contains(settings.archiveId())) {
+      // The rows that a restore or import loads bypass the change feed, so the base must follow
+      // them.
+      boolean usable =
+          table.status() == TableRecord.Status.ACTIVE
+              || table.status() == TableRecord.Status.UPDATING;
+      if (usable && settings != null && !known.contains(settings.archiveId())) {
         added.add(
             PitrProperties.put(
                 image,

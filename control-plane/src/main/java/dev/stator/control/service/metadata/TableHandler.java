@@ -8,6 +8,7 @@ import dev.stator.control.core.metadata.MetadataCommand.DeleteTable;
 import dev.stator.control.core.metadata.MetadataCommand.UpdateTable;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.IndexBuilds;
+import dev.stator.control.data.pitr.PitrDefault;
 import dev.stator.control.service.Leadership;
 import dev.stator.control.service.Responder;
 import dev.stator.model.Bytes;
@@ -60,7 +61,9 @@ final class TableHandler {
             request.getPropertiesMap());
     MetadataLimits.checkSize(request);
     PropertyAccess.check(absoluteProperties(table), history.latest());
-    return create(Bytes.wrap(request.getRequestId().toByteArray()), table);
+    return create(
+        Bytes.wrap(request.getRequestId().toByteArray()),
+        PitrDefault.applyTo(table, history.latest()));
   }
 
   TableReply create(Bytes requestId, NewTable table) throws InterruptedException {

@@ -55,6 +55,14 @@ public final class BackupSettings {
           10_000,
           "Rounds of point-in-time recovery whose change files are merged together.");
 
+  public static final ClusterSetting<Long> PITR_DEFAULT_DAYS =
+      ClusterSetting.number(
+          "pitr.default-days",
+          0,
+          0,
+          35,
+          "Days of point-in-time recovery that every new table gets. 0 leaves it disabled, as DynamoDB does.");
+
   public static final List<ClusterSetting<?>> ALL =
       List.of(
           CPU_PERCENT,
@@ -62,7 +70,8 @@ public final class BackupSettings {
           LEADER_TIMEOUT,
           VERIFY_INTERVAL,
           VERIFY_RATE,
-          MERGE_ROUNDS);
+          MERGE_ROUNDS,
+          PITR_DEFAULT_DAYS);
 
   private BackupSettings() {}
 }
