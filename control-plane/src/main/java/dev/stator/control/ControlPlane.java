@@ -103,8 +103,7 @@ public final class ControlPlane implements AutoCloseable {
     this.member = MemberContext.open(config, closing);
     this.counters = openCounters(member, closing);
     this.health = new MemberHealth(config, member.leadership());
-    this.restore =
-        new RestoreTarget(member.folder(), member.directory(), config.security(), awaitsRestore);
+    this.restore = new RestoreTarget(member.folder(), member.directory(), config, awaitsRestore);
     this.leader = new LeaderServices(member, closing);
     this.log = new MemberLog(member, replication, counters, closing, leader::wakeReconcilers);
     this.foundingCheck = new FoundingCheck(member.self(), member::emptyCluster, System::nanoTime);

@@ -26,6 +26,7 @@ import dev.stator.control.data.verification.DamageAfterFailure;
 import dev.stator.control.data.verification.VerificationService;
 import dev.stator.control.data.verification.VerifyJob;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.security.Security;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -37,7 +38,11 @@ final class DataJobList {
   private final Map<DataJob.Kind, DataJobHandler> handlers = new EnumMap<>(DataJob.Kind.class);
   private final List<ControlService> loops = new ArrayList<>();
 
-  DataJobList(String memberId, Security security, RestoreActions restoreActions) {
+  DataJobList(
+      String memberId,
+      Security security,
+      RestoreActions restoreActions,
+      DurableFile.Content state) {
     handlers.put(DataJob.Kind.RESTORE, new DamageAfterFailure(new RestoreJob()));
     handlers.put(DataJob.Kind.IMPORT, new ImportJobHandler());
     handlers.put(DataJob.Kind.BULK_PUT, new BulkPutJob());
@@ -54,7 +59,7 @@ final class DataJobList {
     loops.add(new BackupScheduler(backupMetrics));
     loops.add(new VerificationService());
 
-    handlers.put(DataJob.Kind.CLUSTER_BACKUP, new ClusterBackupJob(security));
+    handlers.put(DataJob.Kind.CLUSTER_BACKUP, new ClusterBackupJob(security, state));
     handlers.put(DataJob.Kind.CLUSTER_VERIFY, new ClusterVerifyJob());
     handlers.put(DataJob.Kind.CLUSTER_RESTORE, new ClusterRestoreJob(security, restoreActions));
     loops.add(new ClusterBackupCatalog());

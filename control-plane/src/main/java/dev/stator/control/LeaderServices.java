@@ -354,7 +354,10 @@ final class LeaderServices {
     member.history().listen(map::changed);
     var list =
         new DataJobList(
-            config.memberId(), config.security(), new LeaderRestoreActions(endpoint, keys));
+            config.memberId(),
+            config.security(),
+            new LeaderRestoreActions(endpoint, keys),
+            member.state()::writeTo);
     list.loops().forEach(loop -> loop.metrics().forEach(this::register));
     var terms = new DataJobTerms(member, map, reports, this::reconcileContext, stores);
     // A single node is for tests, which seldom use backups. Other clusters export their metrics.

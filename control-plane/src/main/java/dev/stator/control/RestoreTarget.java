@@ -1,14 +1,19 @@
 package dev.stator.control;
 
+import dev.stator.archive.file.ArchiveKeys;
+import dev.stator.archive.store.ObjectStoreConfig;
+import dev.stator.archive.store.ObjectStores;
 import dev.stator.control.cluster.membership.MemberDirectory;
 import dev.stator.control.cluster.metadatabackup.MasterKeyVersions;
 import dev.stator.control.core.metadata.MetadataStateCodec;
+import dev.stator.control.data.clusterbackup.SavedStates;
 import dev.stator.control.service.MetadataBackupEndpoint;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -25,16 +30,18 @@ final class RestoreTarget implements MetadataBackupEndpoint.Target {
   private final MemberFolder folder;
   private final MemberDirectory directory;
   private final Security security;
+  private final ObjectStoreConfig objectStore;
   private final boolean enabled;
 
   /**
    * @param enabled whether this member waits for a restore if its directory is empty
    */
   RestoreTarget(
-      MemberFolder folder, MemberDirectory directory, Security security, boolean enabled) {
+      MemberFolder folder, MemberDirectory directory, ControlPlaneConfig config, boolean enabled) {
     this.folder = folder;
     this.directory = directory;
-    this.security = security;
+    this.security = config.security();
+    this.objectStore = config.objectStore();
     this.enabled = enabled;
   }
 
@@ -51,6 +58,16 @@ final class RestoreTarget implements MetadataBackupEndpoint.Target {
   @Override
   public long generation() {
     return folder.restored() || folder.joins() ? folder.generation() : 0;
+  }
+
+  @Override
+  public void writeSavedState(String clusterId, OutputStream out) throws IOException {
+    if (objectStore.configured()) {
+      try (var stores = new ObjectStores(objectStore)) {
+        var keys = new ArchiveKeys(security, () -> ClusterImage.EMPTY);
+        new SavedStates(stores.archive(), keys).writeNewest(clusterId, out);
+      }
+    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.proto.wire.DescribeRestoreReply;
 import dev.stator.proto.wire.DescribeRestoreRequest;
 import dev.stator.proto.wire.FetchMetadataRequest;
+import dev.stator.proto.wire.FetchSavedMetadataRequest;
 import dev.stator.proto.wire.MetadataBackupServiceGrpc;
 import dev.stator.proto.wire.RestoreChunk;
 import dev.stator.proto.wire.RestoreMetadataReply;
@@ -14,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -42,6 +44,9 @@ public final class MetadataBackupEndpoint
 
     long generation();
 
+    /** Writes the state in a cluster's newest intact cluster backup, or nothing. */
+    void writeSavedState(String clusterId, OutputStream out) throws IOException;
+
     /** The temporary file for an upload. */
     Path uploadFile();
 
@@ -69,6 +74,22 @@ public final class MetadataBackupEndpoint
     }
     observer.onError(
         Status.UNAVAILABLE.withDescription("this member does not lead").asRuntimeException());
+  }
+
+  @Override
+  public void fetchSavedMetadata(
+      FetchSavedMetadataRequest request, StreamObserver<StateChunk> observer) {
+    if (!target.waiting()) {
+      observer.onError(Responder.refused(notWaiting()));
+      return;
+    }
+    StateSender.start(
+        out -> target.writeSavedState(request.getClusterId(), out),
+        (ServerCallStreamObserver<StateChunk>) observer);
+  }
+
+  private String notWaiting() {
+    return "Member " + directory.selfId() + " is not waiting for a restore.";
   }
 
   @Override
@@ -127,7 +148,7 @@ public final class MetadataBackupEndpoint
 
     private void begin() throws IOException {
       if (!target.waiting()) {
-        throw new IOException("Member " + directory.selfId() + " is not waiting for a restore.");
+        throw new IOException(notWaiting());
       }
       if (!uploading.compareAndSet(false, true)) {
         throw new IOException("Another restore is in progress.");

@@ -3,11 +3,13 @@ package dev.stator.deploy.metadata;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.client.CommandFailure;
+import dev.stator.control.cluster.metadatabackup.MetadataBackup;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.MetadataBackupClient;
 import dev.stator.rpc.control.MetadataBackupClient.MemberState;
 import dev.stator.rpc.control.RefusedException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +81,12 @@ final class NewControlPlane {
             "Nothing was changed. Start it with an empty --data and --await-restore, and without --join or --rejoin.");
       }
     }
+  }
+
+  /** Returns the metadata in a cluster's newest intact cluster backup, or null if there is none. */
+  @Nullable MetadataBackup savedBackup(String clusterId) throws IOException {
+    byte[] state = client.fetchSaved(members.getFirst().address(), clusterId);
+    return state.length == 0 ? null : MetadataBackup.ofSavedState(state);
   }
 
   void send(byte[] state, boolean checkOnly) throws InterruptedException {

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  stator metadata restore metadata.backup --control-plane db1:7100 --dry-run",
       "  stator metadata restore - --control-plane db1:7100 --yes < metadata.backup",
-      "  stator metadata restore --node db1:7200 --control-plane db1:7100    without a backup"
+      "  stator metadata restore --node db1:7200 --control-plane db1:7100    from the newest cluster backup"
     })
 final class RestoreCommand implements Callable<Integer> {
   /**
@@ -57,14 +57,15 @@ final class RestoreCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = "Backup file, or - for standard input.")
+      description =
+          "Backup file, or - for standard input. Default: the newest cluster backup, if there is one.")
   private @Nullable String file;
 
   @Option(
       names = "--node",
       paramLabel = "HOST:PORT[,..]",
       description =
-          "Service addresses of storage nodes, if those in the backup are outdated or there is no backup.")
+          "Service addresses of storage nodes, if those in the backup are outdated or there is no FILE.")
   private List<String> nodes = new ArrayList<>();
 
   @Option(
@@ -77,7 +78,8 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-data-loss",
-      description = "With --yes, also confirm the listed risks to table data.")
+      description =
+          "With --yes, also confirm the listed risks to table data. Also continue if the cluster backups are unreadable.")
   private boolean acceptDataLoss;
 
   private record Surveyed(ClusterSurvey survey, RestorePlan plan) {}
@@ -110,11 +112,45 @@ final class RestoreCommand implements Callable<Integer> {
         return 0;
       }
       target.requireWaiting();
-      var backupMap = backup == null ? ClusterImage.EMPTY : backup.metadata().image();
       var client = new NodeSurveyClient(admin::channel);
+      if (backup == null) {
+        backup = savedBackup(target, addresses, client);
+      }
+      var backupMap = backup == null ? ClusterImage.EMPTY : backup.metadata().image();
       restore(backup, () -> ClusterSurvey.collect(backupMap, addresses, client), target);
     }
     return 0;
+  }
+
+  /** An object store can have the backups of several clusters, so a storage node selects one. */
+  private @Nullable MetadataBackup savedBackup(
+      NewControlPlane target, List<String> addresses, NodeSurveyClient client) {
+    String clusterId = clusterOf(addresses, client);
+    try {
+      return target.savedBackup(clusterId);
+    } catch (IOException e) {
+      String problem = "The cluster backups cannot be read: " + e.getMessage();
+      if (!acceptDataLoss) {
+        throw new CommandFailure(
+            problem,
+            "Nothing was changed. Check the members' object store and master key, name a backup file, or add --accept-data-loss to restore without a backup.");
+      }
+      System.err.println("stator: warning: " + problem);
+      return null;
+    }
+  }
+
+  private static String clusterOf(List<String> addresses, NodeSurveyClient client) {
+    var message = new StringBuilder("No storage node answers.");
+    for (String address : addresses) {
+      try {
+        return client.survey(address).clusterId();
+      } catch (IOException e) {
+        message.append("\n  ").append(address).append(' ').append(e.getMessage());
+      }
+    }
+    throw new CommandFailure(
+        message.toString(), "Nothing was changed. Start the nodes, or name another with --node.");
   }
 
   private void restore(

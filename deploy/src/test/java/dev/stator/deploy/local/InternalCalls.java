@@ -44,6 +44,7 @@ final class InternalCalls {
           MemberService/FetchState MemberService/SeesLeader
           MembershipService/DescribeMember
           MetadataBackupService/DescribeRestore MetadataBackupService/FetchMetadata
+          MetadataBackupService/FetchSavedMetadata
           NodeCounterService/ReadCounter
           NodeDiagnosticsService/DiagnoseNode NodeDiagnosticsService/ReadNodeFile
           NodeService/CopyPartition NodeService/DigestAt NodeService/FetchSnapshot

@@ -25,6 +25,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
+import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +67,47 @@ class MetadataRestoreTest {
 
       assertRestored(cluster, before);
       assertOldControlPlaneIsFenced(cluster.admin());
+    }
+  }
+
+  @Soak
+  @Test
+  void oneScheduleAndThePitrDefaultProtectASecureCluster() throws IOException {
+    try (var cluster = new RestoredCluster(1, SecurityChoice.GENERATED)) {
+      var client = cluster.client;
+      expect(client.stator("cluster", "settings", "set", "pitr.default-days", "7"), 0);
+      cluster.createTable("Early");
+      expect(
+          client.stator(
+              "trigger", "add", "Early", "--http", "http://127.0.0.1:" + TestPorts.reserve()),
+          0);
+      expect(
+          client.stator(
+              "backup", "schedule", "add", "hourly", "--cluster", "--every", "1h", "--keep", "2"),
+          0);
+      Await.until(
+          "the schedule has run", () -> LastMetadataBackup.millis(cluster.admin().image()) > 0);
+      expect(client.stator("cluster", "backup", "verify", "latest"), 0, "is intact");
+      cluster.createTable("Late");
+      String node = cluster.admin().image().nodes().get("n1").serviceAddress();
+
+      cluster.destroyControlPlane(directory.resolve("lost"));
+      cluster.startMembers("--await-restore");
+      expect(
+          client.stator("metadata", "restore", "--node", node, "--yes"),
+          0,
+          "Late was added",
+          "Trigger t1 of table Early",
+          "The metadata is restored");
+      expect(client.stator("trigger", "list"), 0, "t1");
+      cluster.assertItems();
+      Await.until(
+          "the new table is restorable",
+          () ->
+              cluster
+                  .call("DescribeContinuousBackups", "{'TableName':'Late'}")
+                  .text()
+                  .contains("LatestRestorableDateTime"));
     }
   }
 

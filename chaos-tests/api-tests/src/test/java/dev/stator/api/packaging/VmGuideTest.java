@@ -126,7 +126,7 @@ class VmGuideTest {
     configureAndStart();
     setUpAdminShell();
     assertContains(follow("Write and read", Map.of()), "Björk");
-    assertContains(follow("Set up backups", Map.of(), "db1", "db2", "db3"), "Backed up 1 table");
+    assertContains(follow("Check the backups", Map.of(), "db1", "db2", "db3"), "Backed up 1 table");
     assertContains(
         machines.run("db1", "cd /proc/" + pid("db1", "server") + "; stat -c %U .; cat status"),
         "stator\nName:\tjava",

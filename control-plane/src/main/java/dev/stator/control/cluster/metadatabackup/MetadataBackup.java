@@ -40,6 +40,12 @@ public record MetadataBackup(long createdMillis, boolean offline, PlacedMetadata
         createdMillis, offline, MetadataStateCodec.read(new ByteArrayInputStream(state)));
   }
 
+  /** Decodes the state in a cluster backup, and dates it by its last log entry. */
+  public static MetadataBackup ofSavedState(byte[] state) throws IOException {
+    var placed = MetadataStateCodec.read(new ByteArrayInputStream(state));
+    return new MetadataBackup(placed.metadata().millis(), /* offline= */ false, placed);
+  }
+
   public Metadata metadata() {
     return state.metadata();
   }

@@ -11,6 +11,7 @@ import dev.stator.control.data.datajob.JobContext;
 import dev.stator.control.data.pitr.chain.Cuts;
 import dev.stator.control.data.tablebackup.BackupJob;
 import dev.stator.coordination.tablebackup.BackupRequests;
+import dev.stator.model.cluster.LastMetadataBackup;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.datajob.DataJob;
@@ -22,6 +23,7 @@ import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.cluster.ClusterCodec;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.concurrent.Parallel;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.security.Security;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +59,7 @@ public final class ClusterBackupJob implements DataJobHandler {
   private static final int PARALLEL_COMMANDS = 16;
 
   private final MetadataDiff diff;
+  private final DurableFile.Content state;
 
   /**
    * @param failure why the table has no consumer, or empty
@@ -71,7 +75,11 @@ public final class ClusterBackupJob implements DataJobHandler {
   /** The contents of a backup, fixed before any table is copied. */
   record Cut(long version, long millis, MetadataPages metadata, List<Registered> tables) {}
 
-  public ClusterBackupJob(Security security) {
+  /**
+   * @param state writes the control plane's current state
+   */
+  public ClusterBackupJob(Security security, DurableFile.Content state) {
+    this.state = state;
     this.diff = new MetadataDiff(security);
   }
 
@@ -91,8 +99,13 @@ public final class ClusterBackupJob implements DataJobHandler {
       }
       objects.commit(manifest);
     }
-    var backup = objects.manifest(id).backup();
-    if (!context.end(null, List.of(ClusterBackupRecords.put(services.image(), backup)))) {
+    var stored = objects.manifest(id);
+    var changes =
+        new ArrayList<>(List.of(ClusterBackupRecords.put(services.image(), stored.backup())));
+    if (stored.state() != null) {
+      changes.add(LastMetadataBackup.at(services.clock().millis()));
+    }
+    if (!context.end(null, changes)) {
       throw new IOException("The backup's record was not stored");
     }
   }
@@ -188,7 +201,7 @@ public final class ClusterBackupJob implements DataJobHandler {
     }
   }
 
-  private static ClusterObjects.Manifest prepare(
+  private ClusterObjects.Manifest prepare(
       JobContext context, Cut cut, Map<String, ClusterObjects.StoredTable> tables)
       throws IOException {
     var services = context.services();
@@ -228,7 +241,18 @@ public final class ClusterBackupJob implements DataJobHandler {
             failedUuids,
             false,
             BackupRecord.Check.NONE);
-    return new ClusterObjects.Manifest(backup, cut.metadata(), name);
+    return new ClusterObjects.Manifest(backup, cut.metadata(), name, saveState(context, cut));
+  }
+
+  private @Nullable StatePages saveState(JobContext context, Cut cut) throws IOException {
+    var services = context.services();
+    if (services.image().clusterVersion() < StatePages.SINCE_VERSION) {
+      return null;
+    }
+    var pages =
+        new StatePages(prefix(context) + "state-" + UUID.randomUUID() + "/", cut.metadata().key());
+    pages.write(services.stores().archive(), services.keys(), state);
+    return pages;
   }
 
   static String prefix(JobContext context) {

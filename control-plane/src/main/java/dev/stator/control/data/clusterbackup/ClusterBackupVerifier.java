@@ -31,6 +31,7 @@ public record ClusterBackupVerifier(DataServices services) {
     try {
       var manifest = objects.manifest(backup.id());
       var _ = manifest.metadata().read(objects.store(), services.keys(), Long.MAX_VALUE);
+      new SavedStates(objects.store(), services.keys()).verify(manifest);
       var tables = List.copyOf(new TreeMap<>(objects.tables(manifest, services.keys())).values());
       for (int part = 0; part < tables.size() && problem == null; part++) {
         try {

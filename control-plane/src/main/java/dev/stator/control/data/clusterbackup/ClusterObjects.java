@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * cluster-backups/manifests/ID.json                 a {@link Manifest}; the backup exists while it does
  * cluster-backups/damage/ID.json                    its entry in the {@link DamageMarkers}
  * cluster-backups/data/CLUSTER/ID/metadata-X/       {@link MetadataPages}
+ * cluster-backups/data/CLUSTER/ID/state-X/          {@link StatePages}
  * cluster-backups/data/CLUSTER/ID/tables-X.json     the {@link StoredTable}s
  * cluster-backups/data/CLUSTER/ID/tables/UUID/      the files of one table
  * cluster-backups/clusters/CLUSTER/heartbeat.json   the {@link Heartbeat}
@@ -46,8 +47,10 @@ public record ClusterObjects(ObjectStore store) {
    * Describes a finished backup. It is written last, and is not encrypted.
    *
    * @param tables the object that lists the tables, encrypted with the metadata's key
+   * @param state null if the backup was made before cluster version 4
    */
-  public record Manifest(ClusterBackup backup, MetadataPages metadata, String tables) {}
+  public record Manifest(
+      ClusterBackup backup, MetadataPages metadata, String tables, @Nullable StatePages state) {}
 
   /**
    * The result of one table's copy.

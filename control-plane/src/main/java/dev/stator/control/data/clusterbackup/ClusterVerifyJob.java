@@ -43,6 +43,7 @@ public final class ClusterVerifyJob implements DataJobHandler {
     var objects = new ClusterObjects(services.stores().archive());
     var manifest = objects.manifest(context.job().attribute(ClusterBackupRecords.BACKUP));
     var _ = manifest.metadata().read(objects.store(), services.keys(), Long.MAX_VALUE);
+    new SavedStates(objects.store(), services.keys()).verify(manifest);
     var tables =
         objects.tables(manifest, services.keys()).entrySet().stream()
             .filter(each -> each.getValue().isCopied())

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.proto.wire.DescribeRestoreRequest;
 import dev.stator.proto.wire.FetchMetadataRequest;
+import dev.stator.proto.wire.FetchSavedMetadataRequest;
 import dev.stator.proto.wire.MetadataBackupServiceGrpc;
 import dev.stator.proto.wire.RestoreChunk;
 import dev.stator.proto.wire.RestoreMetadataReply;
@@ -11,6 +12,7 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +76,27 @@ public final class MetadataBackupClient {
             "A control plane member runs a release before 0.2.0. Upgrade it, or read a member's data directory with --from-data.");
       }
       throw e;
+    }
+    return ByteString.copyFrom(parts).toByteArray();
+  }
+
+  /**
+   * Has a waiting member read the encoded state in a cluster's newest intact cluster backup.
+   * Returns no bytes if there is none.
+   */
+  public byte[] fetchSaved(String address, String clusterId) throws IOException {
+    var parts = new ArrayList<ByteString>();
+    try {
+      MetadataBackupServiceGrpc.newBlockingStub(channels.apply(address))
+          .withDeadlineAfter(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .fetchSavedMetadata(
+              FetchSavedMetadataRequest.newBuilder().setClusterId(clusterId).build())
+          .forEachRemaining(chunk -> parts.add(chunk.getData()));
+    } catch (StatusRuntimeException e) {
+      // A release that lacks the call has not saved a state either.
+      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw new IOException(e.getStatus().getDescription(), e);
+      }
     }
     return ByteString.copyFrom(parts).toByteArray();
   }

@@ -106,6 +106,7 @@ public final class RpcRules {
         .audited("RotateKey", ADMIN);
     new Service(rules, "MetadataBackupService", CONTROL_PLANE)
         .audited("FetchMetadata", ADMIN)
+        .audited("FetchSavedMetadata", ADMIN)
         .allow("DescribeRestore", CONTROL_PLANE, ADMIN)
         .audited("RestoreMetadata", ADMIN);
     new Service(rules, "ScrubService", CONTROL_PLANE)
