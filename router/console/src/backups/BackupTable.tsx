@@ -4,7 +4,7 @@ import { DialogButton } from '../tables/change/DialogButton';
 import { StatusBadge } from '../tables/StatusBadge';
 import { DataTable, Empty, LinkButton } from '../ui';
 import type { Column } from '../ui';
-import { formatBytes, formatDateTime } from '../ui/format';
+import { formatBytes, formatDateTime, formatNumber } from '../ui/format';
 import { DeleteBackupDialog } from './backupDialogs';
 import type { BackupSummary } from './types';
 import '../tables/tables.css';
@@ -53,11 +53,18 @@ export function BackupTable({ backups, source, reload }: BackupTableProps): JSX.
       ),
     },
     {
+      id: 'items',
+      header: 'Items',
+      numeric: true,
+      sortBy: (backup) => backup.items ?? undefined,
+      cell: (backup) => formatNumber(backup.items),
+    },
+    {
       id: 'size',
       header: 'Size',
       numeric: true,
       sortBy: (backup) => backup.BackupSizeBytes,
-      cell: (backup) => formatBytes(backup.BackupSizeBytes),
+      cell: (backup) => formatBytes(backup.items === null ? null : backup.BackupSizeBytes),
     },
     {
       id: 'actions',

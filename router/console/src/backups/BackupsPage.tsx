@@ -11,12 +11,14 @@ import { useBackups } from './api';
 import { ArchivesTab } from './archives/ArchivesTab';
 import { CreateBackupDialog } from './backupDialogs';
 import { BackupTable } from './BackupTable';
+import { ClusterBackupsTab } from './ClusterBackupsTab';
 import { JobsCard, useJobs } from './JobTable';
 import { SchedulesTab } from './schedules/SchedulesTab';
 import type { BackupSummary } from './types';
 
 const TABS = [
   { id: 'tables', label: 'Table backups', needs: ['dynamodb:ListBackups'], component: TableBackups },
+  { id: 'cluster', label: 'Cluster backups', needs: ['stator:ViewStatus'], component: ClusterBackupsTab },
   { id: 'schedules', label: 'Schedules', needs: ['stator:ViewStatus'], component: SchedulesTab },
   { id: 'archives', label: 'Point-in-time archives', needs: ['stator:ViewStatus'], component: ArchivesTab },
 ] as const;

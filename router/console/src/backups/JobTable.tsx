@@ -18,12 +18,16 @@ const KIND_NAMES = {
   EXPORT: 'Export',
   IMPORT: 'Import',
   BULK_PUT: 'Bulk put',
+  CLUSTER_BACKUP: 'Cluster backup',
+  CLUSTER_VERIFY: 'Cluster backup verification',
+  CLUSTER_RESTORE: 'Cluster restore',
 };
 
-/** A job of a table, as the router's `JobView` defines it. */
+/** A job, as the router's `JobView` defines it. */
 export interface Job {
   id: string;
   kind: keyof typeof KIND_NAMES;
+  /** Empty for a job of the cluster. */
   table: string;
   index: string | null;
   state: 'RUNNING' | 'ABORTING' | 'SUCCEEDED' | 'FAILED' | 'CANCELLED';
@@ -77,7 +81,11 @@ export function JobTable({ jobs, withTables }: { jobs: readonly Job[]; withTable
 
 const COLUMNS: Column<Job>[] = [
   { id: 'kind', header: 'Job', cell: (job) => KIND_NAMES[job.kind] + (job.index ? `: ${job.index}` : '') },
-  { id: 'table', header: 'Table', cell: (job) => <a href={tableHref(job.table)}>{job.table}</a> },
+  {
+    id: 'table',
+    header: 'Table',
+    cell: (job) => (job.table ? <a href={tableHref(job.table)}>{job.table}</a> : '–'),
+  },
   { id: 'state', header: 'Status', cell: (job) => <StatusBadge status={job.state} /> },
   { id: 'progress', header: 'Progress', cell: (job) => <JobProgress job={job} /> },
   {
@@ -98,7 +106,7 @@ function JobProgress({ job }: { job: Job }): JSX.Element {
   return (
     <>
       {job.state === 'RUNNING' && (
-        <Progress label={`${KIND_NAMES[job.kind]} of ${job.table}`} value={job.fraction} />
+        <Progress label={`${KIND_NAMES[job.kind]} of ${job.table || 'the cluster'}`} value={job.fraction} />
       )}
       <div>
         {plural(job.items, 'item')}

@@ -1,4 +1,4 @@
-import { dynamodb } from '../api/client';
+import { call, dynamodb } from '../api/client';
 import { useQuery } from '../api/useQuery';
 import type { Query } from '../api/useQuery';
 import type { BackupSummary, PitrDescription } from './types';
@@ -31,5 +31,6 @@ async function listBackups(table: string | undefined, signal: AbortSignal): Prom
     backups.push(...reply.BackupSummaries);
     start = reply.LastEvaluatedBackupArn;
   } while (start !== undefined);
-  return backups;
+  const { items } = await call<{ items: Record<string, number | null> }>('backups/counts', { table }, signal);
+  return backups.map((backup) => ({ ...backup, items: items[backup.BackupArn.replace(/.*\//, '')] }));
 }

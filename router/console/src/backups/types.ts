@@ -15,6 +15,8 @@ export interface BackupDetails {
 export interface BackupSummary extends BackupDetails {
   TableName: string;
   TableId: string;
+  /** Added by `useBackups`. Null until the items are counted, and absent without permission. */
+  items?: number | null;
 }
 
 export interface BackupDescription {
@@ -24,7 +26,7 @@ export interface BackupDescription {
     TableArn: string;
     TableCreationDateTime: number;
     BillingMode: BillingMode;
-    ItemCount: number;
+    ItemCount?: number;
   };
   SourceTableFeatureDetails: {
     LocalSecondaryIndexes?: IndexDefinition[];

@@ -87,3 +87,11 @@ export function trafficCharts({ series }: TimeSeries<SeriesName>): ChartDefiniti
   const cached = series.cacheHitRate?.some((rate) => rate !== null) ?? false;
   return CHARTS.filter(({ needsCache }) => cached || !needsCache);
 }
+
+/** The charts of all tables together. Consumption includes on-demand tables, so no capacity limits it. */
+export function clusterCharts(data: TimeSeries<SeriesName>): ChartDefinition<SeriesName>[] {
+  return trafficCharts(data).map((chart) => ({
+    ...chart,
+    lines: chart.lines.filter(({ name }) => !name.startsWith('provisioned')),
+  }));
+}

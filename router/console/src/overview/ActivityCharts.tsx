@@ -4,7 +4,7 @@ import { useQuery } from '../api/useQuery';
 import { ChartGrid } from '../history/ChartGrid';
 import { HISTORY_POLL_MILLIS, PeriodPicker, usePeriodSeconds } from '../history/period';
 import type { ClusterSeries } from '../history/series';
-import { trafficCharts } from '../history/trafficCharts';
+import { clusterCharts } from '../history/trafficCharts';
 import { QueryView } from '../ui';
 
 /** Cluster-wide charts for the period in the query parameter `minutes`. */
@@ -28,7 +28,7 @@ export function ActivityCharts(): JSX.Element {
         <PeriodPicker />
       </div>
       <QueryView query={history}>
-        {(data) => <ChartGrid charts={trafficCharts(data)} data={data} />}
+        {(data) => <ChartGrid charts={clusterCharts(data)} data={data} />}
       </QueryView>
     </>
   );

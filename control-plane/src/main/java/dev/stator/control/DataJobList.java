@@ -21,6 +21,7 @@ import dev.stator.control.data.tablebackup.BackupCatalog;
 import dev.stator.control.data.tablebackup.BackupJob;
 import dev.stator.control.data.tablebackup.BackupMetrics;
 import dev.stator.control.data.tablebackup.BackupScheduler;
+import dev.stator.control.data.tablebackup.SystemBackupCounter;
 import dev.stator.control.data.tableimport.ImportJobHandler;
 import dev.stator.control.data.verification.DamageAfterFailure;
 import dev.stator.control.data.verification.VerificationService;
@@ -56,6 +57,7 @@ final class DataJobList {
     handlers.put(DataJob.Kind.BACKUP, new BackupJob());
     handlers.put(DataJob.Kind.VERIFY, new VerifyJob());
     loops.add(new BackupCatalog(backupMetrics));
+    loops.add(new SystemBackupCounter());
     loops.add(new BackupScheduler(backupMetrics));
     loops.add(new VerificationService());
 

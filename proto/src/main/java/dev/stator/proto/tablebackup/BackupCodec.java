@@ -28,6 +28,9 @@ public final class BackupCodec {
       out.writeNumberField("revision", backup.pins().revision());
       out.writeNumberField("pins", backup.pins().count());
       out.writeNumberField("pinnedUntil", backup.pins().untilMillis());
+      if (backup.counted()) {
+        out.writeBooleanField("counted", true);
+      }
       var check = backup.check();
       if (!check.equals(BackupRecord.Check.NONE)) {
         out.writeNumberField("verified", check.verifiedMillis());
@@ -73,7 +76,8 @@ public final class BackupCodec {
         new BackupRecord.Pins(
             tree.number("revision"), (int) tree.number("pins"), tree.number("pinnedUntil")),
         new BackupRecord.Check(
-            tree.number("verified"), tree.text("problem", ""), tree.number("found")));
+            tree.number("verified"), tree.text("problem", ""), tree.number("found")),
+        tree.flag("counted"));
   }
 
   private static TableDescriptor readTable(JsonTree tree) {

@@ -40,6 +40,14 @@ public final class BackupRecords {
         .toList();
   }
 
+  /** Returns the SYSTEM backups whose items have not been counted. */
+  public static List<BackupRecord> uncounted(ClusterImage image) {
+    return ClusterProperties.withPrefix(image, BackupRecord.PREFIX).values().stream()
+        .filter(text -> text.contains("\"type\":\"SYSTEM\"") && !text.contains("\"counted\":true"))
+        .map(BackupCodec::decode)
+        .toList();
+  }
+
   /** Stores a record, provided that its property is still as in {@code basis}. */
   public static PropertyChange put(ClusterImage basis, BackupRecord backup) {
     return PropertyChange.replace(

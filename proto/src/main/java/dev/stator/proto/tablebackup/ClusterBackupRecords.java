@@ -20,7 +20,9 @@ public final class ClusterBackupRecords {
   /** The attribute of a backup's job that names its schedule. */
   public static final String SCHEDULE = "schedule";
 
-  /** The attribute of a verification's job that names its backup. */
+  /**
+   * The job attribute that names the backup of a verification, or of a restore of chosen tables.
+   */
   public static final String BACKUP = "clusterBackup";
 
   private static final String REQUEST = "request";
@@ -35,13 +37,22 @@ public final class ClusterBackupRecords {
         .toList();
   }
 
-  /** Returns the backups that are being deleted. It decodes no others. */
+  /**
+   * Returns the deleted backups whose objects can be removed. It decodes no others. A deletion that
+   * was decided just before a job began to read the backup waits for that job.
+   */
   public static List<ClusterBackup> deleting(ClusterImage image) {
     return ClusterProperties.withPrefix(image, ClusterBackup.PREFIX).values().stream()
         .filter(text -> text.contains("\"deleting\":true"))
         .map(text -> decode(text, ClusterBackup.class))
-        .filter(ClusterBackup::deleting)
+        .filter(backup -> backup.deleting() && !hasReader(image, backup))
         .toList();
+  }
+
+  /** Whether a job that has not ended names the backup. */
+  public static boolean hasReader(ClusterImage image, ClusterBackup backup) {
+    return DataJob.active(image).stream()
+        .anyMatch(job -> backup.id().equals(job.attributes().get(BACKUP)));
   }
 
   /** Returns the backups that have not been deleted, oldest first. Some may be damaged. */

@@ -12,7 +12,10 @@ public final class BackupTasks {
   private BackupTasks() {}
 
   public static List<DataTaskHandler<?, ?>> create(Replicas replicas) {
-    return List.of(new CopyChunkHandler(replicas), new VerifyFilesHandler(replicas));
+    return List.of(
+        new CopyChunkHandler(replicas),
+        new VerifyFilesHandler(replicas),
+        new CountItemsHandler(replicas));
   }
 
   static BackgroundPacer.Work startWork(ClusterImage map, BackgroundPacer pacer) {

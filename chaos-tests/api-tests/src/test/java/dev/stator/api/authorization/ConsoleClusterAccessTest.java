@@ -140,7 +140,8 @@ class ConsoleClusterAccessTest {
     expect(
         "stator backup schedule add", "schedules/add", schedule.formatted(table, "'cluster':true"));
     assertEquals("{}", call("schedules/add", ofTable));
-    for (String endpoint : List.of("schedules/list", "schedules/runs", "archives/list")) {
+    for (String endpoint :
+        List.of("schedules/list", "schedules/runs", "archives/list", "backups/cluster")) {
       expect("perform: stator:ViewStatus", endpoint, ofTable);
     }
     assertEquals("{}", call("schedules/remove", ofTable));

@@ -7,15 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.stator.api.harness.Conformance;
 import dev.stator.api.harness.RawClient;
 import dev.stator.api.harness.Tables;
+import dev.stator.testing.Await;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.BackupTypeFilter;
 import software.amazon.awssdk.services.dynamodb.model.InvalidRestoreTimeException;
 import software.amazon.awssdk.services.dynamodb.model.PointInTimeRecoveryDescription;
 import software.amazon.awssdk.services.dynamodb.model.PointInTimeRecoveryUnavailableException;
+import software.amazon.awssdk.services.dynamodb.model.SourceTableDetails;
 import software.amazon.awssdk.services.dynamodb.model.TableNotFoundException;
 
 /** UpdateContinuousBackups, DescribeContinuousBackups, and the times that a restore accepts. */
@@ -105,6 +108,14 @@ class ContinuousBackupsTest {
             .backupSummaries()
             .getFirst();
     assertEquals(table + "$DeletedTableBackup", backup.backupName());
+    Supplier<SourceTableDetails> details =
+        () ->
+            dynamo
+                .describeBackup(r -> r.backupArn(backup.backupArn()))
+                .backupDescription()
+                .sourceTableDetails();
+    Await.until("the items are counted", () -> details.get().itemCount() != null);
+    assertEquals(3, details.get().itemCount());
     assertEquals(
         Set.of("in the base", "first"),
         pitr.restore(tables.newName(), r -> r.sourceTableName(table).restoreDateTime(between)));

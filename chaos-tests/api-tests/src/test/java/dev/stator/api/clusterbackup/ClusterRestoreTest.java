@@ -39,6 +39,7 @@ class ClusterRestoreTest {
       var operator = new Operator(directory, List.of("--object-store=" + store), application);
       application.install(old, operator.customerKey());
       operator.backUp(old);
+      operator.restoreTables(old);
       operator.drill(old);
       var lost = operator.destroy(old);
       DurableFile.delete(data);

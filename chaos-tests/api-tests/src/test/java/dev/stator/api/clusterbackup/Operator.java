@@ -10,6 +10,7 @@ import dev.stator.admin.tablebackup.BackupAdmin;
 import dev.stator.admin.tablebackup.ClusterBackupAdmin;
 import dev.stator.api.packaging.Guide;
 import dev.stator.model.pitr.PitrSettings;
+import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.proto.tablebackup.BackupSchedules;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.router.delivery.kinesis.KinesisDestination;
@@ -52,13 +53,7 @@ final class Operator {
 
   /** Backs up during transfers, and keeps nothing of the cluster's keys but the master key. */
   void backUp(Site site) throws IOException, InterruptedException {
-    var command = shell("Back up", 0, Map.of());
-    command
-        .environment()
-        .putAll(
-            site.client().stator().environment().entrySet().stream()
-                .filter(each -> each.getKey().startsWith("STATOR_"))
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    var command = asAdministrator(site, shell("Back up", 0, Map.of()));
     application.transferDuring(site, () -> assertTrue(run(command).contains("complete")));
     var masterKey =
         Files.copy(
@@ -86,6 +81,44 @@ final class Operator {
         newKeys());
   }
 
+  /**
+   * Restores a table with a customer key and one with an index beside their sources, and deletes
+   * them.
+   */
+  void restoreTables(Site live) {
+    var client = live.client();
+    String output =
+        run(
+            asAdministrator(
+                live,
+                shell(
+                    "Restore single tables",
+                    0,
+                    Map.of("TABLES", "--table t000=copy0 --table t001=copy1"))));
+    assertTrue(output.contains("copy0 had the TTL attribute 'expires'"), output);
+    for (int i = 0; i < 2; i++) {
+      String copy = "copy" + i;
+      client.await(
+          "the map has " + copy,
+          () -> live.image().table("000000000000", "us-east-1", copy) != null);
+      client.awaitActive(copy);
+      var source = TableDefinitionCodec.current(client.table("t00" + i));
+      var restored = TableDefinitionCodec.current(client.table(copy));
+      assertEquals(source.keyArn(), restored.keyArn());
+      assertEquals(source.globalIndexes(), restored.globalIndexes());
+      assertNull(restored.timeToLive());
+      assertNull(restored.stream());
+      assertTrue(
+          client
+              .call("Scan", "{`TableName`:`" + copy + "`,`ConsistentRead`:true}")
+              .contains(Application.MARKER));
+      client.call("DeleteTable", "{`TableName`:`" + copy + "`}");
+      client.await(
+          copy + " is deleted",
+          () -> live.image().table("000000000000", "us-east-1", copy) == null);
+    }
+  }
+
   /** Restores the backup beside the live cluster. */
   void drill(Site live) throws IOException {
     try (var drill = startLocal()) {
@@ -97,6 +130,7 @@ final class Operator {
               .dynamo("PutItem", "{'TableName':'t000','Item':{'k':{'S':'drill'}}}"));
 
       assertEquals(List.of(), drill.triggers());
+      assertNull(TableDefinitionCodec.current(drill.client().table("t000")).timeToLive());
       assertNull(KinesisDestination.of(drill.image(), drill.client().table("t002")));
       assertEquals(List.of(), BackupSchedules.all(drill.image()));
       assertEquals(List.of(), PitrSettings.tables(drill.image()));
@@ -178,6 +212,16 @@ final class Operator {
         Application.element(xml, "AccessKeyId"),
         Application.element(xml, "SecretAccessKey"),
         Application.element(xml, "SessionToken"));
+  }
+
+  private static ProcessBuilder asAdministrator(Site site, ProcessBuilder command) {
+    command
+        .environment()
+        .putAll(
+            site.client().stator().environment().entrySet().stream()
+                .filter(each -> each.getKey().startsWith("STATOR_"))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    return command;
   }
 
   private ProcessBuilder shell(String section, int block, Map<String, String> values) {

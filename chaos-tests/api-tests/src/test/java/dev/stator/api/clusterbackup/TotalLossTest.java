@@ -40,6 +40,7 @@ class TotalLossTest {
                       .withObjectStoreFlags(flags)))) {
         application.install(old, operator.customerKey());
         operator.backUp(old);
+        operator.restoreTables(old);
         operator.drill(old);
         lost = operator.destroy(old);
       }

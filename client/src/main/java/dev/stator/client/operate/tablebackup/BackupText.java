@@ -35,8 +35,8 @@ final class BackupText {
                 backup.name(),
                 backup.apiStatus(),
                 time(backup.createdMillis()),
-                Figures.count(backup.size().items()),
-                Figures.size(backup.size().bytes()),
+                itemCount(backup),
+                size(backup),
                 backup.table().account() + "/" + backup.table().region()));
   }
 
@@ -58,8 +58,8 @@ final class BackupText {
     if (backup.expiryMillis() != 0) {
       rows.add(List.of("Expires", time(backup.expiryMillis())));
     }
-    rows.add(List.of("Items", Figures.count(backup.size().items())));
-    rows.add(List.of("Size", Figures.size(backup.size().bytes())));
+    rows.add(List.of("Items", itemCount(backup)));
+    rows.add(List.of("Size", size(backup)));
     rows.add(
         List.of(
             "Cluster",
@@ -68,6 +68,14 @@ final class BackupText {
       rows.add(List.of("Schedule", backup.schedule()));
     }
     return align(rows);
+  }
+
+  private static String itemCount(BackupRecord backup) {
+    return backup.hasSize() ? Figures.count(backup.size().items()) : "unknown";
+  }
+
+  private static String size(BackupRecord backup) {
+    return backup.hasSize() ? Figures.size(backup.size().bytes()) : "unknown";
   }
 
   static String jobs(List<DataJob> jobs) {

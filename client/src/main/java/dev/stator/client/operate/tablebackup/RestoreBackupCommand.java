@@ -46,6 +46,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Restores a backup, or a table as of a point in time, into a new table.",
       "It waits until the table is active.",
+      "For a table in a cluster backup, use 'stator cluster restore --table'.",
       "To change indexes, capacity or encryption, use the restore commands of 'aws dynamodb'."
     },
     footer = {

@@ -11,6 +11,7 @@ import dev.stator.proto.trigger.TriggerCodec;
 import dev.stator.runtime.security.Security;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -59,6 +60,20 @@ public final class SavedMetadata {
       return ClusterImage.tableKey(descriptor.account(), descriptor.region(), descriptor.name());
     }
 
+    public Table named(String name) {
+      var renamed =
+          new TableDescriptor(
+              name,
+              descriptor.account(),
+              descriptor.region(),
+              descriptor.tableUuid(),
+              descriptor.createdMillis(),
+              descriptor.partitionKey(),
+              descriptor.sortKey(),
+              descriptor.definition());
+      return new Table(renamed, partitions, propertyPrefix, indexPrefixes);
+    }
+
     public TableDefinition definition() {
       return TableDefinitionCodec.decode(descriptor.definition());
     }
@@ -88,9 +103,23 @@ public final class SavedMetadata {
     this.values = values;
   }
 
+  /** Returns metadata that has these tables and nothing else. */
+  public static SavedMetadata of(Collection<Table> tables) {
+    var values = new TreeMap<String, String>();
+    tables.forEach(table ->
+        values.put(
+            TABLE + table.key(), new String(ArchiveJson.write(table), StandardCharsets.UTF_8)));
+    return new SavedMetadata(values);
+  }
+
   /** Returns the tables in the order of their keys. Each is decoded when it is needed. */
   public Stream<Table> tables() {
     return withPrefix(TABLE).values().stream().map(text -> decode(text, Table.class));
+  }
+
+  /** Returns the keys of the tables, in order. */
+  public List<String> tableKeys() {
+    return withPrefix(TABLE).keySet().stream().map(key -> key.substring(TABLE.length())).toList();
   }
 
   public Table table(String tableKey) {

@@ -42,8 +42,9 @@ import org.slf4j.LoggerFactory;
  * keeps its finished tables, and the {@link ClusterRestore} lets a later job continue with the same
  * source. A job that starts over deletes those tables once its own plan is accepted.
  *
- * <p>A drill leaves out triggers, Kinesis destinations, schedules and point-in-time recovery.
- * Paired regions are never saved, so no restore joins them.
+ * <p>A drill leaves out time to live, triggers, Kinesis destinations, schedules and point-in-time
+ * recovery. Paired regions are never saved, so no restore joins them. A request for some tables
+ * goes to {@link ChosenTablesRestore}.
  */
 public final class ClusterRestoreJob implements DataJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRestoreJob.class);
@@ -63,6 +64,10 @@ public final class ClusterRestoreJob implements DataJobHandler {
   public void run(JobContext context) throws IOException, InterruptedException {
     var services = context.services();
     var request = ClusterBackupRecords.request(context.job());
+    if (!request.wholeCluster()) {
+      new ChosenTablesRestore(context, request, actions).run();
+      return;
+    }
     var earlier = continued(context, request);
     var plan =
         context.remember(
@@ -130,7 +135,7 @@ public final class ClusterRestoreJob implements DataJobHandler {
             .map(SourcePlan.TableSource::tableKey)
             .filter(key -> TableRestores.isRestored(image, image.tables().get(key), jobIds))
             .toList();
-    new TableConfiguration(context, metadata, security, request.drill(), tableKeys).run();
+    new TableConfiguration(context, metadata, security, request, tableKeys).run();
     restoreClusterProperties(services, metadata, request.drill());
     context.progress(loaded);
     var finished = state(context).with(ClusterRestore.Phase.FINISHED, plan.source());

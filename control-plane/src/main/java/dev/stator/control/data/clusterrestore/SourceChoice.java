@@ -27,8 +27,8 @@ record SourceChoice(ClusterObjects objects, ClusterBackupChecks checks, String o
    *
    * @param notes receives the newer backups that were skipped
    */
-  RestoreRequest.Source resolve(RestoreRequest request, List<String> notes) throws IOException {
-    var asked = request.source();
+  RestoreRequest.Source resolve(
+      RestoreRequest.Source asked, boolean allowDamaged, List<String> notes) throws IOException {
     if (asked.isBackup() && !asked.backupId().equals(RestoreRequest.LATEST_BACKUP)) {
       var backup = checks.current(objects.manifest(asked.backupId()).backup());
       if (!asked.clusterId().isEmpty() && !asked.clusterId().equals(backup.clusterId())) {
@@ -36,7 +36,7 @@ record SourceChoice(ClusterObjects objects, ClusterBackupChecks checks, String o
             "The backup %s is of cluster %s, not of %s."
                 .formatted(backup.id(), backup.clusterId(), asked.clusterId()));
       }
-      if (backup.damaged() && !request.allowPartial()) {
+      if (backup.damaged() && !allowDamaged) {
         throw refused(damage(backup) + " " + DAMAGE_ADVICE);
       }
       return new RestoreRequest.Source(backup.clusterId(), backup.id(), 0);

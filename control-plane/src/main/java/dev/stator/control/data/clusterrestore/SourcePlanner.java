@@ -16,6 +16,7 @@ import dev.stator.model.clusterbackup.RestoreReport;
 import dev.stator.model.clusterbackup.RestoreRequest;
 import dev.stator.model.pitr.PitrSettings;
 import dev.stator.model.tablebackup.BackupArn;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,7 +72,8 @@ final class SourcePlanner {
    */
   SourcePlan plan(RestoreRequest.@Nullable Source earlier)
       throws IOException, InterruptedException {
-    var source = earlier != null ? earlier : choice.resolve(request, notes);
+    var source =
+        earlier != null ? earlier : choice.resolve(request.source(), request.allowPartial(), notes);
     if (!source.isBackup()) {
       return ofTime(source);
     }
@@ -85,9 +87,31 @@ final class SourcePlanner {
     }
   }
 
+  /** Plans from the backup that was fixed when the job was submitted. */
+  SourcePlan planChosenTables() throws IOException, InterruptedException {
+    String id = context.job().attribute(ClusterBackupRecords.BACKUP);
+    var source =
+        choice.resolve(
+            new RestoreRequest.Source(request.source().clusterId(), id, 0),
+            request.allowPartial(),
+            notes);
+    if (request.source().backupId().equals(RestoreRequest.LATEST_BACKUP)) {
+      ClusterBackupRecords.available(services.image()).stream()
+          .filter(each -> each.clusterId().equals(source.clusterId()))
+          .filter(each -> each.damaged() && each.id().compareTo(id) > 0)
+          .findFirst()
+          .ifPresent(each -> notes.add("A newer backup was skipped. " + SourceChoice.damage(each)));
+    }
+    return plan(source);
+  }
+
   private SourcePlan ofBackup(RestoreRequest.Source source) throws IOException {
     var manifest = objects.manifest(source.backupId());
-    var metadata = read(manifest.metadata(), Long.MAX_VALUE);
+    var all = read(manifest.metadata(), Long.MAX_VALUE);
+    var metadata =
+        request.wholeCluster()
+            ? all
+            : new TableSelection(services, source).select(all, request.tables());
     var copies = objects.tables(manifest, services.keys());
     var keys = new KeyCheck(services, metadata);
     var backup = checks.current(manifest.backup());
@@ -335,7 +359,7 @@ final class SourcePlanner {
         new RestoreOverview(
             metadata,
             tables.stream().map(SourcePlan.TableSource::tableKey).collect(Collectors.toSet()),
-            request.drill());
+            request);
     var report =
         new RestoreReport(
             source.clusterId(),

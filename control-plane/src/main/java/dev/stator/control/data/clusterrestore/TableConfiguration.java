@@ -12,6 +12,7 @@ import dev.stator.model.cluster.IndexProperties;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.clusterbackup.RestoreRequest;
 import dev.stator.model.definition.StreamSettings;
 import dev.stator.model.definition.TableDefinition;
 import dev.stator.model.definition.TableDefinitionBuilder;
@@ -50,7 +51,7 @@ final class TableConfiguration {
   private final DataServices services;
   private final SavedMetadata metadata;
   private final Security security;
-  private final boolean drill;
+  private final RestoreRequest request;
   private final List<String> tableKeys;
 
   private interface Step {
@@ -61,13 +62,13 @@ final class TableConfiguration {
       JobContext context,
       SavedMetadata metadata,
       Security security,
-      boolean drill,
+      RestoreRequest request,
       List<String> tableKeys) {
     this.context = context;
     this.services = context.services();
     this.metadata = metadata;
     this.security = security;
-    this.drill = drill;
+    this.request = request;
     this.tableKeys = tableKeys;
   }
 
@@ -78,7 +79,7 @@ final class TableConfiguration {
           update(saved, definition -> enableStream(saved.definition(), definition));
           putProperties(saved);
         });
-    if (!drill) {
+    if (!request.drill()) {
       addTriggers();
     }
     forEachTable(
@@ -87,7 +88,8 @@ final class TableConfiguration {
             update(
                 saved,
                 definition -> {
-                  definition.timeToLive = saved.definition().timeToLive();
+                  definition.timeToLive =
+                      request.enablesTtl() ? saved.definition().timeToLive() : null;
                   definition.deletionProtected = saved.definition().deletionProtected();
                 }));
   }
@@ -162,7 +164,7 @@ final class TableConfiguration {
     var table = image.tables().get(saved.key());
     if (table != null) {
       var missing = new ArrayList<PropertyChange>();
-      properties(metadata, saved, table, drill)
+      properties(metadata, saved, table, request.drill())
           .forEach((key, value) -> {
             if (!image.properties().containsKey(key)) {
               missing.add(PropertyChange.put(key, value.stored(security, key)));

@@ -1,5 +1,7 @@
 package dev.stator.control.data.clusterrestore;
 
+import dev.stator.control.data.pitr.PitrDefault;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
@@ -15,16 +17,17 @@ import dev.stator.control.data.pitr.PitrResolver;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.datajob.JobProgress;
 import dev.stator.model.definition.TableDefinitionBuilder;
 import dev.stator.model.load.TableLoad;
 import dev.stator.proto.cluster.NewTable;
 import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
@@ -71,6 +74,12 @@ final class TableRestores {
    * @param inexact names each table whose cut a wrong clock has moved
    */
   record Outcome(List<String> failures, List<String> inexact) {}
+
+  /**
+   * Stored for each finished table, so that a new leader does not bring back one that a user has
+   * since deleted.
+   */
+  record Loaded(long items, long bytes, boolean exact) {}
 
   /**
    * @param jobIds all jobs of this restore, whose finished tables are kept
@@ -140,6 +149,25 @@ final class TableRestores {
 
   private void restore(SourcePlan.TableSource source, TableTally tally)
       throws IOException, InterruptedException {
+    // A table key can be too long for a file name.
+    String name =
+        "loaded/" + UUID.nameUUIDFromBytes(source.tableKey().getBytes(StandardCharsets.UTF_8));
+    var earlier = context.recall(name, Loaded.class);
+    var loaded = earlier != null ? earlier : load(source, tally);
+    if (loaded == null) {
+      tally.finish(source.tableKey(), 0, 0);
+      return;
+    }
+    var _ = context.remember(name, Loaded.class, () -> loaded);
+    if (!loaded.exact()) {
+      inexact.add(source.tableKey());
+    }
+    tally.finish(source.tableKey(), loaded.items(), loaded.bytes());
+  }
+
+  /** Returns null if the table has failed. */
+  private @Nullable Loaded load(SourcePlan.TableSource source, TableTally tally)
+      throws IOException, InterruptedException {
     JobContext ofTable = null;
     try {
       var table = create(source);
@@ -149,10 +177,10 @@ final class TableRestores {
         var loading = ofTable;
         RestoreJob.load(loading, () -> plan(source, loading));
       }
-      if (source.archive() != null && !ofTable.remember(EXACT, Boolean.class, () -> true)) {
-        inexact.add(source.tableKey());
-      }
+      boolean exact =
+          source.archive() == null || ofTable.remember(EXACT, Boolean.class, () -> true);
       await(source, current -> current == null || current.status() != TableRecord.Status.CREATING);
+      return new Loaded(ofTable.progress().items(), ofTable.progress().bytes(), exact);
     } catch (IOException | DataJobException e) {
       var failure = TaskFailures.permanent(e);
       if (failure == null) {
@@ -162,12 +190,10 @@ final class TableRestores {
       failures.put(source.tableKey(), source.tableKey() + " is left out. " + failure.message());
       if (ofTable != null) {
         new TableLoads(ofTable).abort();
-        ofTable = null;
       }
       damage.record(source, FileVerifier.damageIn(failure));
+      return null;
     }
-    var progress = ofTable == null ? JobProgress.NONE : ofTable.progress();
-    tally.finish(source.tableKey(), progress.items(), progress.bytes());
   }
 
   /** Returns the table, which an earlier attempt may have created or loaded. */
@@ -183,9 +209,10 @@ final class TableRestores {
                         || jobId.equals(TableLoad.jobId(services.image(), table)))));
     if (!services.image().tables().containsKey(source.tableKey())) {
       try {
-        actions.createTable(
-            newTable(metadata.table(source.tableKey()), source.bytes())
-                .withProperties(Map.of(TableLoad.JOB, jobId)));
+        var created = newTable(metadata.table(source.tableKey()), source.bytes()).withProperties(Map.of(TableLoad.JOB, jobId));
+// The tables of a whole cluster get their saved PITR settings later.
+boolean wholeCluster = ClusterBackupRecords.request(context.job()).wholeCluster();
+actions.createTable(wholeCluster ? created : PitrDefault.applyTo(created, services.image()));
       } catch (IllegalArgumentException e) {
         throw SourceChoice.refused(String.valueOf(e.getMessage()));
       }

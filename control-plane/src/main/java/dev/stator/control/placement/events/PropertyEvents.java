@@ -13,6 +13,7 @@ import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.model.pitr.PitrSettings;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.settings.ClusterSettings;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -163,7 +164,10 @@ final class PropertyEvents {
       case BULK_PUT -> "The bulk put into table " + job.tableName();
       case CLUSTER_BACKUP -> "The cluster backup";
       case CLUSTER_VERIFY -> "The verification of a cluster backup";
-      case CLUSTER_RESTORE -> "The restore of the cluster";
+      case CLUSTER_RESTORE ->
+          job.attributes().containsKey(ClusterBackupRecords.BACKUP)
+              ? "The restore of tables from a cluster backup"
+              : "The restore of the cluster";
       case REFILL -> "The refill of a partition";
       case INDEX_REPAIR -> "The repair of global indexes";
     };

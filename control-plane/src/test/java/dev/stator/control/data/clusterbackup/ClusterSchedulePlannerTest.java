@@ -3,17 +3,21 @@ package dev.stator.control.data.clusterbackup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.clock.ClusterTime;
 import dev.stator.control.data.BackupAgeRules;
+import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.coordination.tablebackup.ClusterBackupRequests;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.PropertyFamily;
+import dev.stator.model.clusterbackup.ChosenTable;
 import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.clusterbackup.RestoreRequest;
 import dev.stator.model.datajob.DataJob;
+import dev.stator.model.error.RequestException;
 import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
@@ -138,6 +142,57 @@ class ClusterSchedulePlannerTest {
     assertNull(ClusterSchedulePlanner.next(image, ClusterTime.exact(DAY)));
   }
 
+  @Test
+  void aRestoreOfTablesKeepsOnlyItsOwnBackupFromRetention() {
+    image = image.withClusterVersion(RestoreRequest.CHOICES_SINCE_VERSION);
+    schedule(1, 0);
+    run(DAY, 0);
+    var restore = restoreTable("latest");
+    assertTrue(change(restore.changes()));
+    run(2 * DAY, 0);
+    run(3 * DAY, 0);
+    assertEquals(
+        List.of(DAY, 3 * DAY),
+        ClusterBackupRecords.own(image).stream().map(ClusterBackup::createdMillis).toList());
+
+    change(List.of(restore.job().end(null, 3 * DAY).replacing(image)));
+    plan(3 * DAY);
+    assertEquals(1, ClusterBackupRecords.own(image).size());
+  }
+
+  @Test
+  void aDeletionWaitsForAConcurrentRestoreAndRefusesLaterOnes() {
+    image = image.withClusterVersion(RestoreRequest.CHOICES_SINCE_VERSION);
+    schedule(1, 0);
+    run(DAY, 0);
+    var backup = ClusterBackupRecords.own(image).getFirst();
+    var deletion = ClusterBackupRequests.delete(image, backup);
+    var early = restoreTable(backup.id());
+    var late = restoreTable(backup.id());
+
+    assertTrue(change(early.changes()));
+    assertTrue(change(List.of(deletion)));
+    assertFalse(change(late.changes()));
+    assertThrows(RequestException.class, () -> restoreTable(backup.id()));
+    assertEquals(List.of(), ClusterBackupRecords.deleting(image));
+
+    change(List.of(early.job().end(null, DAY).replacing(image)));
+    assertEquals(List.of(backup.markedDeleting()), ClusterBackupRecords.deleting(image));
+  }
+
+  @Test
+  void aLeaderOfVersion3GetsNoRequestForChosenTables() {
+    var refusal = assertThrows(RequestException.class, () -> restoreTable("latest"));
+    assertTrue(refusal.getMessage().contains("stator upgrade finalize"));
+  }
+
+  private BackupRequests.Submission restoreTable(String backupId) {
+    var source = new RestoreRequest.Source("", backupId, 0);
+    var tables = List.of(ChosenTable.parse("Orders"));
+    return ClusterBackupRequests.restore(
+        image, new RestoreRequest(source, false, false, false, false, false, tables), DAY);
+  }
+
   private void schedule(int keepCount, long keepMillis) {
     change(
         List.of(
@@ -147,7 +202,7 @@ class ClusterSchedulePlannerTest {
 
   private void run(long millis, int failedTables) {
     plan(millis);
-    var job = DataJob.active(image).getFirst();
+    var job = ClusterBackupRequests.runningBackup(image);
     change(
         List.of(
             job.end(null, millis).replacing(image),

@@ -206,7 +206,8 @@ class BackgroundVerificationTest {
         BackupRecord.Status.AVAILABLE,
         BackupRecord.Size.NONE,
         BackupRecord.Pins.NONE,
-        new BackupRecord.Check(verifiedMillis, "", 0));
+        new BackupRecord.Check(verifiedMillis, "", 0),
+        false);
   }
 
   private static PitrArchive archive(Integrity integrity) {

@@ -19,6 +19,7 @@ import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.BackupRecords;
 import dev.stator.proto.tablebackup.BackupSchedules;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.rpc.control.PropertiesClient;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -58,6 +59,13 @@ public final class BackupAdmin {
   /** Finds a backup by its ARN, its ID or its name. */
   public static BackupRecord find(ClusterImage image, String reference) {
     var found = matching(image, reference);
+    if (found.isEmpty() && ClusterBackupRecords.find(image, reference) != null) {
+      throw new AdminException(
+          reference + " is a cluster backup.",
+          "Restore a table with 'stator cluster restore --backup "
+              + reference
+              + " --table NAME'. For other tasks, see 'stator cluster backup --help'.");
+    }
     if (found.isEmpty()) {
       throw new AdminException(
           "There is no backup " + reference + ".", "Run 'stator backup list' to see the backups.");

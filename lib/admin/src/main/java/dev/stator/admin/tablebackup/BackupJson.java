@@ -2,6 +2,7 @@ package dev.stator.admin.tablebackup;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.pitr.ArchiveSummary;
 import dev.stator.model.pitr.Damage;
@@ -26,11 +27,13 @@ public final class BackupJson {
     return object(backup, BackupJson::backupMembers);
   }
 
-  public static String backups(List<BackupRecord> backups, ArchiveListing listing) {
+  public static String backups(
+      List<BackupRecord> backups, List<ClusterBackup> clusterBackups, ArchiveListing listing) {
     return object(
         listing,
         (json, _) -> {
           objects(json, "backups", backups, BackupJson::backupMembers);
+          objects(json, "clusterBackups", clusterBackups, ClusterBackupJson::members);
           objects(json, "archives", listing.archives(), BackupJson::archiveMembers);
           json.writeStringField("archivesError", listing.error());
         });
@@ -81,6 +84,7 @@ public final class BackupJson {
     time(json, "expires", backup.expiryMillis());
     json.writeNumberField("items", backup.size().items());
     json.writeNumberField("bytes", backup.size().bytes());
+    json.writeBooleanField("counted", backup.hasSize());
     json.writeStringField("clusterId", backup.clusterId());
     json.writeStringField("schedule", backup.schedule().isEmpty() ? null : backup.schedule());
     var check = backup.check();

@@ -49,12 +49,21 @@ public record ClusterBackupAdmin(BackupAdmin backups, InstantSource clock) {
   }
 
   /**
-   * Starts or continues a restore. If the same one is running or has finished, it returns that job.
+   * Starts or continues a restore. If the same one is running, or has restored the whole cluster,
+   * it returns that job.
    */
   public DataJob restore(ClusterImage current, RestoreRequest request) {
+    for (var running : DataJob.active(current)) {
+      if (running.kind() == DataJob.Kind.CLUSTER_RESTORE
+          && running.state() == DataJob.State.RUNNING
+          && ClusterBackupRecords.request(running).equals(request)) {
+        return running;
+      }
+    }
     var earlier = ClusterBackupRecords.restore(current);
     var job = earlier == null ? null : DataJob.find(current, earlier.jobIds().getLast());
     if (job != null
+        && request.wholeCluster()
         && !request.dryRun()
         && request.repeats(ClusterBackupRecords.request(job))
         && (job.state() == DataJob.State.RUNNING

@@ -1,6 +1,7 @@
 package dev.stator.admin.tablebackup;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.stator.model.clusterbackup.ChosenTable;
 import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.clusterbackup.RestoreReport;
 import dev.stator.model.datajob.DataJob;
@@ -20,7 +21,7 @@ public final class ClusterBackupJson {
     return BackupJson.array("backups", backups, ClusterBackupJson::members);
   }
 
-  private static void members(JsonGenerator json, ClusterBackup backup) throws IOException {
+  static void members(JsonGenerator json, ClusterBackup backup) throws IOException {
     json.writeStringField("id", backup.id());
     json.writeStringField("clusterId", backup.clusterId());
     json.writeStringField("schedule", backup.schedule().isEmpty() ? null : backup.schedule());
@@ -43,6 +44,9 @@ public final class ClusterBackupJson {
           var request = ClusterBackupRecords.request(job);
           json.writeBooleanField("drill", request.drill());
           json.writeBooleanField("dryRun", request.dryRun());
+          json.writeBooleanField("enablesTtl", request.enablesTtl());
+          BackupJson.texts(
+              json, "chosenTables", request.tables().stream().map(ChosenTable::newName).toList());
           var report = ClusterBackupRecords.report(job);
           json.writeFieldName("plan");
           if (report == null) {

@@ -8,6 +8,7 @@ import dev.stator.model.clusterbackup.RestoreRequest;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * applied atomically, or throws a {@link RequestException} with a message for the operator.
  */
 public final class ClusterBackupRequests {
+  /** A job's record holds its request and its report, and must fit one property. */
+  private static final int CHOSEN_TABLES_MAX = 50;
+
   private ClusterBackupRequests() {}
 
   /**
@@ -31,9 +35,7 @@ public final class ClusterBackupRequests {
       throw refused(
           "The cluster backup " + running.id() + " is still running. See 'stator backup jobs'");
     }
-    if (ClusterBackupRecords.isRestoring(image)) {
-      throw refused("The restore of this cluster has not finished. Repeat its command first");
-    }
+    requireNotRestoring(image);
     if (!ClusterBackupRecords.hasRoom(image)) {
       throw refused(
           "There is a limit of "
@@ -78,9 +80,7 @@ public final class ClusterBackupRequests {
 
   /** A restore to a point in time can take single tables from any backup. */
   public static boolean isBeingRead(ClusterImage image, ClusterBackup backup) {
-    return ClusterBackupRecords.isRestoring(image)
-        || DataJob.active(image).stream()
-            .anyMatch(job -> backup.id().equals(job.attributes().get(ClusterBackupRecords.BACKUP)));
+    return ClusterBackupRecords.isRestoring(image) || ClusterBackupRecords.hasReader(image, backup);
   }
 
   /** Keeps a drill from deleting what another cluster has stored. */
@@ -95,6 +95,20 @@ public final class ClusterBackupRequests {
   public static BackupRequests.Submission restore(
       ClusterImage image, RestoreRequest request, long nowMillis) {
     requireVersion(image);
+    if ((request.noTtl() || !request.wholeCluster())
+        && image.clusterVersion() < RestoreRequest.CHOICES_SINCE_VERSION) {
+      throw refused(
+          "--table and --no-ttl need cluster version "
+              + RestoreRequest.CHOICES_SINCE_VERSION
+              + ". Upgrade every process, then run 'stator upgrade finalize'");
+    }
+    return request.wholeCluster()
+        ? restoreCluster(image, request, nowMillis)
+        : restoreTables(image, request, nowMillis);
+  }
+
+  private static BackupRequests.Submission restoreCluster(
+      ClusterImage image, RestoreRequest request, long nowMillis) {
     var job =
         job(DataJob.Kind.CLUSTER_RESTORE, nowMillis, ClusterBackupRecords.attributes(request));
     if (request.dryRun()) {
@@ -121,10 +135,60 @@ public final class ClusterBackupRequests {
       next = earlier.continuedBy(request.startOver() ? earlier.request() : request, job.id());
     } else if (!image.tables().isEmpty()) {
       throw refused(
-          "This cluster has tables, and only an empty cluster can be restored. To restore one table, use 'stator backup restore'");
+          "This cluster has tables, and only an empty cluster can be restored. To restore some tables, use --backup with --table");
     }
     return new BackupRequests.Submission(
         job, List.of(ClusterBackupRecords.put(image, next), job.creation()));
+  }
+
+  /** The job names its backup from the start, so that retention keeps it. */
+  private static BackupRequests.Submission restoreTables(
+      ClusterImage image, RestoreRequest request, long nowMillis) {
+    requireNotRestoring(image);
+    if (request.tables().size() > CHOSEN_TABLES_MAX) {
+      throw RequestException.validation(
+          "One command restores at most "
+              + CHOSEN_TABLES_MAX
+              + " tables. Use several commands with the same backup ID");
+    }
+    var source = request.source();
+    String id =
+        source.backupId().equals(RestoreRequest.LATEST_BACKUP)
+            ? newestIntact(image, source.clusterId())
+            : source.backupId();
+    var backup = ClusterBackupRecords.find(image, id);
+    // The job looks in the object store for a backup that has no record yet.
+    if (backup == null
+        && (!BackupArn.isId(id) || image.properties().containsKey(ClusterBackup.PREFIX + id))) {
+      throw refused("There is no cluster backup " + id + ". See 'stator cluster backup list'");
+    }
+    var job =
+        job(DataJob.Kind.CLUSTER_RESTORE, nowMillis, ClusterBackupRecords.attributes(request))
+            .with(Map.of(ClusterBackupRecords.BACKUP, id));
+    return new BackupRequests.Submission(
+        job,
+        backup == null
+            ? List.of(job.creation())
+            : List.of(ClusterBackupRecords.put(image, backup), job.creation()));
+  }
+
+  private static String newestIntact(ClusterImage image, String clusterId) {
+    String owner = clusterId.isEmpty() ? image.clusterId() : clusterId;
+    return ClusterBackupRecords.available(image).reversed().stream()
+        .filter(backup -> backup.clusterId().equals(owner) && !backup.damaged())
+        .findFirst()
+        .orElseThrow(() ->
+            refused(
+                "The cluster "
+                    + owner
+                    + " has no intact cluster backup. Give an ID from 'stator cluster backup list'"))
+        .id();
+  }
+
+  private static void requireNotRestoring(ClusterImage image) {
+    if (ClusterBackupRecords.isRestoring(image)) {
+      throw refused("The restore of this cluster has not finished. Repeat its command first");
+    }
   }
 
   public static void requireVersion(ClusterImage image) {

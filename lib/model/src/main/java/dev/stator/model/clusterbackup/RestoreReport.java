@@ -25,7 +25,7 @@ public record RestoreReport(
     List<String> problems,
     List<String> notes) {
   private static final int LINES_MAX = 30;
-  private static final int LINE_CHARS_MAX = 500;
+  private static final int LINE_CHARS_MAX = 600;
 
   /** The numbers of restored things. */
   public record Counts(

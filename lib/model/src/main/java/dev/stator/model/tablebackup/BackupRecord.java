@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param expiryMillis when a SYSTEM backup expires; 0 for others
  * @param clusterId the cluster that created the backup
  * @param schedule the name of the schedule that created the backup, or empty
+ * @param counted whether the items of a SYSTEM backup have been counted. Until then, its size is
+ *     that of the archive's last base.
  */
 public record BackupRecord(
     String id,
@@ -23,7 +25,8 @@ public record BackupRecord(
     Status status,
     Size size,
     Pins pins,
-    Check check) {
+    Check check,
+    boolean counted) {
   /** Starts the property key of every backup. */
   public static final String PREFIX = "table-backup/";
 
@@ -128,7 +131,8 @@ public record BackupRecord(
         status,
         size,
         pins,
-        Check.NONE);
+        Check.NONE,
+        false);
   }
 
   /** Returns the SYSTEM backup of a deleted table. Equal arguments give the same ID. */
@@ -176,19 +180,19 @@ public record BackupRecord(
   }
 
   public BackupRecord with(Status other) {
-    return with(other, size, pins, check);
+    return copy(other, size, pins, check, counted);
   }
 
   public BackupRecord with(Size other) {
-    return with(status, other, pins, check);
+    return copy(status, other, pins, check, counted);
   }
 
   public BackupRecord with(Pins other) {
-    return with(status, size, other, check);
+    return copy(status, size, other, check, counted);
   }
 
   public BackupRecord with(Status other, Check result) {
-    return with(other, size, pins, result);
+    return copy(other, size, pins, result, counted);
   }
 
   /** Returns the backup as DAMAGED. */
@@ -196,7 +200,16 @@ public record BackupRecord(
     return with(Status.DAMAGED, check.after(problem, nowMillis));
   }
 
-  private BackupRecord with(Status status, Size size, Pins pins, Check check) {
+  /** Whether {@link #size} describes the backup's contents. */
+  public boolean hasSize() {
+    return type == Type.SYSTEM ? counted : !isBeingCreated();
+  }
+
+  public BackupRecord withCount(Size exact) {
+    return copy(status, exact, pins, check, true);
+  }
+
+  private BackupRecord copy(Status status, Size size, Pins pins, Check check, boolean counted) {
     return new BackupRecord(
         id,
         name,
@@ -209,6 +222,7 @@ public record BackupRecord(
         status,
         size,
         pins,
-        check);
+        check,
+        counted);
   }
 }

@@ -4,6 +4,7 @@ import dev.stator.admin.tablebackup.BackupAdmin;
 import dev.stator.model.datajob.ObjectStoreProperty;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.BackupSchedules;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.router.console.endpoint.ConsoleAction;
 import dev.stator.router.console.endpoint.ConsoleCall;
 import dev.stator.router.console.endpoint.ConsoleEndpoint;
@@ -11,10 +12,12 @@ import dev.stator.router.console.endpoint.ConsoleException;
 import dev.stator.router.console.endpoint.ConsoleJson;
 import dev.stator.router.console.endpoint.ConsoleServices;
 import dev.stator.router.request.json.JsonOutput;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints under {@code schedules/} and {@code archives/}. */
+/** The endpoints under {@code backups/}, {@code schedules/} and {@code archives/}. */
 public final class BackupEndpoints {
   private final ConsoleServices services;
   private final BackupAdmin admin;
@@ -22,6 +25,13 @@ public final class BackupEndpoints {
 
   private record ScheduleList(
       boolean hasObjectStore, boolean clusterReadOnly, List<ScheduleView> schedules) {}
+
+  private record ClusterBackupList(List<ClusterBackupView> backups) {}
+
+  /**
+   * @param items by the ID of a table backup; null while it is unknown
+   */
+  private record ItemCounts(Map<String, @Nullable Long> items) {}
 
   private BackupEndpoints(ConsoleServices services) {
     this.services = services;
@@ -33,12 +43,37 @@ public final class BackupEndpoints {
     var endpoints = new BackupEndpoints(services);
     var manage = ConsoleAction.MANAGE_BACKUP_SCHEDULES;
     return List.of(
+        ConsoleEndpoint.read("backups/cluster", _ -> endpoints.clusterBackups()),
+        ConsoleEndpoint.readAsUser("backups/counts", endpoints::itemCounts),
         ConsoleEndpoint.read("schedules/list", _ -> endpoints.list()),
         ConsoleEndpoint.read("schedules/runs", endpoints::runs),
         ConsoleEndpoint.change("schedules/add", manage, endpoints::add),
         ConsoleEndpoint.change("schedules/change", manage, endpoints::change),
         ConsoleEndpoint.change("schedules/remove", manage, endpoints::remove),
         ConsoleEndpoint.read("archives/list", new ArchiveList(services)));
+  }
+
+  private JsonOutput clusterBackups() {
+    var image = services.image();
+    var views =
+        ClusterBackupRecords.available(image).stream()
+            .map(backup -> ClusterBackupView.of(backup, image.clusterId()))
+            .toList();
+    return ConsoleJson.of(new ClusterBackupList(views));
+  }
+
+  /** ListBackups has no item counts. This adds them for the backups that the user may describe. */
+  private JsonOutput itemCounts(ConsoleCall call) {
+    String table = call.body().optionalText("table");
+    var items = new HashMap<String, @Nullable Long>();
+    for (var backup : BackupAdmin.list(services.image())) {
+      if ((table == null || backup.table().name().equals(table))
+          && backup.table().account().equals(call.principal().account())
+          && call.allows("dynamodb:DescribeBackup", backup.arn().toString())) {
+        items.put(backup.id(), backup.hasSize() ? backup.size().items() : null);
+      }
+    }
+    return ConsoleJson.of(new ItemCounts(items));
   }
 
   private JsonOutput list() {

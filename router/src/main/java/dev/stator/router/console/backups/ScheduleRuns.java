@@ -1,7 +1,6 @@
 package dev.stator.router.console.backups;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.model.tablebackup.ScheduledRun;
@@ -130,13 +129,12 @@ record ScheduleRuns(List<Run> runs, int runCount, List<Backup> backups, int back
   private static Stream<Backup> clusterBackups(ClusterImage image, BackupSchedule schedule) {
     return ClusterBackupRecords.own(image).stream()
         .filter(backup -> backup.schedule().equals(schedule.name()))
-        .map(each -> new Backup("", each.id(), status(each), each.createdMillis(), each.bytes()));
-  }
-
-  private static String status(ClusterBackup backup) {
-    if (backup.damaged()) {
-      return "DAMAGED";
-    }
-    return backup.complete() ? "AVAILABLE" : "INCOMPLETE";
+        .map(each ->
+            new Backup(
+                "",
+                each.id(),
+                ClusterBackupView.statusOf(each),
+                each.createdMillis(),
+                each.bytes()));
   }
 }

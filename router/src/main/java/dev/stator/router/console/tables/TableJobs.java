@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code tables/jobs}: returns the data jobs and index backfills of {@code table}, or of all
  * tables. A job is left out unless the user may describe its table, backup, export, import or bulk
- * put.
+ * put. The jobs of cluster backups need stator:ViewStatus.
  */
 final class TableJobs implements ConsoleEndpoint.Handler {
   private static final int JOBS_MAX = 200;
@@ -66,7 +66,9 @@ final class TableJobs implements ConsoleEndpoint.Handler {
             ? DataJob.all(image)
             : DataJob.ofTable(image, user.account(), user.region(), table);
     return jobs.stream()
-        .filter(job -> job.account().equals(user.account()) && job.region().equals(user.region()))
+        .filter(job ->
+            job.tableName().isEmpty()
+                || (job.account().equals(user.account()) && job.region().equals(user.region())))
         .filter(job -> mayDescribe(call, image, job));
   }
 
@@ -96,7 +98,9 @@ final class TableJobs implements ConsoleEndpoint.Handler {
       case EXPORT -> call.allows("dynamodb:DescribeExport", arn + "/export/" + job.id());
       case IMPORT -> call.allows("dynamodb:DescribeImport", arn + "/import/" + job.id());
       case BULK_PUT -> call.allows("dynamodb:DescribeBulkOperation", BulkPutSpec.arn(job));
-      case CLUSTER_BACKUP, CLUSTER_VERIFY, CLUSTER_RESTORE, REFILL, INDEX_REPAIR -> false;
+      case CLUSTER_BACKUP, CLUSTER_VERIFY, CLUSTER_RESTORE ->
+          call.allows(ConsoleAction.VIEW_STATUS);
+      case REFILL, INDEX_REPAIR -> false;
       case RESTORE -> {
         var table = image.table(job.account(), job.region(), job.tableName());
         yield table == null

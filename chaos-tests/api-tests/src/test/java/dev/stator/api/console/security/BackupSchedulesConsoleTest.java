@@ -34,7 +34,7 @@ class BackupSchedulesConsoleTest {
     var table = server.newTable();
     var user = server.newUser();
     user.setPolicy(VIEW, MANAGE);
-    signIn(console, server, user, "#/backups");
+    signIn(console, server, user, "#/backups/schedules");
     console.button("Create schedule").click();
     console.field("Schedule name").fill(table);
     assertThat(console.field("The whole cluster")).isDisabled();
@@ -76,7 +76,7 @@ class BackupSchedulesConsoleTest {
     user.setPolicy(VIEW, MANAGE);
     schedule(server, "add", "whole", "--cluster", "--daily", "03:00", "--keep", "7");
     try {
-      signIn(console, server, user, "#/backups");
+      signIn(console, server, user, "#/backups/schedules");
       assertThat(console.row("whole").getByRole(AriaRole.BUTTON)).hasCount(1);
       assertThat(console.page().getByText("stator backup schedule remove NAME")).isVisible();
       review(console, "schedules-read-only");

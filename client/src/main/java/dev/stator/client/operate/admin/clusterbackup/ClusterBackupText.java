@@ -3,6 +3,7 @@ package dev.stator.client.operate.admin.clusterbackup;
 import dev.stator.client.Columns;
 import dev.stator.client.TerminalText;
 import dev.stator.model.clusterbackup.ClusterBackup;
+import dev.stator.model.clusterbackup.RestoreReport;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.text.Figures;
@@ -11,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Formats cluster backups and restores for a terminal. Text from the object store is escaped. */
-final class ClusterBackupText {
+public final class ClusterBackupText {
   private ClusterBackupText() {}
 
   static String created(ClusterBackup backup) {
@@ -31,7 +32,7 @@ final class ClusterBackupText {
             + "\n";
   }
 
-  static String backups(List<ClusterBackup> backups, String ownClusterId) {
+  public static String backups(List<ClusterBackup> backups, String ownClusterId) {
     var rows = new ArrayList<List<String>>();
     rows.add(List.of("ID", "CREATED", "CLUSTER", "SCHEDULE", "TABLES", "ITEMS", "SIZE", "STATE"));
     for (var backup : backups) {
@@ -69,7 +70,10 @@ final class ClusterBackupText {
                 ? "point-in-time archives"
                 : "backup " + report.backupId()));
     rows.add(List.of("Time", Instant.ofEpochMilli(report.millis()).toString()));
-    rows.add(List.of("Mode", request.drill() ? "drill" : "replace"));
+    rows.add(
+        List.of(
+            "Mode",
+            !request.wholeCluster() ? "chosen tables" : request.drill() ? "drill" : "replace"));
     rows.add(
         List.of(
             "Tables",
@@ -77,17 +81,12 @@ final class ClusterBackupText {
                 + (report.locations().isEmpty()
                     ? ""
                     : " in account/region " + String.join(", ", report.locations()))));
-    rows.add(
-        List.of(
-            "Also",
-            String.join(
-                ", ",
-                Figures.count(counts.users(), "user"),
-                Figures.count(counts.roles(), "role"),
-                Figures.count(counts.accessKeys(), "access key"),
-                Figures.count(counts.triggers(), "trigger"),
-                Figures.count(counts.schedules(), "schedule"),
-                Figures.count(counts.settings(), "setting"))));
+    request
+        .tables()
+        .forEach(table -> rows.add(List.of("Table", table.source() + " as " + table.newName())));
+    if (request.wholeCluster()) {
+      rows.add(List.of("Also", besidesTables(counts)));
+    }
     report.notes().forEach(note -> rows.add(List.of("Note", note)));
     report.problems().forEach(problem -> rows.add(List.of("Problem", problem)));
     if (report.problemCount() > report.problems().size()) {
@@ -97,13 +96,28 @@ final class ClusterBackupText {
               Figures.count(report.problemCount() - report.problems().size())
                   + " more are in the log of the control plane's leader."));
     }
+    String done =
+        request.wholeCluster()
+            ? "The cluster is restored"
+            : "Restored " + Figures.count(counts.tables(), "table");
     String end =
         request.dryRun()
             ? "This was a dry run. Nothing was changed.\n"
             : report.problemCount() > 0
-                ? "The cluster is restored, apart from the listed problems.\n"
-                : "The cluster is restored.\n";
+                ? done + ", apart from the listed problems.\n"
+                : done + ".\n";
     return lines(rows) + (job.state() == DataJob.State.SUCCEEDED ? end : "");
+  }
+
+  private static String besidesTables(RestoreReport.Counts counts) {
+    return String.join(
+        ", ",
+        Figures.count(counts.users(), "user"),
+        Figures.count(counts.roles(), "role"),
+        Figures.count(counts.accessKeys(), "access key"),
+        Figures.count(counts.triggers(), "trigger"),
+        Figures.count(counts.schedules(), "schedule"),
+        Figures.count(counts.settings(), "setting"));
   }
 
   private static String lines(List<List<String>> rows) {

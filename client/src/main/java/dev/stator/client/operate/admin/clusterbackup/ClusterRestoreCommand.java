@@ -3,11 +3,15 @@ package dev.stator.client.operate.admin.clusterbackup;
 import dev.stator.admin.tablebackup.ClusterBackupJson;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
+import dev.stator.client.TerminalText;
 import dev.stator.client.operate.admin.datajob.BackupOptions;
 import dev.stator.client.operate.admin.datajob.JobFollower;
+import dev.stator.model.clusterbackup.ChosenTable;
 import dev.stator.model.clusterbackup.RestoreRequest;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,7 +25,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Restores an empty cluster from the object store: tables, users, keys and settings.",
-      "It needs --backup or --time, and --drill or --replace."
+      "It needs --backup or --time, and --drill or --replace.",
+      "With --backup and --table, it restores only those tables, into a cluster that is in use."
     },
     footer = {
       "",
@@ -29,6 +34,7 @@ import picocli.CommandLine.Option;
       "to follow it again, or to continue after a failure.",
       "",
       "Examples:",
+      "  stator cluster restore --backup latest --table Orders --table Users=OldUsers",
       "  stator cluster restore --backup latest --drill",
       "  stator cluster restore --time latest --replace --dry-run",
       "  stator cluster restore --time 2026-11-22T06:00:00Z --replace"
@@ -53,15 +59,27 @@ public final class ClusterRestoreCommand implements Callable<Integer> {
   private String cluster = "";
 
   @Option(
+      names = "--table",
+      paramLabel = "NAME[=NEW]",
+      description =
+          "Restore only this table, optionally under a new name. Can be repeated. NAME can be ACCOUNT/REGION/NAME.")
+  private List<String> tables = new ArrayList<>();
+
+  @Option(
       names = "--drill",
       description =
-          "The old cluster is still in use. Leave out triggers, Kinesis destinations, schedules and point-in-time recovery.")
+          "The old cluster is still in use. Leave out time to live, triggers, Kinesis destinations, schedules and point-in-time recovery.")
   private boolean drill;
 
   @Option(
       names = "--replace",
       description = "The old cluster is gone. Restore everything, and start its triggers.")
   private boolean replace;
+
+  @Option(
+      names = "--no-ttl",
+      description = "With --replace, leave time to live off, so that expired items stay.")
+  private boolean noTtl;
 
   @Option(
       names = "--allow-partial",
@@ -99,15 +117,42 @@ public final class ClusterRestoreCommand implements Callable<Integer> {
       throw CommandFailure.usage(
           "The restore needs one source.", "Give either --backup or --time.");
     }
-    if (drill == replace) {
+    if (!tables.isEmpty() && time != null) {
+      throw CommandFailure.usage(
+          "--table needs --backup.",
+          "For a point in time, use 'stator backup restore TABLE NEW --time TIME'.");
+    }
+    if (!tables.isEmpty() && (drill || replace || startOver)) {
+      throw CommandFailure.usage(
+          "--drill, --replace and --start-over apply to a whole cluster.",
+          "Leave them out with --table, which never changes an existing table.");
+    }
+    if (tables.isEmpty() && drill == replace) {
       throw CommandFailure.usage(
           "The restore needs one mode.",
-          "Give --drill if the old cluster is still in use, so that its triggers do not run twice. Give --replace if it is gone.");
+          "Give --drill if the old cluster is still in use, so that its triggers do not run twice. Give --replace if it is gone, or --table for single tables.");
     }
     var source =
         new RestoreRequest.Source(
             cluster, backup == null ? "" : backup, time == null ? 0 : millis(time));
-    return new RestoreRequest(source, drill, allowPartial, dryRun, startOver);
+    return new RestoreRequest(
+        source,
+        drill,
+        allowPartial,
+        dryRun,
+        startOver,
+        noTtl && replace,
+        tables.stream().map(ClusterRestoreCommand::table).toList());
+  }
+
+  private static ChosenTable table(String text) {
+    var table = ChosenTable.parse(text);
+    if (table == null) {
+      throw CommandFailure.usage(
+          "--table cannot be '" + TerminalText.escape(text) + "'.",
+          "Give NAME or NAME=NEW. A name has 3 to 255 letters, digits, '_', '-' or '.'.");
+    }
+    return table;
   }
 
   private static long millis(String text) {

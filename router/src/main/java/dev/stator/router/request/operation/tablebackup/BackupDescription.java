@@ -72,7 +72,9 @@ final class BackupDescription {
             .toList());
     TableDescription.date(out, "TableCreationDateTime", table.createdMillis());
     throughput(out, definition.throughput());
-    out.name("ItemCount").number(backup.size().items());
+    if (backup.type() == BackupRecord.Type.USER || backup.counted()) {
+      out.name("ItemCount").number(backup.size().items());
+    }
     out.name("BillingMode").text(definition.billing().name());
     out.endObject();
   }
