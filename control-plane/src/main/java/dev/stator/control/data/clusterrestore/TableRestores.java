@@ -1,7 +1,5 @@
 package dev.stator.control.data.clusterrestore;
 
-import dev.stator.control.data.pitr.PitrDefault;
-import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.archive.tablebackup.FileVerifier;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.task.TaskFailures;
@@ -13,6 +11,7 @@ import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.JobContext;
 import dev.stator.control.data.load.RestoreJob;
 import dev.stator.control.data.load.TableLoads;
+import dev.stator.control.data.pitr.PitrDefault;
 import dev.stator.control.data.pitr.PitrResolver;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableDescriptor;
@@ -20,6 +19,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.definition.TableDefinitionBuilder;
 import dev.stator.model.load.TableLoad;
 import dev.stator.proto.cluster.NewTable;
+import dev.stator.proto.tablebackup.ClusterBackupRecords;
 import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -209,10 +209,13 @@ final class TableRestores {
                         || jobId.equals(TableLoad.jobId(services.image(), table)))));
     if (!services.image().tables().containsKey(source.tableKey())) {
       try {
-        var created = newTable(metadata.table(source.tableKey()), source.bytes()).withProperties(Map.of(TableLoad.JOB, jobId));
-// The tables of a whole cluster get their saved PITR settings later.
-boolean wholeCluster = ClusterBackupRecords.request(context.job()).wholeCluster();
-actions.createTable(wholeCluster ? created : PitrDefault.applyTo(created, services.image()));
+        var created =
+            newTable(metadata.table(source.tableKey()), source.bytes())
+                .withProperties(Map.of(TableLoad.JOB, jobId));
+        // The tables of a whole cluster get their saved PITR settings later.
+        boolean wholeCluster = ClusterBackupRecords.request(context.job()).wholeCluster();
+        actions.createTable(
+            wholeCluster ? created : PitrDefault.applyTo(created, services.image()));
       } catch (IllegalArgumentException e) {
         throw SourceChoice.refused(String.valueOf(e.getMessage()));
       }
