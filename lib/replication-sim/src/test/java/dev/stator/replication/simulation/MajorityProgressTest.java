@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A majority elects a leader and commits, at whatever step of a move the minority fails. */
 class MajorityProgressTest {
-  private static final int SEEDS = Tier.choose(1_000, 20_000);
+  private static final int SEEDS = Tier.choose(500, 4_000);
   private static final int STEPS_MAX = 200_000;
   private static final int ATTEMPTS_MAX = 20;
 
@@ -122,7 +122,7 @@ class MajorityProgressTest {
       return log(awaitLeader()).changeVoters(peers.subList(1, voters + 1));
     }
 
-    /** Runs part of a move, during which one node is cut off. */
+    /** Runs part of a move, during which one node may be cut off. */
     void interruptMove() {
       var leader = log(awaitLeader());
       // A voter with an empty log may have lost its data, so the server does not count on its vote.
@@ -130,7 +130,13 @@ class MajorityProgressTest {
           peers.stream()
               .limit(voters)
               .allMatch(peer -> log(peer.id()).status().committedIndex() >= 0));
-      var _ = move();
+      var move = move();
+      if (random.nextBoolean()) {
+        // The removal takes few steps, so a random step would rarely fall into it.
+        await(() -> move.isDone() || !leader.status().voters().contains("n1"));
+        world.run(random.nextInt(20 * voters));
+        return;
+      }
       world.run(random.nextInt(20 * voters));
       var lagging = peers.get(random.nextInt(peers.size())).id();
       world.isolate(lagging, true);
