@@ -115,7 +115,7 @@ final class SimulatedClients {
 
     void at(SimulatedNode member) {
       var replica = member.replica(partition.partitionId());
-      if (replica == null || world.writesPaused(partition.partitionId())) {
+      if (replica == null) {
         retry(null);
         return;
       }

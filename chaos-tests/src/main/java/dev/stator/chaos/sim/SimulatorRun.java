@@ -3,26 +3,32 @@ package dev.stator.chaos.sim;
 import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.runtime.retry.Poll;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.TreeMap;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** The simulator's command line: runs many seeds, or replays one. */
 public final class SimulatorRun {
   private static final String USAGE =
       """
       usage: ./build sim [--minutes N | --seeds N] [--seed S] [--defect NAME] [--threads N] [--semantics V]
-      Runs the partition state machine under a simulated Raft log with crashes, splits, merges and moves.
-      Even seeds also have secondary indexes, TTL and stream trimming.
+      Runs storage nodes and the control plane in simulated time, with faults, splits, merges and moves.
+      Even seeds also have secondary indexes and TTL.
         --minutes N    run new seeds for N minutes (default 1)
         --seeds N      run N seeds
-        --seed S       first seed; without --minutes or --seeds, run only this seed
-        --threads N    seeds to run in parallel (default: number of cores)
-        --semantics V  semantics version of the partitions (default: chosen by the seed)
+        --seed S       first seed; without --minutes or --seeds, run only this seed and print its log
+        --threads N    seeds to run in parallel, each in its own JVM (default: number of cores)
+        --semantics V  cluster version (default: chosen by the seed)
         --defect NAME  enable a bug that the checks must find: RETRY_TWICE, ONE_REPLICA_DIFFERS,
                        ACKNOWLEDGED_DROPPED, STALE_LEADER, CHILD_STARTS_EMPTY,
                        MOVED_KEY_WRITTEN, CHILD_RESURRECTED, OUTCOMES_LOST_AT_SPLIT,
@@ -30,19 +36,14 @@ public final class SimulatorRun {
                        BACKFILL_OVERWRITES, INDEX_CHANGES_LOST_AT_SPLIT, LOCAL_INDEX_ROW_LEFT,
                        RENEWED_ITEM_EXPIRED or RECORD_DOUBLED_AT_SPLIT
       """;
-  private static final long PROGRESS_MILLIS = 5_000;
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
+
+  /** The distance between the first seeds of the workers of a timed run. */
+  private static final long SEEDS_PER_WORKER = 100_000_000;
 
   private final SimulatedDisk disk;
   private final Options options;
-  private final AtomicLong next;
-  private final LongAdder done = new LongAdder();
-  private final LongAdder entries = new LongAdder();
-  private final LongAdder reads = new LongAdder();
-  private final LongAdder crashes = new LongAdder();
-  private final LongAdder splits = new LongAdder();
-  private final LongAdder moves = new LongAdder();
-  private final LongAdder merges = new LongAdder();
-  private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+  private final Map<String, Long> counts = new TreeMap<>();
   private final long begunNanos = System.nanoTime();
 
   private record Options(
@@ -97,7 +98,6 @@ public final class SimulatorRun {
   private SimulatorRun(SimulatedDisk disk, Options options) {
     this.disk = disk;
     this.options = options;
-    this.next = new AtomicLong(options.firstSeed);
   }
 
   public static void main(String[] arguments) throws Exception {
@@ -114,6 +114,9 @@ public final class SimulatorRun {
       System.exit(2);
       return;
     }
+    if (options.threads > 1 && options.seeds != 1) {
+      System.exit(runWorkers(options, arguments));
+    }
     int status;
     try (var disk = SimulatedDisk.open()) {
       Runtime.getRuntime().addShutdownHook(new Thread(disk::deleteFiles));
@@ -122,86 +125,80 @@ public final class SimulatorRun {
     System.exit(status);
   }
 
-  private int run() throws InterruptedException {
-    System.out.printf("seeds from %d on, %d threads%n", options.firstSeed, options.threads);
-    var threads = new Thread[options.threads];
-    for (int i = 0; i < threads.length; i++) {
-      threads[i] = Thread.ofPlatform().name("seeds-" + i).start(this::work);
+  /** Trials in one JVM would compete for monitors, which would change their schedules. */
+  private static int runWorkers(Options options, String[] arguments)
+      throws IOException, InterruptedException {
+    var exits = new LinkedBlockingQueue<Process>();
+    long share =
+        options.seeds > 0 ? Math.ceilDiv(options.seeds, options.threads) : SEEDS_PER_WORKER;
+    long workers = options.seeds > 0 ? Math.ceilDiv(options.seeds, share) : options.threads;
+    for (int i = 0; i < workers; i++) {
+      var command = command(arguments);
+      long seeds = Math.clamp(options.seeds - i * share, 0, share);
+      command.addAll(List.of("--threads", "1", "--minutes", Long.toString(options.minutes)));
+      command.addAll(List.of("--seed", Long.toString(options.firstSeed + i * share)));
+      command.addAll(List.of("--seeds", Long.toString(seeds)));
+      var worker = new ProcessBuilder(command).inheritIO().start();
+      Runtime.getRuntime().addShutdownHook(new Thread(worker::destroy));
+      var _ = worker.onExit().thenAccept(exits::add);
     }
-    for (var thread : threads) {
-      while (!thread.join(java.time.Duration.ofMillis(PROGRESS_MILLIS))) {
-        System.out.println(progress());
+    int withoutViolation = options.defect == Defect.NONE ? 0 : 1;
+    int status = withoutViolation;
+    for (int i = 0; i < workers && status == withoutViolation; i++) {
+      status = exits.take().exitValue();
+    }
+    return status;
+  }
+
+  /** Returns the command that runs the simulator in a JVM like this one. */
+  static List<String> command(String... arguments) {
+    var command = new ArrayList<String>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.add(SimulatorRun.class.getName());
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private int run() throws IOException {
+    var poll = Poll.of(Poll.NO_TIMEOUT, Duration.ZERO);
+    boolean passed = true;
+    long ran = 0;
+    while (passed && options.wants(ran, System.nanoTime() - begunNanos)) {
+      passed = passes(options.firstSeed + ran++);
+      if (poll.isReportDue(PROGRESS_INTERVAL)) {
+        printProgress(ran);
       }
     }
-    System.out.println(progress());
-    for (var failure : failures) {
-      System.out.println(failure);
-    }
-    boolean asExpected = failures.isEmpty() == (options.defect == Defect.NONE);
+    printProgress(ran);
     if (options.defect != Defect.NONE) {
-      System.out.println(options.defect + (asExpected ? " was found" : " WAS NOT FOUND"));
+      System.out.println(options.defect + (passed ? " WAS NOT FOUND" : " was found"));
     }
-    return asExpected ? 0 : 1;
+    return passed == (options.defect == Defect.NONE) ? 0 : 1;
   }
 
-  private void work() {
-    while (failures.isEmpty()) {
-      long seed = next.getAndIncrement();
-      if (!options.wants(seed - options.firstSeed, System.nanoTime() - begunNanos)) {
-        return;
-      }
-      try {
-        one(seed);
-      } catch (IOException | RuntimeException | Error failure) {
-        failures.add("seed " + seed + ": " + failure);
-      }
-    }
-  }
-
-  private void one(long seed) throws IOException {
+  private boolean passes(long seed) throws IOException {
     int version = options.semantics.orElse(Trial.defaultSemanticsVersion(seed));
     var trial = new Trial(seed, disk, options.defect, version);
-    var problem = trial.run();
-    done.increment();
-    entries.add(trial.entries());
-    reads.add(trial.readsServed());
-    crashes.add(trial.crashes());
-    splits.add(trial.splits());
-    moves.add(trial.moves());
-    merges.add(trial.merges());
-    if (problem != null) {
-      var defect = options.defect == Defect.NONE ? "" : " --defect " + options.defect;
-      failures.add(
-          "seed %d: %s\n  again: ./build sim --seed %d --semantics %d%s"
-              .formatted(seed, problem, seed, version, defect));
-    } else if (options.seeds == 1) {
-      System.out.printf(
-          "seed %d: %d entries, applied %d times more, %d reads (%d sent elsewhere), %d crashes,"
-              + " %d splits, %d moves, %d merges, no violation%n",
-          seed,
-          trial.entries(),
-          trial.comparisons(),
-          trial.readsServed(),
-          trial.timesMoved(),
-          trial.crashes(),
-          trial.splits(),
-          trial.moves(),
-          trial.merges());
+    if (options.seeds == 1) {
+      trial.printLog();
     }
+    var violation = trial.run();
+    trial.counts().forEach((kind, count) -> counts.merge(kind, count, Long::sum));
+    if (violation != null) {
+      var defect = options.defect == Defect.NONE ? "" : " --defect " + options.defect;
+      System.out.printf(
+          "seed %d FAILED: %s%n  again: ./build sim --seed %d --semantics %d%s%n",
+          seed, violation, seed, version, defect);
+    } else if (options.seeds == 1) {
+      System.out.printf("seed %d: no violation, fingerprint %x%n", seed, trial.fingerprint());
+    }
+    return violation == null;
   }
 
-  private String progress() {
-    double minutes = (System.nanoTime() - begunNanos) / 60e9;
-    return "%d seeds (%.0f a minute), %d entries, %d reads, %d crashes, %d splits, %d moves, %d merges%s"
-        .formatted(
-            done.sum(),
-            done.sum() / minutes,
-            entries.sum(),
-            reads.sum(),
-            crashes.sum(),
-            splits.sum(),
-            moves.sum(),
-            merges.sum(),
-            failures.isEmpty() ? "" : ", " + failures.size() + " FAILED");
+  private void printProgress(long ran) {
+    long seconds = Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds();
+    System.out.printf("%d seeds from %d in %d s: %s%n", ran, options.firstSeed, seconds, counts);
   }
 }

@@ -3,47 +3,56 @@ package dev.stator.chaos.sim;
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
 import dev.stator.chaos.sim.check.Violations;
+import dev.stator.chaos.sim.control.SimulatedControlPlane;
 import dev.stator.chaos.sim.model.OperationGenerator;
 import dev.stator.chaos.sim.model.PartitionModel;
+import dev.stator.chaos.sim.network.SimulatedNetwork;
 import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
 import dev.stator.chaos.sim.node.SimulatedNode;
+import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.simulation.LeaseVariant;
 import dev.stator.replication.simulation.Simulation;
 import dev.stator.replication.simulation.SimulationOptions;
+import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulation run. It starts with one partition of three replicas, and clients that write, read
- * and retry while faults are injected. Most seeds also split the partition repeatedly and move
- * replicas between five nodes, and half of those merge partitions. Even seeds add secondary
- * indexes, TTL and stream trimming. All randomness comes from one generator, so the seed determines
- * the run.
+ * One simulation run. It starts with a control plane, one partition of three replicas, and clients
+ * that write, read and retry while faults are injected. Most seeds also submit jobs that split
+ * partitions and move replicas between five nodes, and half of those merge partitions. Even seeds
+ * add secondary indexes and TTL. All randomness comes from one generator, so the seed determines
+ * the run. A JVM can run one trial at a time.
  *
  * <p>{@link PartitionHistory} checks during the run that every replica produces the model's result
  * for each entry, also on replay after a crash. {@link ClusterHistory} checks across partitions
  * that a request takes effect once, that responses match the log, and that consistent reads are not
- * stale. {@link FinalCheck} runs after the faults have ended.
+ * stale. {@link ProgressCheck} and {@link FinalCheck} run after the faults have ended.
  */
 public final class Trial {
-  private static final int STEPS = 500;
-  private static final int STEPS_WITH_JOBS = 1_200;
-  private static final int STEPS_WITH_MERGES = 2_400;
-  private static final int SETTLING_STEPS_MAX = 40_000;
-  private static final long OPERATION_INTERVAL_NANOS = 1_000_000;
+  private static final Duration FAULTS = Duration.ofSeconds(1);
+  private static final Duration FAULTS_WITH_JOBS = Duration.ofSeconds(12);
+
+  /** A move waits a minute for a target that is down. */
+  private static final Duration SETTLING_MAX = Duration.ofMinutes(3);
+
+  private static final int STEPS_PER_CHECK = 100;
+  private static final long OPERATION_INTERVAL_NANOS = 3_000_000;
+  private static final long OPERATION_INTERVAL_WITH_JOBS_NANOS = 30_000_000;
   private static final int INDEXED_VERSION_MIN = 3;
-  private static final long PARTITION = 1;
-  private static final List<String> INITIAL_NODES = List.of("n1", "n2", "n3");
-  private static final List<String> SPARE_NODES = List.of("n4", "n5");
 
   /** Such a seed has one partition, which is never split or moved. */
   private static final int WITHOUT_JOBS_ONE_IN = 4;
@@ -56,49 +65,51 @@ public final class Trial {
   private final Violations violations = new Violations();
   private final ClusterHistory cluster = new ClusterHistory(violations);
   private final Map<String, SimulatedNode> members = new TreeMap<>();
+  private final List<String> nodeIds;
+  private final Path folder;
   private final Simulation simulation;
   private final Random random;
   private final OperationGenerator generator;
   private final SimulatedNode.World world;
   private final SimulatedClients clients;
-  private final JobDriver jobs;
+  private final FaultInjector faults;
   private final boolean withJobs;
   private final boolean withMerges;
-  private boolean settling;
+  private boolean printsLog;
+  private boolean reachedKnownDefect;
   private long clockJumpMillis;
-  private int crashes;
+  private long crashes;
 
   /** Runs at the seed's {@link #defaultSemanticsVersion}. */
   public Trial(long seed, SimulatedDisk disk, Defect defect) {
     this(seed, disk, defect, defaultSemanticsVersion(seed));
   }
 
-  /**
-   * The version is part of what determines a run: a merge copies one range per row family, and
-   * later versions have more families. A regression seed must therefore name its version.
-   */
   public Trial(long seed, SimulatedDisk disk, Defect defect, int semanticsVersion) {
     withJobs = Math.floorMod(seed / 4, WITHOUT_JOBS_ONE_IN) > 0;
     withMerges = withJobs && Math.floorMod(seed / 16, 2) > 0;
+    nodeIds = withJobs ? List.of("n1", "n2", "n3", "n4", "n5") : List.of("n1", "n2", "n3");
+    folder = disk.newFolder();
     simulation = new Simulation(seed, options(seed % 4 == 3, withJobs));
     random = simulation.random();
     boolean indexed = isIndexed(seed);
     generator = new OperationGenerator(random, indexed, indexed || !withMerges);
+    var network = new SimulatedNetwork(simulation);
     world =
         new SimulatedNode.World(
             simulation,
+            network,
+            new SimulatedControlPlane(simulation, network, violations, folder),
             members,
             disk,
             defect,
             cluster,
             violations,
             () -> clockJumpMillis,
-            simulation::crashForAWhile,
             indexed,
-            semanticsVersion,
-            new HashMap<>());
+            semanticsVersion);
     clients = new SimulatedClients(world, generator);
-    jobs = new JobDriver(world, generator, withMerges);
+    faults = new FaultInjector(world, nodeIds);
     simulation.onCrash(this::restart);
   }
 
@@ -118,46 +129,46 @@ public final class Trial {
   /** Seeds with jobs have fewer faults, because a job needs a leader that serves for a while. */
   private static SimulationOptions options(boolean quorumReads, boolean withJobs) {
     return withJobs
-        ? new SimulationOptions(quorumReads, LeaseVariant.SAFE, 30, 20, 12, 15, 30, 5)
-        : new SimulationOptions(quorumReads, LeaseVariant.SAFE, 100, 25, 12, 40, 40, 10);
+        ? new SimulationOptions(quorumReads, LeaseVariant.SAFE, 10, 2, 3, 5, 5, 2)
+        : new SimulationOptions(quorumReads, LeaseVariant.SAFE, 100, 20, 12, 40, 40, 10);
+  }
+
+  /** Prints the servers' log during the run. This does not change the run. */
+  void printLog() {
+    printsLog = true;
   }
 
   /** Runs the seed. Returns the first violation, or null. */
   public @Nullable String run() throws IOException {
+    var log = new TrialLog(simulation, violations, printsLog);
     try {
       begin();
-      int steps = withMerges ? STEPS_WITH_MERGES : withJobs ? STEPS_WITH_JOBS : STEPS;
-      for (int step = 0; step < steps && violations.first() == null; step++) {
-        simulation.step();
-      }
-      if (violations.first() == null) {
+      if (runFor(withJobs ? FAULTS_WITH_JOBS : FAULTS, () -> false)) {
         settle();
       }
     } catch (RuntimeException failure) {
-      violations.report(describe(failure));
+      violations.report("the simulation failed", failure);
     } finally {
-      for (var member : members.values()) {
-        member.end();
-      }
+      members.values().forEach(SimulatedNode::closeStores);
+      log.close();
+      DurableFile.delete(folder);
     }
     return violations.first();
   }
 
   private void begin() throws IOException {
-    cluster.begin(PARTITION, SimulatedDisk.EVERYTHING, world.semanticsVersion());
-    var initialVoters = INITIAL_NODES.stream().map(SimulatedNode::peer).toList();
-    for (var node : INITIAL_NODES) {
-      var member = new SimulatedNode(node, world);
-      members.put(node, member);
-      member.createInitial(PARTITION, initialVoters);
-    }
-    if (withJobs) {
-      SPARE_NODES.forEach(node -> members.put(node, new SimulatedNode(node, world)));
-      jobs.begin();
-    }
-    for (var member : members.values()) {
+    var partition = SimulatedNode.FIRST_PARTITION;
+    cluster.begin(partition.partitionId(), SimulatedDisk.EVERYTHING, world.semanticsVersion());
+    world.controlPlane().form(world.semanticsVersion(), nodeIds, partition);
+    for (var id : nodeIds) {
+      var member = new SimulatedNode(id, world, folder.resolve(id));
+      members.put(id, member);
       member.start();
     }
+    if (withJobs) {
+      new JobGenerator(world, generator, withMerges).submitNext();
+    }
+    faults.scheduleNext();
     generator.definitions().forEach(clients::send);
     if (world.indexed()) {
       clients.reconcileTables();
@@ -165,23 +176,37 @@ public final class Trial {
     nextOperation();
   }
 
-  private static String describe(Throwable failure) {
-    var text = new StringBuilder(failure.toString());
-    for (var cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-      text.append(", because ").append(cause);
-    }
-    for (var frame : failure.getStackTrace()) {
-      text.append("\n    at ").append(frame);
-    }
-    return text.toString();
+  /** Runs until the time has passed or the condition holds. Returns false if the trial must end. */
+  private boolean runFor(Duration duration, BooleanSupplier condition) {
+    long endNanos = simulation.nowNanos() + duration.toNanos();
+    do {
+      simulation.run(STEPS_PER_CHECK);
+      checkFailedJobs();
+      if (violations.first() != null || reachedKnownDefect) {
+        return false;
+      }
+    } while (simulation.nowNanos() < endNanos && !condition.getAsBoolean());
+    return true;
   }
 
-  private void restart(String node) {
+  /** Before version 3, a log cannot record a cancellation, so a late order can take effect. */
+  private void checkFailedJobs() {
+    for (var job : world.controlPlane().metadata().jobs().values()) {
+      if (job.state() == JobRecord.State.FAILED && cluster.hasChangedRange(job.jobId())) {
+        reachedKnownDefect = world.semanticsVersion() < LogCommand.CancelSplit.SINCE_VERSION;
+        violations.check(reachedKnownDefect, "a job that failed has taken effect: " + job);
+      }
+    }
+  }
+
+  private void restart(String id) {
     crashes++;
     try {
-      var member = members.get(node);
+      var member = members.get(id);
       if (member != null) {
         member.start();
+      } else {
+        world.controlPlane().start(id);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -189,7 +214,7 @@ public final class Trial {
   }
 
   private void nextOperation() {
-    if (settling) {
+    if (!simulation.rough()) {
       return;
     }
     if (random.nextInt(CLOCK_JUMP_ONE_IN) == 0) {
@@ -198,7 +223,7 @@ public final class Trial {
     int drawn = random.nextInt(100);
     if (drawn < 60) {
       clients.send(generator.next(clients.anyMember().nowMillis()));
-    } else if (drawn < 97) {
+    } else if (drawn < 98) {
       clients.read(drawn < 90);
     } else {
       var member = clients.anyMember();
@@ -206,53 +231,44 @@ public final class Trial {
         member.flushStores();
       }
     }
-    simulation.later(random.nextLong(OPERATION_INTERVAL_NANOS), this::nextOperation);
+    long intervalNanos = withJobs ? OPERATION_INTERVAL_WITH_JOBS_NANOS : OPERATION_INTERVAL_NANOS;
+    simulation.later(random.nextLong(intervalNanos), this::nextOperation);
   }
 
   private void settle() throws IOException {
-    settling = true;
-    jobs.settle();
-    simulation.calm();
+    faults.leaveOnlyAMajority();
     if (world.indexed()) {
       generator.raiseToLateVersion();
       clockJumpMillis += 2_000L * OperationGenerator.NEAR_TTL_SECONDS_MAX; // all near TTLs are due
     }
-    var finalCheck = new FinalCheck(world, jobs, clients);
-    if (simulation.runUntil(finalCheck::reached, SETTLING_STEPS_MAX)) {
-      finalCheck.check();
+    var progress = new ProgressCheck(world, clients);
+    if (!runFor(SETTLING_MAX, () -> progress.pending() == null)) {
+      return;
+    }
+    var pending = progress.pending();
+    if (pending == null) {
+      new FinalCheck(world).check();
     } else {
-      violations.report(
-          "the replicas did not converge within "
-              + SETTLING_STEPS_MAX
-              + " steps"
-              + finalCheck.statuses());
+      violations.report("no progress with a majority: " + pending + progress.statuses());
     }
   }
 
-  // --- Statistics ---
-
-  public long entries() {
-    return cluster.all().stream().mapToLong(PartitionHistory::entries).sum();
-  }
-
-  public long comparisons() {
-    return cluster.all().stream().mapToLong(PartitionHistory::comparisons).sum();
-  }
-
-  public int readsServed() {
-    return clients.readsServed();
-  }
-
-  public int crashes() {
-    return crashes;
-  }
-
-  public int splits() {
-    return cluster.all().size() - 1;
-  }
-
-  public int moves() {
-    return jobs.moved();
+  /** Returns how often each kind of event occurred. */
+  public Map<String, Long> counts() {
+    var counts = new TreeMap<String, Long>();
+    counts.put("entries", cluster.all().stream().mapToLong(PartitionHistory::entries).sum());
+    counts.put("reads", (long) clients.readsServed());
+    counts.put("redirects", (long) clients.timesMoved());
+    counts.put("crashes", crashes);
+    counts.put("stalls", (long) faults.stalls());
+    counts.put(
+        "expired items", cluster.changes().stream().filter(PartitionModel.Change::expired).count());
+    counts.put("known defects", reachedKnownDefect ? 1L : 0L);
+    for (var job : world.controlPlane().metadata().jobs().values()) {
+      var kind = job.spec().getClass().getSimpleName() + "s " + job.state();
+      counts.merge(kind.toLowerCase(Locale.ROOT), 1L, Long::sum);
+    }
+    return counts;
   }
 
   /** Returns how many background commands were applied, by type and outcome. */
@@ -260,21 +276,10 @@ public final class Trial {
     return cluster.backgroundCommands();
   }
 
-  public long expiredItems() {
-    return cluster.changes().stream().filter(PartitionModel.Change::expired).count();
-  }
-
-  public int merges() {
-    return jobs.merged();
-  }
-
-  /** Returns how many responses redirected a client to another partition. */
-  public int timesMoved() {
-    return clients.timesMoved();
-  }
-
-  /** Returns a hash that is equal for equal runs. */
+  /**
+   * Returns a hash that is equal for equal runs. Each step advances the time by a random amount.
+   */
   public long fingerprint() {
-    return cluster.fingerprint();
+    return cluster.fingerprint() * 31 + simulation.nowNanos();
   }
 }

@@ -14,12 +14,12 @@ import dev.stator.replication.GroupStatus;
 import dev.stator.replication.Proposal;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.runtime.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -41,12 +41,28 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
 
   private final Predicate<MetadataCommand> backdatesStreamEnd;
   private final PropertyQuotas quotas;
+  private final Scheduler scheduler;
   private volatile @Nullable ReplicatedLog<MetadataResult> log;
   private CompletableFuture<Boolean> voterChange = CompletableFuture.completedFuture(true);
 
   public Leadership(Predicate<MetadataCommand> backdatesStreamEnd, Supplier<Metadata> metadata) {
+
+    this(Scheduler.SYSTEM, backdatesStreamEnd, metadata);
+  }
+
+  public Leadership(
+      Scheduler scheduler,
+      Predicate<MetadataCommand> backdatesStreamEnd,
+      Supplier<Metadata> metadata) {
+    this.scheduler = scheduler;
+    
+
     this.quotas = new PropertyQuotas(metadata);
     this.backdatesStreamEnd = backdatesStreamEnd;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   /** Called when this member joins the group. */
@@ -115,7 +131,7 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
       return -1;
     }
     try {
-      var reading = joined.read(() -> true).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var reading = scheduler.get(joined.read(() -> true), TIMEOUT);
       boolean confirmed =
           reading instanceof Reading.Value<Boolean> && status().term() == before.term();
       return confirmed ? before.term() : -1;
@@ -128,8 +144,9 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   public boolean setVoter(long term, String memberId, boolean votes, ControlPlaneMembers members)
       throws InterruptedException {
     try {
-      return startVoterChange(term, memberId, votes, members)
-          .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+
+      return scheduler.get(startVoterChange(term, memberId, votes, members), TIMEOUT);
+
     } catch (TimeoutException | ExecutionException e) {
       return false;
     }
@@ -219,7 +236,9 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   private MetadataResult append(ReplicatedLog<MetadataResult> joined, long term, byte[] encoded)
       throws InterruptedException {
     try {
-      var proposal = joined.propose(term, encoded).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+
+      var proposal = scheduler.get(joined.propose(term, encoded), TIMEOUT);
+
       return switch (proposal) {
         case Proposal.Committed<MetadataResult>(var _, var result) -> result;
         case Proposal.NotLeader<MetadataResult>(var leader) ->

@@ -34,7 +34,7 @@ public final class ClockConfirmer implements AutoCloseable {
   }
 
   /** Returns the delay until the next check. */
-  Duration check() {
+  public Duration check() {
     guard.update();
     if (guard.trusted()) {
       approvalsBeforeTie = guard.approvals();

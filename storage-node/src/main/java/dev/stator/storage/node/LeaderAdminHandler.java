@@ -19,21 +19,21 @@ import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.snapshot.SnapshotSender;
 import dev.stator.storage.store.StoreClosedException;
 import dev.stator.storage.stream.StreamTrimPlanner;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Executes orders for the leader of a Raft group, each within a timeout. */
-final class LeaderAdminHandler {
-  private static final long REPLY_TIMEOUT_MILLIS = 10_000;
+public final class LeaderAdminHandler {
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
   /** A change of voters that takes longer is answered with its progress. */
-  private static final long CHANGE_MILLIS_MAX = 1_000;
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(1);
 
   /** A change of voters in progress. It lasts until the new voter has caught up. */
   private record Change(long term, List<PeerAddress> voters, CompletableFuture<Boolean> done) {
@@ -47,7 +47,7 @@ final class LeaderAdminHandler {
   private final SnapshotSender snapshots;
   private final Map<Long, Change> changes = new ConcurrentHashMap<>();
 
-  LeaderAdminHandler(Replicas replicas, SnapshotSender snapshots) {
+  public LeaderAdminHandler(Replicas replicas, SnapshotSender snapshots) {
     this.replicas = replicas;
 
     this.snapshots = snapshots;
@@ -84,13 +84,9 @@ final class LeaderAdminHandler {
       return new OrderResult.Refused(
           "Another change of the voters is in progress; a leadership transfer cancels it");
     }
-    boolean ended =
-        change
-            .done
-            .handle((done, failed) -> true)
-            .completeOnTimeout(false, CHANGE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-            .join();
-    return ended
+    var ending = change.done.handle((_, _) -> true);
+    replicas.scheduler().schedule(CHANGE_TIMEOUT, () -> ending.complete(false));
+    return ending.join()
         ? done(change.done, "The voters could not be changed")
         : progress(partitionId, change, status.voters());
   }
@@ -123,9 +119,9 @@ final class LeaderAdminHandler {
         : new OrderResult.NotLeader(status.leader());
   }
 
-  private static OrderResult done(CompletableFuture<Boolean> work, String otherwise) {
+  private OrderResult done(CompletableFuture<Boolean> work, String otherwise) {
     try {
-      return work.get(REPLY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+      return replicas.scheduler().get(work, REPLY_TIMEOUT)
           ? new OrderResult.Done()
           : new OrderResult.Refused(otherwise);
     } catch (ExecutionException | TimeoutException e) {
@@ -206,11 +202,9 @@ final class LeaderAdminHandler {
       return new Proposal.NotLeader<>(null);
     }
     try {
-      return replica
-          .partition()
-          .log()
-          .propose(term, command.toArray())
-          .get(REPLY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      return replicas
+          .scheduler()
+          .get(replica.partition().log().propose(term, command.toArray()), REPLY_TIMEOUT);
     } catch (ExecutionException | TimeoutException e) {
       return new Proposal.Unknown<>(null);
     } catch (InterruptedException e) {

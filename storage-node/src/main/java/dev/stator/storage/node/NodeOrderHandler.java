@@ -9,7 +9,6 @@ import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.proto.node.RunningDigest;
 import dev.stator.proto.node.VersionedResult;
-import dev.stator.replication.RatisReplication;
 import dev.stator.rpc.node.NodeClient.Backfill;
 import dev.stator.rpc.node.NodeClient.Cut;
 import dev.stator.rpc.node.NodeClient.ReplicaDigest;
@@ -33,13 +32,14 @@ import dev.stator.storage.split.SplitOrder;
 import dev.stator.storage.store.StoreResources;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Dispatches the control plane's orders and queries. */
-final class NodeOrderHandler implements NodeOrders {
+public final class NodeOrderHandler implements NodeOrders {
   private final NodeIdentity node;
   private final Replicas replicas;
-  private final RatisReplication replication;
+  private final BiPredicate<UUID, String> seesLeader;
   private final ReplicaLifecycle lifecycle;
   private final OrderTokens tokens;
   private final ReplicaReports reports;
@@ -51,11 +51,11 @@ final class NodeOrderHandler implements NodeOrders {
   private final DisputeResolver disputes;
   private final Failpoints failpoints;
 
-  NodeOrderHandler(
+  public NodeOrderHandler(
       NodeIdentity node,
       Replicas replicas,
       OrderTokens tokens,
-      RatisReplication replication,
+      BiPredicate<UUID, String> seesLeader,
       StoreResources resources,
       ReplicaReports reports,
       List<FeatureService> services,
@@ -64,7 +64,7 @@ final class NodeOrderHandler implements NodeOrders {
       Failpoints failpoints) {
     this.node = node;
     this.replicas = replicas;
-    this.replication = replication;
+    this.seesLeader = seesLeader;
     this.lifecycle = new ReplicaLifecycle(node, replicas, tokens, resources, failpoints);
     this.tokens = tokens;
     this.reports = reports;
@@ -231,7 +231,7 @@ final class NodeOrderHandler implements NodeOrders {
 
   @Override
   public boolean seesLeader(UUID groupId, String leader) {
-    return replication.seesLeader(groupId, leader);
+    return seesLeader.test(groupId, leader);
   }
 
   @Override

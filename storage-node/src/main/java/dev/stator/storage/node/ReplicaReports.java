@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Builds the replica reports for heartbeats and status requests. It never waits for the disk. */
-final class ReplicaReports {
+public final class ReplicaReports {
   /** Clocks that are trusted can differ by this much. */
   private static final long LEAD_MILLIS_IGNORED = 2_000;
 
@@ -36,7 +36,7 @@ final class ReplicaReports {
   private final Supplier<LatencyReport> latency;
   private final FirstContacts firstContacts;
 
-  ReplicaReports(
+  public ReplicaReports(
       NodeIdentity node,
       Replicas replicas,
       ClockGuard clock,
@@ -48,7 +48,7 @@ final class ReplicaReports {
     this.node = node;
     this.replicas = replicas;
     this.clock = clock;
-    this.firstContacts = new FirstContacts(node.nodeId(), System::nanoTime);
+    this.firstContacts = new FirstContacts(node.nodeId(), replicas.scheduler()::nanoTime);
     this.plantedBugs = plantedBugs.stream().map(PlantedBug::flagValue).sorted().toList();
   }
 

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * has never voted or acknowledged an entry, and the copy holds only committed entries, like any
  * snapshot (I2).
  */
-final class ReplicaSeeder implements AutoCloseable {
+public final class ReplicaSeeder implements AutoCloseable {
   private final Replicas replicas;
   private final SnapshotFetcher fetcher;
   private final StoreResources resources;
@@ -39,7 +39,7 @@ final class ReplicaSeeder implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("seed-", 0).daemon().factory());
 
-  ReplicaSeeder(Replicas replicas, SnapshotFetcher fetcher, StoreResources resources) {
+  public ReplicaSeeder(Replicas replicas, SnapshotFetcher fetcher, StoreResources resources) {
     this.replicas = replicas;
     this.fetcher = fetcher;
     this.resources = resources;

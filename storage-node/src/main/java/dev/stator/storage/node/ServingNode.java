@@ -273,7 +273,7 @@ final class ServingNode implements AutoCloseable {
             identity,
             replicas,
             tokens,
-            replication,
+            replication::seesLeader,
             resources,
             reports,
             services,

@@ -1,11 +1,13 @@
 package dev.stator.storage.serving;
 
 import dev.stator.storage.partition.PartitionStateMachine;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,10 @@ public final class WriteGate {
   /** The longest time that one freeze attempt delays a write. */
   private static final long CLOSED_MILLIS_MAX = 400;
 
-  private static final long POLL_MILLIS = 1;
+  private static final Duration POLL = Duration.ofMillis(1);
 
   private final PartitionStateMachine state;
+  private final ReentrantLock closing = new ReentrantLock();
 
   /** The leader's work of emptying a queue that must be empty for a merge. */
   public interface Backlog {
@@ -80,8 +83,16 @@ public final class WriteGate {
    *
    * @return null if that state is not reached in time, or if a backlog lags too far to try
    */
-  public synchronized <T> @Nullable T atRest(Supplier<@Nullable T> work)
-      throws InterruptedException {
+  public <T> @Nullable T atRest(Supplier<@Nullable T> work) throws InterruptedException {
+    closing.lockInterruptibly();
+    try {
+      return closeAndRun(work);
+    } finally {
+      closing.unlock();
+    }
+  }
+
+  private <T> @Nullable T closeAndRun(Supplier<@Nullable T> work) throws InterruptedException {
     if (backlogs.stream().noneMatch(Backlog::canGrow) && !hasBacklog()) {
       return work.get();
     }
@@ -92,12 +103,13 @@ public final class WriteGate {
     opening = reopened;
     try {
       backlogs.forEach(Backlog::drain);
-      long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSED_MILLIS_MAX);
+      long deadline =
+          state.scheduler().nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSED_MILLIS_MAX);
       while (inFlight.get() > 0 || hasBacklog()) {
-        if (System.nanoTime() > deadline) {
+        if (state.scheduler().nanoTime() > deadline) {
           return null;
         }
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        state.scheduler().sleep(POLL);
       }
       return work.get();
     } finally {

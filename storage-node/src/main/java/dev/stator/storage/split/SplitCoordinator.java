@@ -9,6 +9,7 @@ import dev.stator.replication.Proposal;
 import dev.stator.replication.Reading;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeClient.Cut;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.failpoint.Failpoint;
@@ -43,8 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class SplitCoordinator implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(SplitCoordinator.class);
   private static final Duration FLUSH_MAX = Duration.ofSeconds(10);
-  private static final long PROPOSAL_MILLIS_MAX = 10_000;
-  private static final long COUNT_HOURS_MAX = 1;
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration COUNT_TIMEOUT = Duration.ofHours(1);
 
   /** The current or last split of a partition on this node. */
   private static final class Work {
@@ -65,6 +66,7 @@ public final class SplitCoordinator implements FeatureService {
   }
 
   private final Replicas replicas;
+  private final Scheduler scheduler;
   private final Function<String, Channel> channels;
   private final Failpoints failpoints;
   private final Map<Long, Work> byPartition = new ConcurrentHashMap<>();
@@ -78,10 +80,12 @@ public final class SplitCoordinator implements FeatureService {
   /** Bootstraps children through a decorator. */
   public SplitCoordinator(NodeContext node, UnaryOperator<ChildReplicas> childReplicas) {
     this.replicas = node.replicas();
+    this.scheduler = node.scheduler();
     this.failpoints = node.failpoints();
     this.channels = node.channels();
     this.children =
         new BackgroundLoop(
+            scheduler,
             "child-reconciler",
             new ChildReconciler(node, childReplicas.apply(new ChildBootstrapper(node)))::reconcile);
   }
@@ -150,9 +154,9 @@ public final class SplitCoordinator implements FeatureService {
   private OrderResult begin(SplitOrder order, OpenReplica replica, long term) {
     var work = new Work(order, term);
     if (byPartition.putIfAbsent(order.partitionId(), work) == null) {
-      Thread.ofVirtual()
-          .name("split-" + order.partitionId())
-          .start(() -> {
+      scheduler.start(
+          "split-" + order.partitionId(),
+          () -> {
             var ended = attempt(order, replica, work);
             if (!(ended instanceof OrderResult.Done)) {
               replicas.awaited().release(order.childId());
@@ -230,14 +234,15 @@ public final class SplitCoordinator implements FeatureService {
     work.progress = "counts the new partition's items";
     var counting = SplitFeature.statsScanner(replica.state()).expect(order.jobId());
     var prepared =
-        log.propose(
-                work.term, encode(range, new LogCommand.PrepareSplit(order.jobId(), at)).toArray())
-            .get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        scheduler.get(
+            log.propose(
+                work.term, encode(range, new LogCommand.PrepareSplit(order.jobId(), at)).toArray()),
+            PROPOSAL_TIMEOUT);
     if (!(prepared instanceof Proposal.Committed<Outcome>(var _, var outcome)
         && outcome instanceof Outcome.Done)) {
       return notDone(prepared);
     }
-    var count = counting.get(COUNT_HOURS_MAX, TimeUnit.HOURS);
+    var count = scheduler.get(counting, COUNT_TIMEOUT);
     failpoints.reached(Failpoint.SPLIT_PREPARED);
     work.progress = "flushes the replicas";
     flush(order.partitionId(), voters);
@@ -245,7 +250,7 @@ public final class SplitCoordinator implements FeatureService {
     long term = work.term;
     var reader = replica.state().reader();
     replicas.awaited().expect(order.partitionId(), order.childId());
-    long fencedNanos = System.nanoTime();
+    long fencedNanos = scheduler.nanoTime();
     if (!reader.fence(at, term)) {
       return new OrderResult.Working("waits for the outcome of an earlier split");
     }
@@ -254,7 +259,7 @@ public final class SplitCoordinator implements FeatureService {
         new LogCommand.Split(
             order.jobId(), at, order.childId(), voters, term, count.index(), count.tables());
     var proposed = log.proposeAlone(term, encode(range, split).toArray());
-    var proposal = proposed.get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    var proposal = scheduler.get(proposed, PROPOSAL_TIMEOUT);
     return switch (proposal) {
       case Proposal.Committed<Outcome> committed -> {
         log.renew(); // followers learn of the commit by the next entry
@@ -288,7 +293,7 @@ public final class SplitCoordinator implements FeatureService {
             order.partitionId(),
             order.childId(),
             serves ? "serves" : "does not serve here",
-            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fencedNanos)));
+            TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - fencedNanos)));
     return new OrderResult.Done();
   }
 
@@ -313,13 +318,13 @@ public final class SplitCoordinator implements FeatureService {
       if (address != null) {
         var node = new NodeClient(channels.apply(address.serviceAddress()), FLUSH_MAX);
         var flushed = new CompletableFuture<OrderResult>();
-        Thread.ofVirtual().start(() -> flushed.complete(node.flushReplica(partitionId)));
+        scheduler.start("split-flush", () -> flushed.complete(node.flushReplica(partitionId)));
         flushing.add(flushed);
       }
     }
     for (var each : flushing) {
       try {
-        each.get(FLUSH_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        scheduler.get(each, FLUSH_MAX);
       } catch (ExecutionException | TimeoutException e) {
         LOG.info("a replica of partition {} was not flushed before its split", partitionId);
       }

@@ -3,6 +3,7 @@ package dev.stator.storage.stream;
 import dev.stator.model.settings.StreamShardSettings;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.feature.FeatureService;
@@ -41,14 +42,18 @@ public final class StreamSweeper implements FeatureService {
   private static final int AGE_PARTS = 4;
 
   private final Replicas replicas;
+  private final Scheduler scheduler;
   private final ClockGuard clock;
   private final Map<Long, RecordAges> ages = new HashMap<>();
-  private final BackgroundLoop loop = new BackgroundLoop("stream-sweeper", this::sweepAll);
-  private long sweptNanos = System.nanoTime() - Duration.ofMillis(PERIOD_MAX_MILLIS).toNanos();
+  private final BackgroundLoop loop;
+  private long sweptNanos;
 
   public StreamSweeper(NodeContext node) {
     this.replicas = node.replicas();
+    this.scheduler = node.scheduler();
     this.clock = node.clock();
+    this.loop = new BackgroundLoop(scheduler, "stream-sweeper", this::sweepAll);
+    this.sweptNanos = scheduler.nanoTime() - Duration.ofMillis(PERIOD_MAX_MILLIS).toNanos();
   }
 
   @Override
@@ -65,7 +70,7 @@ public final class StreamSweeper implements FeatureService {
             Math.min(retentionMillis / PARTS, ageMillis / AGE_PARTS),
             PERIOD_MIN_MILLIS,
             PERIOD_MAX_MILLIS);
-    long nowNanos = System.nanoTime();
+    long nowNanos = scheduler.nanoTime();
     if (retentionMillis != 0 && (nowNanos - sweptNanos) / 1_000_000 >= periodMillis) {
       sweptNanos = nowNanos;
       replicas.all().forEach(replica -> sweep(replica, retentionMillis, ageMillis));
@@ -89,7 +94,7 @@ public final class StreamSweeper implements FeatureService {
       var known = ages.computeIfAbsent(replica.partition().partitionId(), _ -> new RecordAges());
       known.add(
           new RecordAges.Sample(
-              state.clockMillis(), clock.wallMillis(), System.nanoTime() / 1_000_000),
+              state.clockMillis(), clock.wallMillis(), scheduler.nanoTime() / 1_000_000),
           range.rangeEpoch(),
           retentionMillis);
       if (!leads) {

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,16 +30,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class TtlSweeper implements FeatureService {
   private static final Logger LOG = LoggerFactory.getLogger(TtlSweeper.class);
-  private static final long PROPOSAL_MILLIS_MAX = 10_000;
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeContext node;
   private final Set<OpenReplica> running = ConcurrentHashMap.newKeySet();
   private final Map<OpenReplica, MeasuredLag> lags = new ConcurrentHashMap<>();
-  private final BackgroundLoop loop = new BackgroundLoop("ttl-sweeper", this::sweepAll);
+  private final BackgroundLoop loop;
   private volatile boolean closed;
 
   public TtlSweeper(NodeContext node) {
     this.node = node;
+    this.loop = new BackgroundLoop(node.scheduler(), "ttl-sweeper", this::sweepAll);
   }
 
   @Override
@@ -66,7 +66,7 @@ public final class TtlSweeper implements FeatureService {
   }
 
   private MeasuredLag measured(Duration lag) {
-    return new MeasuredLag(lag, node.expiryInterval(), System::nanoTime);
+    return new MeasuredLag(lag, node.expiryInterval(), node.scheduler()::nanoTime);
   }
 
   private Duration sweepAll() {
@@ -75,7 +75,7 @@ public final class TtlSweeper implements FeatureService {
     for (var replica : replicas) {
       lags.computeIfAbsent(replica, _ -> measured(Duration.ZERO));
       if (running.add(replica)) {
-        Thread.ofVirtual().name("ttl-sweep").start(() -> sweep(replica));
+        node.scheduler().start("ttl-sweep", () -> sweep(replica));
       }
     }
     return node.expiryInterval();
@@ -129,11 +129,14 @@ public final class TtlSweeper implements FeatureService {
     boolean alone = body instanceof LogCommand.ListExpiries;
     try {
       var proposal =
-          replica
-              .partition()
-              .writeGate()
-              .pass(() -> alone ? log.proposeAlone(term, command) : log.propose(term, command))
-              .get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
+          node.scheduler()
+              .get(
+                  replica
+                      .partition()
+                      .writeGate()
+                      .pass(() ->
+                          alone ? log.proposeAlone(term, command) : log.propose(term, command)),
+                  PROPOSAL_TIMEOUT);
       return proposal instanceof Proposal.Committed<Outcome>(_, var outcome)
           && outcome instanceof Outcome.Done;
     } catch (ExecutionException | TimeoutException e) {

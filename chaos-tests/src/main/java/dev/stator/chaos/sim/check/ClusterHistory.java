@@ -1,5 +1,6 @@
 package dev.stator.chaos.sim.check;
 
+import dev.stator.archive.text.Row;
 import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.chaos.sim.model.ModelOperation;
 import dev.stator.chaos.sim.model.PartitionModel;
@@ -11,9 +12,11 @@ import dev.stator.storage.row.StoredRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,8 @@ public final class ClusterHistory {
    * has the first record.
    */
   private record Request(Bytes id, Bytes rowKey) {}
+
+  private record SplitOrder(long jobId, long term) {}
 
   private record HistoryPosition(PartitionHistory history, long at) {}
 
@@ -66,6 +71,8 @@ public final class ClusterHistory {
   private final Map<RowChange, HistoryPosition> changePositions = new HashMap<>();
 
   private final Map<String, Long> backgroundCommands = new TreeMap<>();
+  private final Set<Long> rangeChangingJobs = new HashSet<>();
+  private final Set<SplitOrder> splitOrders = new HashSet<>();
   private long trimCutoffMillis;
 
   public ClusterHistory(Violations violations) {
@@ -155,13 +162,16 @@ public final class ClusterHistory {
   }
 
   public Invocation invocation(Bytes command) {
-    return Objects.requireNonNull(invocation.get(command), "the command was never registered");
+    return invocation.computeIfAbsent(command, Invocation::ofEncoded);
   }
 
   /** Records a command's outcome on the first replica that applied it. */
   void commandApplied(
       PartitionHistory by, long position, long index, Invocation command, Outcome outcome) {
     outcomes.computeIfAbsent(command.bytes(), bytes -> new ArrayList<>()).add(outcome);
+    if (outcome instanceof Outcome.Done) {
+      recordRangeChange(command.operation());
+    }
     if (command.operation() instanceof ModelOperation.Background(var body)) {
       var kind = body.getClass().getSimpleName() + " " + outcome.getClass().getSimpleName();
       backgroundCommands.merge(kind, 1L, Long::sum);
@@ -182,6 +192,27 @@ public final class ClusterHistory {
             "a request took effect twice, the second time at entry " + by.at(index));
       }
     }
+  }
+
+  /** Records that a partition's leader has received a split order in a term. */
+  public void splitOrdered(long jobId, long term) {
+    splitOrders.add(new SplitOrder(jobId, term));
+  }
+
+  private void recordRangeChange(ModelOperation operation) {
+    if (operation instanceof ModelOperation.Split(var split)) {
+      rangeChangingJobs.add(split.jobId());
+      violations.check(
+          splitOrders.contains(new SplitOrder(split.jobId(), split.fencedTerm())),
+          "a split took effect in a term in which it was not ordered");
+    } else if (operation instanceof ModelOperation.MergeStep(LogCommand.MergeCommit commit)) {
+      rangeChangingJobs.add(commit.jobId());
+    }
+  }
+
+  /** Whether a partition's log has committed the job's split or merge. */
+  public boolean hasChangedRange(long jobId) {
+    return rangeChangingJobs.contains(jobId);
   }
 
   // --- Rows ---

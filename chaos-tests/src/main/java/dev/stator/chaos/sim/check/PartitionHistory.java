@@ -1,5 +1,6 @@
 package dev.stator.chaos.sim.check;
 
+import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.chaos.sim.model.ModelOperation;
 import dev.stator.chaos.sim.model.PartitionModel;
 import dev.stator.model.Bytes;
@@ -53,7 +54,6 @@ public final class PartitionHistory {
 
   private @Nullable StoredPosition base;
   private long observed = -1;
-  private long comparisons;
 
   /**
    * @param parent the partition that it was split from, or null
@@ -108,11 +108,6 @@ public final class PartitionHistory {
 
   public long entries() {
     return results.size();
-  }
-
-  /** Returns how often an entry was applied after the first time. */
-  public long comparisons() {
-    return comparisons;
   }
 
   public PartitionModel model() {
@@ -196,7 +191,7 @@ public final class PartitionHistory {
     long index = position.index();
     var known = results.putIfAbsent(index, result);
     if (known != null) {
-      comparisons++;
+
       if (!known.equals(result)) {
         violations.report(
             node + " at entry " + at(index) + " did " + result + ", another did " + known);
@@ -224,15 +219,16 @@ public final class PartitionHistory {
         IntStream.range(0, invocations.size())
             .mapToObj(i -> PartitionModel.comparable(invocations.get(i), result.outcomes.get(i)))
             .toList();
-    violations.check(
-        expected.equals(actual),
-        node
-            + " at entry "
-            + at(index)
-            + " answered "
-            + result.outcomes
-            + " and should have answered "
-            + expected);
+    if (!expected.equals(actual)) {
+      violations.report(
+          "%s at entry %s answered %s to %s and should have answered %s"
+              .formatted(
+                  node,
+                  at(index),
+                  result.outcomes,
+                  invocations.stream().map(Invocation::operation).toList(),
+                  expected));
+    }
     if (invocations.getFirst().operation()
         instanceof ModelOperation.Background(LogCommand.Reindex _)) {
       model.raiseClock(result.after.clock());
@@ -327,6 +323,6 @@ public final class PartitionHistory {
 
   /** Returns a hash that is equal for equal runs. */
   public long fingerprint() {
-    return results.hashCode() * 31L + observed;
+    return results.values().stream().map(EntryResult::after).toList().hashCode() * 31L + observed;
   }
 }

@@ -1,5 +1,7 @@
 package dev.stator.chaos.sim.check;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the first violation of a run. Later ones usually follow from it. */
@@ -10,6 +12,12 @@ public final class Violations {
     if (first == null) {
       first = what;
     }
+  }
+
+  public void report(String what, Throwable cause) {
+    var trace = new StringWriter();
+    cause.printStackTrace(new PrintWriter(trace));
+    report(what + ": " + trace);
   }
 
   public void check(boolean fine, String what) {

@@ -44,11 +44,31 @@ public record Invocation(
     return of(operation, Bytes.EMPTY, 0);
   }
 
-  /** Wraps a background command that the code under test has encoded. */
+  /** Wraps a command that the code under test has encoded. */
   public static Invocation ofEncoded(Bytes bytes) {
     var command = CommandCodec.decode(bytes);
-    return new Invocation(
-        new ModelOperation.Background(command.body()), Bytes.EMPTY, 0, command.rangeEpoch(), bytes);
+    return new Invocation(operation(command.body()), Bytes.EMPTY, 0, command.rangeEpoch(), bytes);
+  }
+
+  private static ModelOperation operation(LogCommand.Body body) {
+    return switch (body) {
+      case LogCommand.WriteItem _ -> throw new IllegalStateException("a write was not registered");
+      case LogCommand.PrepareSplit prepare -> new ModelOperation.PrepareSplit(prepare);
+      case LogCommand.Split split -> new ModelOperation.Split(split);
+      case LogCommand.CancelSplit cancel -> new ModelOperation.CancelSplit(cancel);
+      case LogCommand.SplitDone done -> new ModelOperation.SplitDone(done);
+      case LogCommand.MergeBegin _,
+          LogCommand.MergeRows _,
+          LogCommand.MergeOutcomes _,
+          LogCommand.MergeCommit _,
+          LogCommand.MergeCancel _,
+          LogCommand.MergeSettled _,
+          LogCommand.Freeze _,
+          LogCommand.Unfreeze _,
+          LogCommand.Retire _ ->
+          new ModelOperation.MergeStep(body);
+      default -> new ModelOperation.Background(body);
+    };
   }
 
   public static Bytes rowKey(ModelOperation.Write write) {

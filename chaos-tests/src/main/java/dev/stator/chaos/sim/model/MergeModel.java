@@ -84,7 +84,8 @@ public final class MergeModel {
   static boolean allowedWhileFrozen(ModelOperation operation) {
     return switch (operation) {
       case ModelOperation.Write _, ModelOperation.SetTable _, ModelOperation.DropTable _ -> false;
-      case ModelOperation.PrepareSplit _, ModelOperation.Split _ -> false;
+      case ModelOperation.PrepareSplit _, ModelOperation.Split _, ModelOperation.CancelSplit _ ->
+          false;
       case ModelOperation.Verify _, ModelOperation.SplitDone _ -> true;
       case ModelOperation.Background(var body) -> body instanceof LogCommand.IndexesShipped;
       case ModelOperation.MergeStep(var body) ->
@@ -198,6 +199,13 @@ public final class MergeModel {
 
   private boolean cancel(LogCommand.MergeCancel cancel) {
     var now = merge;
+    var neighbour = cancel.neighbour();
+    if (neighbour != null && (now == null || (now.settled && now.jobId < cancel.jobId()))) {
+      merge = new Merge(cancel.jobId(), neighbour);
+      merge.phase = Phase.CANCELLED;
+      merge.settled = true;
+      return true;
+    }
     if (now == null || now.jobId != cancel.jobId() || now.phase == Phase.COMMITTED) {
       return false;
     }

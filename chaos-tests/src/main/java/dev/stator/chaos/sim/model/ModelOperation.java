@@ -39,6 +39,8 @@ public sealed interface ModelOperation {
 
   record Split(LogCommand.Split body) implements Reshape {}
 
+  record CancelSplit(LogCommand.CancelSplit body) implements Reshape {}
+
   record SplitDone(LogCommand.SplitDone body) implements Reshape {}
 
   /** A step of a merge, in either of its partitions. */

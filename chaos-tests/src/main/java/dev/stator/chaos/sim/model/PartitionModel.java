@@ -71,6 +71,7 @@ public final class PartitionModel {
   private final Map<Bytes, Row> rows = new TreeMap<>();
   private final Map<Integer, Long> tables = new HashMap<>();
   private final Set<Integer> dropped = new HashSet<>();
+  private final Set<Long> childIds = new HashSet<>();
   private final DedupModel dedup = new DedupModel();
   private final List<Change> changes = new ArrayList<>();
   private final LongFunction<PartitionModel> others;
@@ -79,6 +80,7 @@ public final class PartitionModel {
   private long index;
   private long clock;
   private long clockOfBase;
+  private long cancelledThrough;
 
   /**
    * @param others models of other partitions, by id
@@ -220,11 +222,17 @@ public final class PartitionModel {
     if (command.operation() instanceof ModelOperation.Split && merging.inProgress()) {
       return STALE;
     }
+    if (command.operation() instanceof ModelOperation.CancelSplit(var body)) {
+      return cancelSplit(body.childId(), epoch);
+    }
     if (epoch != 0 && epoch != range.rangeEpoch()) {
       return new Outcome.Moved(range.rangeEpoch());
     }
     switch (command.operation()) {
-      case ModelOperation.Write _, ModelOperation.MergeStep _, ModelOperation.Background _ ->
+      case ModelOperation.Write _,
+          ModelOperation.MergeStep _,
+          ModelOperation.CancelSplit _,
+          ModelOperation.Background _ ->
           throw new IllegalStateException(command.toString());
       case ModelOperation.SetTable(var schema) -> {
         if (dropped.contains(schema.tableId())) {
@@ -280,6 +288,14 @@ public final class PartitionModel {
         && row.ttl * 1_000 + TTL_MARGIN_MILLIS <= millis;
   }
 
+  private Outcome cancelSplit(long childId, long epoch) {
+    if (range.rangeEpoch() < epoch || childIds.contains(childId)) {
+      return STALE;
+    }
+    cancelledThrough = Math.max(cancelledThrough, childId);
+    return new Outcome.Done();
+  }
+
   private Outcome split(
       LogPosition position, long physicalMillis, long epoch, LogCommand.Split split) {
     var theirs = new StoredRange(split.at(), range.end(), range.rangeEpoch() + 1);
@@ -291,6 +307,7 @@ public final class PartitionModel {
     }
     boolean valid =
         position.term() == split.fencedTerm()
+            && split.childId() > cancelledThrough
             && range.contains(split.at())
             && !split.at().equals(range.start())
             && (child == null || !child.open)
@@ -300,6 +317,7 @@ public final class PartitionModel {
     if (!valid) {
       return STALE;
     }
+    childIds.add(split.childId());
     child = new Child(split.childId(), split.at(), position.index(), true, childModel);
     range = new StoredRange(range.start(), split.at(), range.rangeEpoch() + 1);
     rows.keySet().removeIf(key -> !range.contains(key));

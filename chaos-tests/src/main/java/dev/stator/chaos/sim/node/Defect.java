@@ -16,7 +16,7 @@ public enum Defect {
   ACKNOWLEDGED_DROPPED,
   /** A leader serves consistent reads without a lease. */
   STALE_LEADER,
-  /** A node that missed a split creates the child without its base. */
+  /** A child starts without its parent's items. */
   CHILD_STARTS_EMPTY,
   /** The parent applies a write for a key that the child owns. */
   MOVED_KEY_WRITTEN,
@@ -44,7 +44,9 @@ public enum Defect {
   /** Returns a node's features, with the bug if it is planted in one of them. */
   public Features features(boolean chosenReplica) {
     return switch (this) {
-      case NONE, CHILD_STARTS_EMPTY, CHILD_RESURRECTED -> Features.STANDARD;
+      case NONE -> Features.STANDARD;
+      case CHILD_STARTS_EMPTY -> with(PlantedBug.CHILD_STARTS_EMPTY);
+      case CHILD_RESURRECTED -> with(PlantedBug.CHILD_RESURRECTED);
       case ACKNOWLEDGED_DROPPED -> with(PlantedBug.ACKNOWLEDGED_WRITE_DROPPED);
       case STALE_LEADER -> with(PlantedBug.STALE_LEADER_ANSWERS);
       case RETRY_TWICE -> with(PlantedBug.RETRY_APPLIED_TWICE);

@@ -12,6 +12,7 @@ import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.storage.store.file.ReplicaFolder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,7 +28,7 @@ public final class SimulatedDisk implements AutoCloseable {
 
   private final Path root;
   private final StoreResources resources;
-  private final AtomicLong replicas = new AtomicLong();
+  private final AtomicLong trials = new AtomicLong();
 
   private SimulatedDisk(Path root, StoreResources resources) {
     this.root = root;
@@ -68,12 +69,27 @@ public final class SimulatedDisk implements AutoCloseable {
     return resources;
   }
 
-  ReplicaFolder newFolder() {
-    return new ReplicaFolder(root.resolve("replica-" + replicas.incrementAndGet()));
+  public Path newFolder() {
+    return root.resolve("trial-" + trials.incrementAndGet());
   }
 
-  /** Creates a replica that owns all keys and has applied nothing. */
-  void makeReplica(ReplicaFolder folder, int semanticsVersion) throws IOException {
+  /**
+   * Gives a new replica of the first partition an empty store, because it may replay the whole log.
+   */
+  void initialiseOnce(ReplicaFolder folder, int semanticsVersion) {
+    var marker = folder.root().resolve("initialised");
+    try {
+      if (!Files.exists(marker)) {
+        folder.delete();
+        copyEmptyStore(folder, semanticsVersion);
+        Files.createFile(marker);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void copyEmptyStore(ReplicaFolder folder, int semanticsVersion) throws IOException {
     var empty = emptyStore(semanticsVersion).current();
     Files.createDirectories(folder.current());
     try (var files = Files.newDirectoryStream(empty)) {
@@ -84,10 +100,6 @@ public final class SimulatedDisk implements AutoCloseable {
         }
       }
     }
-  }
-
-  public void delete(ReplicaFolder folder) throws IOException {
-    DurableFile.delete(folder.root());
   }
 
   @Override

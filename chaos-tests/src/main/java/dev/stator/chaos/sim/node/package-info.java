@@ -1,6 +1,6 @@
 /**
- * A simulated storage node: real state machines and stores, and drivers that replace its background
- * threads. Start at {@link dev.stator.chaos.sim.node.SimulatedNode}.
+ * A simulated storage node, which runs the production replicas, order handling and background work.
+ * Start at {@link dev.stator.chaos.sim.node.SimulatedNode}.
  */
 @NullMarked
 package dev.stator.chaos.sim.node;

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  */
 public final class SimulatedScheduler implements Scheduler {
   /** The wall-clock time at which a simulation starts. */
-  public static final long EPOCH_MILLIS = 1_800_000_000_000L;
+  public static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
   private static final long SHORT_DELAY_NANOS_MAX = 100_000;
 

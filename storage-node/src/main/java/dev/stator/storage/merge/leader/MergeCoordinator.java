@@ -11,6 +11,7 @@ import dev.stator.replication.Proposal;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeUnreachableException;
 import dev.stator.runtime.admission.BackgroundPacer;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.failpoint.Failpoint;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +55,8 @@ public final class MergeCoordinator implements FeatureService {
   /** Scanning all rows of a partition takes up to a few seconds. */
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long PROPOSAL_MILLIS_MAX = 10_000;
-  private static final long PAUSE_MILLIS = 50;
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PAUSE = Duration.ofMillis(50);
   private static final Duration RESUME_INTERVAL = Duration.ofMillis(500);
 
   /** The current or last merge of a partition on this node. */
@@ -98,6 +98,7 @@ public final class MergeCoordinator implements FeatureService {
   private final long bytesMax;
   private final BackgroundPacer pacer;
   private final Replicas replicas;
+  private final Scheduler scheduler;
   private final Function<String, Channel> channels;
   private final Failpoints failpoints;
   private final Map<Long, Work> byPartition = new ConcurrentHashMap<>();
@@ -105,15 +106,17 @@ public final class MergeCoordinator implements FeatureService {
   /** By job ID. */
   private final Map<Long, MergeDeadlines> deadlines = new ConcurrentHashMap<>();
 
-  private final BackgroundLoop resumer = new BackgroundLoop("merge-resumer", this::resume);
+  private final BackgroundLoop resumer;
 
   public MergeCoordinator(NodeContext node) {
     this.nodeId = node.nodeId();
     this.bytesMax = node.limits().mergeBytesMax();
     this.replicas = node.replicas();
+    this.scheduler = node.scheduler();
     this.pacer = node.pacer();
     this.channels = node.channels();
     this.failpoints = node.failpoints();
+    this.resumer = new BackgroundLoop(scheduler, "merge-resumer", this::resume);
   }
 
   @Override
@@ -214,9 +217,8 @@ public final class MergeCoordinator implements FeatureService {
   private OrderResult begin(MergeOrder order, OpenReplica replica, long term) {
     var work = new Work(order.jobId(), term, order.cancel());
     if (byPartition.putIfAbsent(order.left().partitionId(), work) == null) {
-      Thread.ofVirtual()
-          .name("merge-" + order.left().partitionId())
-          .start(() -> work.ended = attempt(order, replica, work));
+      scheduler.start(
+          "merge-" + order.left().partitionId(), () -> work.ended = attempt(order, replica, work));
     }
     return new OrderResult.Working(work.progress);
   }
@@ -231,7 +233,7 @@ public final class MergeCoordinator implements FeatureService {
               nodeId,
               replicas::map,
               bytesMax,
-              deadlines.computeIfAbsent(order.jobId(), job -> new MergeDeadlines()),
+              deadlines.computeIfAbsent(order.jobId(), job -> new MergeDeadlines(scheduler)),
               work);
       var result = run.run(pacer.startUrgent());
       deadlines.remove(order.jobId());
@@ -256,10 +258,10 @@ public final class MergeCoordinator implements FeatureService {
   }
 
   /** Delays a failed attempt, because the next one starts immediately. */
-  private static OrderResult pause(OrderResult result) {
+  private OrderResult pause(OrderResult result) {
     if (result instanceof OrderResult.Working) {
       try {
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        scheduler.sleep(PAUSE);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -279,7 +281,7 @@ public final class MergeCoordinator implements FeatureService {
     if (right.replicas().stream().allMatch(voter -> client(order, voter) == null)) {
       throw JobAttemptException.retry("waits until the nodes of the neighbour are known");
     }
-    return new NeighbourReplicas(right, replicas::map, voter -> client(order, voter));
+    return new NeighbourReplicas(scheduler, right, replicas::map, voter -> client(order, voter));
   }
 
   private @Nullable NodeClient client(MergeOrder order, String voter) {
@@ -345,7 +347,7 @@ public final class MergeCoordinator implements FeatureService {
     if (proposed == null) {
       return new OrderResult.Working("propagates its changes to global indexes");
     }
-    var proposal = proposed.get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    var proposal = scheduler.get(proposed, PROPOSAL_TIMEOUT);
     switch (proposal) {
       case Proposal.Committed<Outcome> _ -> {
         failpoints.reached(Failpoint.RIGHT_FROZEN);

@@ -1,5 +1,6 @@
 package dev.stator.storage.merge.leader;
 
+import dev.stator.runtime.concurrent.Scheduler;
 import java.time.Duration;
 
 /** Times the freeze of the neighbour, across this node's attempts at one merge. */
@@ -7,13 +8,18 @@ final class MergeDeadlines {
   /** The merge is cancelled if the neighbour cannot be frozen within this time. */
   private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);
 
+  private final Scheduler scheduler;
   private volatile long firstRequestNanos;
   private volatile long lastRequestNanos;
   private volatile long frozenNanos;
 
+  MergeDeadlines(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
   /** Records a request to freeze the neighbour. */
   void freezeRequested() {
-    lastRequestNanos = System.nanoTime();
+    lastRequestNanos = scheduler.nanoTime();
     if (firstRequestNanos == 0) {
       firstRequestNanos = lastRequestNanos;
     }
@@ -28,11 +34,11 @@ final class MergeDeadlines {
 
   /** Returns how long the neighbour has been frozen, or 0 if it is not known to be. */
   long nanosFrozen() {
-    return frozenNanos == 0 ? 0 : System.nanoTime() - frozenNanos;
+    return frozenNanos == 0 ? 0 : scheduler.nanoTime() - frozenNanos;
   }
 
   boolean isExpired() {
     return firstRequestNanos != 0
-        && System.nanoTime() - firstRequestNanos > FREEZE_TIMEOUT.toNanos();
+        && scheduler.nanoTime() - firstRequestNanos > FREEZE_TIMEOUT.toNanos();
   }
 }

@@ -16,7 +16,6 @@ import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.OrderResults;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class MergeProposer {
-  private static final long PROPOSAL_MILLIS_MAX = 10_000;
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(2);
 
   private final MergeOrder order;
@@ -178,7 +177,7 @@ final class MergeProposer {
           body instanceof LogCommand.MergeCommit
               ? log.proposeAlone(control.term(), command)
               : log.propose(control.term(), command);
-      var proposal = proposed.get(PROPOSAL_MILLIS_MAX, TimeUnit.MILLISECONDS);
+      var proposal = replica.state().scheduler().get(proposed, PROPOSAL_TIMEOUT);
       if (proposal instanceof Proposal.NotLeader<Outcome>(var leader)) {
         throw new JobAttemptException(new OrderResult.NotLeader(leader));
       }

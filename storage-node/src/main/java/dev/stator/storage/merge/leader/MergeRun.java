@@ -33,7 +33,7 @@ final class MergeRun {
   /**
    * After a failed freeze, the neighbour's writes run for this long before they are paused again.
    */
-  private static final long FREEZE_RETRY_MILLIS = 500;
+  private static final Duration FREEZE_RETRY = Duration.ofMillis(500);
 
   private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
@@ -178,7 +178,7 @@ final class MergeRun {
       if (deadlines.isExpired()) {
         proposer.cancel("The neighbour is busy: it " + why + ".");
       }
-      TimeUnit.MILLISECONDS.sleep(FREEZE_RETRY_MILLIS);
+      replica.state().scheduler().sleep(FREEZE_RETRY);
       throw JobAttemptException.retry("waits for the neighbour, which " + why);
     }
     if (!(frozen instanceof OrderResult.Done)) {

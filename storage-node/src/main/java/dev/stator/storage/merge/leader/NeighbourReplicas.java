@@ -8,12 +8,12 @@ import dev.stator.rpc.node.LeaderSearch;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeClient.Copied;
 import dev.stator.rpc.node.NodeUnreachableException;
+import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.storage.merge.MergeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,7 @@ final class NeighbourReplicas {
   /** A healthy replica learns of a commit within this time. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
+  private final Scheduler scheduler;
   private final PartitionRecord neighbour;
   private final Supplier<ClusterImage> map;
   private final Function<String, @Nullable NodeClient> clients;
@@ -39,9 +40,11 @@ final class NeighbourReplicas {
    * @param clients returns null for a node whose address is unknown
    */
   NeighbourReplicas(
+      Scheduler scheduler,
       PartitionRecord neighbour,
       Supplier<ClusterImage> map,
       Function<String, @Nullable NodeClient> clients) {
+    this.scheduler = scheduler;
     this.neighbour = neighbour;
     this.map = map;
     this.clients = clients;
@@ -56,7 +59,7 @@ final class NeighbourReplicas {
   /** Reads from the first replica that can answer. */
   <T> Copied<T> read(Function<NodeClient, Copied<T>> request)
       throws JobAttemptException, InterruptedException {
-    long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
+    long deadline = scheduler.nanoTime() + READ_TIMEOUT.toNanos();
     boolean needsKey = false;
     do {
       for (int tried = 0; tried < nodeIds.size(); tried++) {
@@ -72,8 +75,8 @@ final class NeighbourReplicas {
         }
         Collections.rotate(nodeIds, -1);
       }
-      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
-    } while (System.nanoTime() < deadline);
+      scheduler.sleep(PAUSE);
+    } while (scheduler.nanoTime() < deadline);
     throw JobAttemptException.retry(
         (needsKey ? KeyUnavailableException.NEEDS_KEY + " for" : "waits for a replica of")
             + " partition "
@@ -86,7 +89,7 @@ final class NeighbourReplicas {
    */
   OrderResult order(Function<NodeClient, OrderResult> order, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = scheduler.nanoTime() + timeout.toNanos();
     OrderResult last = new OrderResult.Unreachable("no node is known");
     do {
       var search = new LeaderSearch(map.get(), nodeIds);
@@ -105,8 +108,8 @@ final class NeighbourReplicas {
           search.hint(leader);
         }
       }
-      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
-    } while (System.nanoTime() < deadline);
+      scheduler.sleep(PAUSE);
+    } while (scheduler.nanoTime() < deadline);
     return last;
   }
 }

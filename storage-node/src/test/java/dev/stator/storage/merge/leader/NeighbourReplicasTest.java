@@ -8,6 +8,7 @@ import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeClient;
+import dev.stator.runtime.concurrent.Scheduler;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -42,6 +43,7 @@ class NeighbourReplicasTest {
     var asked = new ArrayList<String>();
     var replicas =
         new NeighbourReplicas(
+            Scheduler.SYSTEM,
             neighbour,
             () -> image,
             nodeId -> {
