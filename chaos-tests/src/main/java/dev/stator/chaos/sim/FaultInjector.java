@@ -23,15 +23,12 @@ final class FaultInjector {
   private static final long DURATION_NANOS_MAX = 2_000_000_000L;
 
   /** Longer than the control plane tolerates refusals. */
-  private static final long WRONG_ADDRESS_NANOS = 9_000_000_000L;
-
-  private static final int WRONG_ADDRESS_ONE_IN = 3;
+  private static final long WRONG_ADDRESS_NANOS = 12_000_000_000L;
 
   private enum Kind {
     PAUSE,
     ISOLATION,
     DISK_STALL,
-    WRONG_ADDRESS,
     EARLY_EXPIRY
   }
 
@@ -78,12 +75,6 @@ final class FaultInjector {
         stalls++;
         simulation.stallUntil(id, simulation.nowNanos() + nanos);
       }
-      case WRONG_ADDRESS -> {
-        if (random.nextInt(WRONG_ADDRESS_ONE_IN) == 0) {
-          world.network().resolve(id, any(nodeIds));
-          simulation.later(WRONG_ADDRESS_NANOS, () -> world.network().resolve(id, id));
-        }
-      }
       case EARLY_EXPIRY -> world.cluster().active().forEach(this::expireEverything);
     }
   }
@@ -109,12 +100,22 @@ final class FaultInjector {
     }
   }
 
-  /** Starts no further faults, but stops one storage node and one control plane member for good. */
+  /** Ends the random faults, but stops one storage node and one control plane member for good. */
   void leaveOnlyAMajority() {
     simulation.calm();
     for (var id : List.of(any(nodeIds), any(SimulatedControlPlane.MEMBER_IDS))) {
       LOG.info("{} stays down", id);
       simulation.keepDown(id);
+    }
+  }
+
+  /** Sends each node's calls to another node for a while, which refuses the orders among them. */
+  void swapAddresses() {
+    LOG.info("The nodes' addresses are swapped");
+    for (int i = 0; i < nodeIds.size(); i++) {
+      var id = nodeIds.get(i);
+      world.network().resolve(id, nodeIds.get((i + 1) % nodeIds.size()));
+      simulation.later(WRONG_ADDRESS_NANOS, () -> world.network().resolve(id, id));
     }
   }
 

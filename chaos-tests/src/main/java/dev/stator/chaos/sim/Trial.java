@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One simulation run. It starts with a control plane, one partition of three replicas, and clients
  * that write, read and retry while faults are injected. Most seeds also submit jobs that split
- * partitions and move replicas between five nodes, and half of those merge partitions. Even seeds
+ * partitions and move replicas between five nodes, and most of those merge partitions. Even seeds
  * add secondary indexes and TTL. All randomness comes from one generator, so the seed determines
  * the run. A JVM can run one trial at a time.
  *
@@ -62,6 +62,9 @@ public final class Trial {
 
   private static final int CLOCK_JUMP_ONE_IN = 100;
 
+  /** Late orders of the current term need long terms, and deposed leaders need short ones. */
+  private static final List<Integer> ELECTION_RATES = List.of(2, 6, 20);
+
   private final Violations violations = new Violations();
   private final ClusterHistory cluster = new ClusterHistory(violations);
   private final Map<String, SimulatedNode> members = new TreeMap<>();
@@ -87,10 +90,10 @@ public final class Trial {
 
   public Trial(long seed, SimulatedDisk disk, Defect defect, int semanticsVersion) {
     withJobs = Math.floorMod(seed / 4, WITHOUT_JOBS_ONE_IN) > 0;
-    withMerges = withJobs && Math.floorMod(seed / 16, 2) > 0;
+    withMerges = withJobs && Math.floorMod(seed / 16, 4) != 2;
     nodeIds = withJobs ? List.of("n1", "n2", "n3", "n4", "n5") : List.of("n1", "n2", "n3");
     folder = disk.newFolder();
-    simulation = new Simulation(seed, options(seed % 4 == 3, withJobs));
+    simulation = new Simulation(seed, options(seed, withJobs));
     random = simulation.random();
     boolean indexed = isIndexed(seed);
     generator = new OperationGenerator(random, indexed, indexed || !withMerges);
@@ -127,9 +130,12 @@ public final class Trial {
   }
 
   /** Seeds with jobs have fewer faults, because a job needs a leader that serves for a while. */
-  private static SimulationOptions options(boolean quorumReads, boolean withJobs) {
+  private static SimulationOptions options(long seed, boolean withJobs) {
+    boolean quorumReads = seed % 4 == 3;
+    int elections = ELECTION_RATES.get(Math.floorMod(seed, ELECTION_RATES.size()));
     return withJobs
-        ? new SimulationOptions(quorumReads, LeaseVariant.SAFE, 10, 2, 3, 5, 5, 2)
+        ? new SimulationOptions(
+            quorumReads, LeaseVariant.SAFE, elections, 1, 3, elections / 2, 4, 2)
         : new SimulationOptions(quorumReads, LeaseVariant.SAFE, 100, 20, 12, 40, 40, 10);
   }
 
@@ -237,6 +243,10 @@ public final class Trial {
 
   private void settle() throws IOException {
     faults.leaveOnlyAMajority();
+    if (withMerges && random.nextBoolean()) {
+      // Not earlier, because any other fault restarts the timeout of a refused job.
+      faults.swapAddresses();
+    }
     if (world.indexed()) {
       generator.raiseToLateVersion();
       clockJumpMillis += 2_000L * OperationGenerator.NEAR_TTL_SECONDS_MAX; // all near TTLs are due

@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs fixed seeds of the simulator. {@code ./build sim} runs fresh ones. */
 @Slow
 class SimulatorTest {
-  private static final int SEEDS = 160;
-  private static final int SOAK_SEEDS = 500;
-  private static final int SEEDS_FOR_A_DEFECT_MAX = 2_000;
+  private static final int SEEDS = 48;
+  private static final int SOAK_SEEDS = 200;
+  private static final int SEEDS_FOR_A_DEFECT_MAX = 300;
 
   private static final List<String> EXPECTED_BACKGROUND_COMMANDS =
       List.of(

@@ -55,7 +55,6 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
       Predicate<MetadataCommand> backdatesStreamEnd,
       Supplier<Metadata> metadata) {
     this.scheduler = scheduler;
-    
 
     this.quotas = new PropertyQuotas(metadata);
     this.backdatesStreamEnd = backdatesStreamEnd;

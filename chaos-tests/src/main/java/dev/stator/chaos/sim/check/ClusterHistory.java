@@ -1,6 +1,5 @@
 package dev.stator.chaos.sim.check;
 
-import dev.stator.archive.text.Row;
 import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.chaos.sim.model.ModelOperation;
 import dev.stator.chaos.sim.model.PartitionModel;

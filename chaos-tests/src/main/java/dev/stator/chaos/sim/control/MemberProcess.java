@@ -99,7 +99,8 @@ final class MemberProcess {
   }
 
   void submit(MetadataCommand.SubmitJob job) {
-    long term = leadership.servingTerm(); if (!leadership.serving()) {
+    long term = leadership.servingTerm();
+    if (!leadership.serving()) {
       return;
     }
     scheduler.start(

@@ -119,7 +119,10 @@ public final class SimulatedControlPlane {
     members.values().forEach(member -> member.submit(job));
   }
 
-  /** Sends a heartbeat. A member that believes that it leads replies with its term, unless the node's is later. */
+  /**
+   * Sends a heartbeat. A member that believes that it leads replies with its term, unless the
+   * node's is later.
+   */
   public void heartbeat(NodeReport report, long nodeTerm, LongConsumer reply) {
     var node = report.nodeId();
     for (var id : MEMBER_IDS) {
@@ -128,7 +131,8 @@ public final class SimulatedControlPlane {
           id,
           () ->
               member(id)
-                  .heartbeat(report, nodeTerm, term -> network.send(id, node, () -> reply.accept(term))));
+                  .heartbeat(
+                      report, nodeTerm, term -> network.send(id, node, () -> reply.accept(term))));
     }
   }
 

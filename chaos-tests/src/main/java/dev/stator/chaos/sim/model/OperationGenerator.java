@@ -98,7 +98,7 @@ public final class OperationGenerator {
     if (drawn < 4 && (!indexed || random.nextInt(INDEXED_DROP_ONE_IN) == 0)) {
       return drop();
     }
-    if (drawn < 7) {
+    if (drawn < 5) {
       return Invocation.of(new ModelOperation.Verify(++verifications));
     }
     if (drawn < 25 && !retryable.isEmpty()) {

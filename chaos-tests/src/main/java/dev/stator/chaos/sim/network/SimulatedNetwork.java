@@ -26,7 +26,7 @@ public final class SimulatedNetwork {
   private static final long REPEAT_NANOS_MAX = 6_000_000_000L;
 
   private static final int SLOW_ONE_IN = 40;
-  private static final int REPEAT_ONE_IN = 8;
+  private static final int REPEAT_ONE_IN = 10;
 
   /** Observes the requests that a server handles. */
   public interface Observer {
@@ -96,10 +96,12 @@ public final class SimulatedNetwork {
     return true;
   }
 
-  /** Sometimes delivers a message again, much later. */
+  /** Sometimes delivers a message again, several times and up to seconds later. */
   void maybeRepeat(Runnable delivery) {
     if (fails(REPEAT_ONE_IN)) {
-      later(simulation.random().nextBoolean() ? SLOW_NANOS_MAX : REPEAT_NANOS_MAX, delivery);
+      for (long nanos = REPEAT_NANOS_MAX; nanos > SLOW_NANOS_MAX; nanos /= 3) {
+        later(nanos, delivery);
+      }
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.chaos.sim.node;
 
-import dev.stator.storage.replica.TermFence;
 import dev.stator.chaos.sim.control.SimulatedControlPlane;
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
@@ -39,6 +38,7 @@ import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.partition.environment.ReplicaEnvironment;
 import dev.stator.storage.replica.OrderTokens;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.replica.TermFence;
 import dev.stator.storage.scrub.DisputeResolver;
 import dev.stator.storage.service.NodeOrders;
 import dev.stator.storage.service.NodeService;
@@ -67,10 +67,10 @@ final class NodeProcess {
   private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(250);
   private static final long MAP_INTERVAL_MILLIS_MAX = 400;
   private static final int REPLICAS_MAX = 100;
-  private static final int LOW_MERGE_LIMIT_ONE_IN = 4;
+  private static final int LOW_MERGE_LIMIT_ONE_IN = 3;
 
   /** About five items. */
-  private static final int LOW_MERGE_LIMIT_BYTES_MAX = 100;
+  private static final int LOW_MERGE_LIMIT_BYTES_MAX = 50;
 
   private final SimulatedNode node;
   private final SimulatedNode.World world;
@@ -127,8 +127,7 @@ final class NodeProcess {
     services.forEach(FeatureService::start);
     var confirmer = new ClockConfirmer(context.clock(), () -> PeerClocks.Verdict.AGREE);
     new BackgroundLoop(scheduler, "clock-confirmer", confirmer::check).start();
-    new BackgroundLoop(scheduler, "heartbeat", () -> sendHeartbeat(orders, fence))
-        .start();
+    new BackgroundLoop(scheduler, "heartbeat", () -> sendHeartbeat(orders, fence)).start();
     new BackgroundLoop(scheduler, "map-watch", this::fetchMap).start();
   }
 
@@ -207,16 +206,19 @@ final class NodeProcess {
     return orders;
   }
 
-  private Duration sendHeartbeat(NodeOrders orders, TermFence fence) { long sentTerm = fence.term();
+  private Duration sendHeartbeat(NodeOrders orders, TermFence fence) {
+    long sentTerm = fence.term();
     world
         .controlPlane()
         .heartbeat(
-            orders.report(), sentTerm,
+            orders.report(),
+            sentTerm,
             term ->
                 scheduler.schedule(
                     Duration.ZERO,
                     () -> {
-                      fence.learn(sentTerm, term); fence.save();
+                      fence.learn(sentTerm, term);
+                      fence.save();
                       node.orderCheck().learnedTerm(term);
                     }));
     return HEARTBEAT_INTERVAL;

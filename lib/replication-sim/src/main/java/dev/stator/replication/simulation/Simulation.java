@@ -12,6 +12,7 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -319,7 +320,10 @@ public final class Simulation {
       return;
     }
     if (Thread.currentThread().isVirtual()) {
-      Thread.yield(); // a simulated thread must not run steps, so it is rescheduled
+      var resumed = new Semaphore(0);
+      later(1, resumed::release);
+      resumed
+          .acquireUninterruptibly(); // a simulated thread must not run steps, so it is rescheduled
       return;
     }
     if (random.nextInt(4) == 0) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.runtime.concurrent.Scheduler;
@@ -25,6 +24,7 @@ class SimulatedSchedulerTest {
   private final List<String> events = new ArrayList<>();
   private Simulation simulation;
   private Scheduler scheduler;
+  private long realWaitNanos;
 
   private void start(long seed, Executable task) {
     events.clear();
@@ -45,6 +45,7 @@ class SimulatedSchedulerTest {
                 index -> {
                   boolean acquired = scheduler.tryAcquire(permit, DELAY);
                   scheduler.sleep(DELAY);
+                  Scheduler.SYSTEM.parkNanos(realWaitNanos);
                   events.add(index + " " + acquired + " " + scheduler.nanoTime());
                   permit.release(acquired ? 1 : 0);
                 }));
@@ -101,9 +102,9 @@ class SimulatedSchedulerTest {
   }
 
   @Test
-  void aRealTimeoutFailsTheSimulation() {
-    start(1, () -> Scheduler.SYSTEM.get(new CompletableFuture<>(), Duration.ofDays(1)));
-    var e = assertThrows(IllegalStateException.class, () -> simulation.run(STEPS));
-    assertTrue(e.getMessage().contains("waits outside the simulation"), e::toString);
+  void aRealWaitDoesNotChangeTheSchedule() {
+    var expected = compete(1);
+    realWaitNanos = 20_000;
+    assertEquals(expected, compete(1));
   }
 }
