@@ -1,5 +1,5 @@
 /**
- * The simulator: a storage node's state machine and stores under a simulated Raft log.
+ * The simulator: storage nodes and the control plane with simulated time, Raft and networking.
  *
  * <p>Start at {@link dev.stator.chaos.sim.Trial}, which runs one seed with clients, splits, merges
  * and moves while processes crash, leaders change, snapshots are installed and entries are

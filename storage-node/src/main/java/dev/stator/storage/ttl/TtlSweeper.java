@@ -128,15 +128,12 @@ public final class TtlSweeper implements FeatureService {
     byte[] command = CommandCodec.encode(LogCommand.of(body)).toArray();
     boolean alone = body instanceof LogCommand.ListExpiries;
     try {
-      var proposal =
-          node.scheduler()
-              .get(
+      var proposed = 
                   replica
                       .partition()
                       .writeGate()
                       .pass(() ->
-                          alone ? log.proposeAlone(term, command) : log.propose(term, command)),
-                  PROPOSAL_TIMEOUT);
+                          alone ? log.proposeAlone(term, command) : log.propose(term, command)); var proposal = node.scheduler().get(proposed, PROPOSAL_TIMEOUT);
       return proposal instanceof Proposal.Committed<Outcome>(_, var outcome)
           && outcome instanceof Outcome.Done;
     } catch (ExecutionException | TimeoutException e) {

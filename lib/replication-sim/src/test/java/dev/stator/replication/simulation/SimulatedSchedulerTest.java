@@ -45,7 +45,7 @@ class SimulatedSchedulerTest {
                 index -> {
                   boolean acquired = scheduler.tryAcquire(permit, DELAY);
                   scheduler.sleep(DELAY);
-                  Scheduler.SYSTEM.parkNanos(realWaitNanos);
+                  scheduler.start("waiting", () -> Scheduler.SYSTEM.parkNanos(realWaitNanos)).join();
                   events.add(index + " " + acquired + " " + scheduler.nanoTime());
                   permit.release(acquired ? 1 : 0);
                 }));
