@@ -31,7 +31,7 @@ class SimulatedCodeTest {
           "storage.merge",
           "storage.node.LeaderAdminHandler",
           "storage.node.NodeOrderHandler",
-          "storage.node.ReplicaLifecycle",
+          "storage.node.ReplicaLifecycle", "storage.node.ReplicaSeeder",
           "storage.replica.AwaitedChildren",
           "storage.replica.OrderTokens",
           "storage.replica.Replicas",

@@ -111,7 +111,12 @@ final class ProgressCheck {
     return null;
   }
 
-  /** Describes all replicas, for a violation. */
+  /** Whether a partition has replicas on at most half of its voters. */
+boolean lacksMajorityOfReplicas() { for (var partition : world.cluster().active()) { var voters = partition.mapRecord().replicas();
+long replicas = world.members().values().stream().filter(member -> voters.contains(member.node()) && member.replica(partition.partitionId()) != null).count();
+if (!voters.isEmpty() && 2 * replicas <= voters.size()) { return true; } } return false; }
+
+/** Describes all replicas, for a violation. */
   String statuses() {
     var text = new StringBuilder();
     for (var partition : world.cluster().active()) {

@@ -1,5 +1,6 @@
 package dev.stator.chaos.sim;
 
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
 import dev.stator.chaos.sim.check.Violations;
@@ -49,7 +50,10 @@ public final class Trial {
   /** A move waits a minute for a target that is down. */
   private static final Duration SETTLING_MAX = Duration.ofMinutes(3);
 
-  private static final int STEPS_PER_CHECK = 100;
+  /** A voter without a replica after this time has missed a split. */
+private static final Duration BOOTSTRAP_MAX = Duration.ofSeconds(3);
+
+private static final int STEPS_PER_CHECK = 100;
   private static final long OPERATION_INTERVAL_NANOS = 3_000_000;
   private static final long OPERATION_INTERVAL_WITH_JOBS_NANOS = 30_000_000;
   private static final int INDEXED_VERSION_MIN = 3;
@@ -252,7 +256,9 @@ public final class Trial {
       clockJumpMillis += 2_000L * OperationGenerator.NEAR_TTL_SECONDS_MAX; // all near TTLs are due
     }
     var progress = new ProgressCheck(world, clients);
-    if (!runFor(SETTLING_MAX, () -> progress.pending() == null)) {
+    if (!runFor(BOOTSTRAP_MAX, () -> progress.pending() == null)) { return; }
+// Before version 3, a voter that has missed a split needs both others to get its replica.
+reachedKnownDefect = world.semanticsVersion() < ScrubSettings.SINCE_VERSION && progress.lacksMajorityOfReplicas(); if (!runFor(SETTLING_MAX, () -> progress.pending() == null)) {
       return;
     }
     var pending = progress.pending();

@@ -1,5 +1,8 @@
 package dev.stator.storage.node;
 
+import dev.stator.storage.partition.environment.SnapshotSource;
+import java.util.concurrent.FutureTask;
+import java.util.ArrayList;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
@@ -33,13 +36,12 @@ import java.util.stream.Collectors;
  */
 public final class ReplicaSeeder implements AutoCloseable {
   private final Replicas replicas;
-  private final SnapshotFetcher fetcher;
+  private final SnapshotSource fetcher;
   private final StoreResources resources;
   private final Map<Long, Future<OrderResult>> copies = new HashMap<>();
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().name("seed-", 0).daemon().factory());
+  private final List<Thread> threads = new ArrayList<>(); private boolean closed;
 
-  public ReplicaSeeder(Replicas replicas, SnapshotFetcher fetcher, StoreResources resources) {
+  public ReplicaSeeder(Replicas replicas, SnapshotSource fetcher, StoreResources resources) {
     this.replicas = replicas;
     this.fetcher = fetcher;
     this.resources = resources;
@@ -48,7 +50,7 @@ public final class ReplicaSeeder implements AutoCloseable {
   /** Starts to copy the first voter's replica, or returns the state of the copy. */
   synchronized OrderResult seed(
       FencingToken token, PartitionRecord partition, List<PeerAddress> voters) {
-    long id = partition.partitionId();
+    if (closed) { return new OrderResult.Refused("The node is closing"); } long id = partition.partitionId();
     var earlier = copies.get(id);
     if (isKnown(id) && (earlier == null || earlier.isDone())) {
       copies.remove(id);
@@ -63,7 +65,7 @@ public final class ReplicaSeeder implements AutoCloseable {
       return new OrderResult.Refused(refusal);
     }
     var entry = new CatalogEntry(id, token.term(), token.step(), partition, voters, true);
-    var copy = copies.computeIfAbsent(id, _ -> threads.submit(() -> copy(entry)));
+    var copy = copies.computeIfAbsent(id, _ -> startCopy(entry));
     if (!copy.isDone()) {
       return new OrderResult.Working("copying from " + voters.getFirst().nodeId());
     }
@@ -73,7 +75,9 @@ public final class ReplicaSeeder implements AutoCloseable {
         : new OrderResult.Refused(Faults.describe(copy.exceptionNow()));
   }
 
-  private boolean isKnown(long partitionId) {
+  private Future<OrderResult> startCopy(CatalogEntry entry) { var task = new FutureTask<>(() -> copy(entry)); threads.removeIf(thread -> !thread.isAlive()); threads.add(replicas.scheduler().startPlatform("seed-" + entry.partitionId(), task)); return task; }
+
+private boolean isKnown(long partitionId) {
     return replicas.catalog().get(partitionId) != null || replicas.hasBase(partitionId);
   }
 
@@ -118,9 +122,6 @@ public final class ReplicaSeeder implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() {
-    threads.shutdownNow();
-    threads.close();
-  }
+  /** Waits for the copies to stop, because they use the stores' resources. */
+@Override public synchronized void close() { closed = true; threads.forEach(Thread::interrupt); boolean interrupted = false; for (var thread : threads) { while (thread.isAlive()) { try { thread.join(); } catch (InterruptedException e) { interrupted = true; } } } if (interrupted) { Thread.currentThread().interrupt(); } }
 }

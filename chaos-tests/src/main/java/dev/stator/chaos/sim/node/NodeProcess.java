@@ -178,10 +178,10 @@ final class NodeProcess {
             1 + random.nextLong(LOW_MERGE_LIMIT_BYTES_MAX));
   }
 
-  /** The handler requires the snapshot transfer and the dispute resolver, which stay idle. */
+  /** The handler requires the snapshot sender and the dispute resolver, which stay idle. */
   private NodeOrders serveOrders(NodeContext context, OrderTokens tokens) {
     var sender = new SnapshotSender(context.limits().snapshotBytesPerSecond(), context.pacer());
-    var fetcher = new SnapshotFetcher(id, context.channels(), node::reached, () -> false);
+    
     var all = new ArrayList<>(services);
     all.add(new DisputeResolver(id, replicas, context.channels()));
     var orders =
@@ -200,7 +200,7 @@ final class NodeProcess {
                 () -> LatencyReport.NONE),
             all,
             new LeaderAdminHandler(replicas, sender),
-            new ReplicaSeeder(replicas, fetcher, context.resources()),
+            new ReplicaSeeder(replicas, this::fetchSnapshot, context.resources()),
             node::reached);
     world.network().serve(id, scheduler, new NodeService(() -> orders, sender), node.orderCheck());
     return orders;
