@@ -112,11 +112,22 @@ final class ProgressCheck {
   }
 
   /** Whether a partition has replicas on at most half of its voters. */
-boolean lacksMajorityOfReplicas() { for (var partition : world.cluster().active()) { var voters = partition.mapRecord().replicas();
-long replicas = world.members().values().stream().filter(member -> voters.contains(member.node()) && member.replica(partition.partitionId()) != null).count();
-if (!voters.isEmpty() && 2 * replicas <= voters.size()) { return true; } } return false; }
+  boolean lacksMajorityOfReplicas() {
+    for (var partition : world.cluster().active()) {
+      var voters = partition.mapRecord().replicas();
+      long replicas =
+          world.members().values().stream()
+              .filter(member ->
+                  voters.contains(member.node()) && member.replica(partition.partitionId()) != null)
+              .count();
+      if (!voters.isEmpty() && 2 * replicas <= voters.size()) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-/** Describes all replicas, for a violation. */
+  /** Describes all replicas, for a violation. */
   String statuses() {
     var text = new StringBuilder();
     for (var partition : world.cluster().active()) {

@@ -1,6 +1,5 @@
 package dev.stator.chaos.sim;
 
-import dev.stator.model.settings.ScrubSettings;
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
 import dev.stator.chaos.sim.check.Violations;
@@ -12,6 +11,7 @@ import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedDisk;
 import dev.stator.chaos.sim.node.SimulatedNode;
 import dev.stator.model.cluster.JobRecord;
+import dev.stator.model.settings.ScrubSettings;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.replication.simulation.LeaseVariant;
@@ -51,9 +51,9 @@ public final class Trial {
   private static final Duration SETTLING_MAX = Duration.ofMinutes(3);
 
   /** A voter without a replica after this time has missed a split. */
-private static final Duration BOOTSTRAP_MAX = Duration.ofSeconds(3);
+  private static final Duration BOOTSTRAP_MAX = Duration.ofSeconds(3);
 
-private static final int STEPS_PER_CHECK = 100;
+  private static final int STEPS_PER_CHECK = 100;
   private static final long OPERATION_INTERVAL_NANOS = 3_000_000;
   private static final long OPERATION_INTERVAL_WITH_JOBS_NANOS = 30_000_000;
   private static final int INDEXED_VERSION_MIN = 3;
@@ -202,7 +202,7 @@ private static final int STEPS_PER_CHECK = 100;
   /** Before version 3, a log cannot record a cancellation, so a late order can take effect. */
   private void checkFailedJobs() {
     for (var job : world.controlPlane().metadata().jobs().values()) {
-      if (job.state() == JobRecord.State.FAILED && cluster.hasChangedRange(job.jobId())) {
+      if (job.state() == JobRecord.State.FAILED && cluster.hasTakenEffect(job.jobId())) {
         reachedKnownDefect = world.semanticsVersion() < LogCommand.CancelSplit.SINCE_VERSION;
         violations.check(reachedKnownDefect, "a job that failed has taken effect: " + job);
       }
@@ -256,9 +256,14 @@ private static final int STEPS_PER_CHECK = 100;
       clockJumpMillis += 2_000L * OperationGenerator.NEAR_TTL_SECONDS_MAX; // all near TTLs are due
     }
     var progress = new ProgressCheck(world, clients);
-    if (!runFor(BOOTSTRAP_MAX, () -> progress.pending() == null)) { return; }
-// Before version 3, a voter that has missed a split needs both others to get its replica.
-reachedKnownDefect = world.semanticsVersion() < ScrubSettings.SINCE_VERSION && progress.lacksMajorityOfReplicas(); if (!runFor(SETTLING_MAX, () -> progress.pending() == null)) {
+    if (!runFor(BOOTSTRAP_MAX, () -> progress.pending() == null)) {
+      return;
+    }
+    // Before version 3, a voter that has missed a split needs both others to get its replica.
+    reachedKnownDefect =
+        world.semanticsVersion() < ScrubSettings.SINCE_VERSION
+            && progress.lacksMajorityOfReplicas();
+    if (!runFor(SETTLING_MAX, () -> progress.pending() == null)) {
       return;
     }
     var pending = progress.pending();

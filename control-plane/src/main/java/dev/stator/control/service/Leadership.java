@@ -45,14 +45,16 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   private volatile @Nullable ReplicatedLog<MetadataResult> log;
   private CompletableFuture<Boolean> voterChange = CompletableFuture.completedFuture(true);
 
-  public Leadership(Predicate<MetadataCommand> backdatesStreamEnd, Supplier<Metadata> metadata) {this(Scheduler.SYSTEM, backdatesStreamEnd, metadata);
+  public Leadership(Predicate<MetadataCommand> backdatesStreamEnd, Supplier<Metadata> metadata) {
+    this(Scheduler.SYSTEM, backdatesStreamEnd, metadata);
   }
 
   public Leadership(
       Scheduler scheduler,
       Predicate<MetadataCommand> backdatesStreamEnd,
       Supplier<Metadata> metadata) {
-    this.scheduler = scheduler; this.quotas = new PropertyQuotas(metadata);
+    this.scheduler = scheduler;
+    this.quotas = new PropertyQuotas(metadata);
     this.backdatesStreamEnd = backdatesStreamEnd;
   }
 
@@ -138,7 +140,9 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   @Override
   public boolean setVoter(long term, String memberId, boolean votes, ControlPlaneMembers members)
       throws InterruptedException {
-    try { return scheduler.get(startVoterChange(term, memberId, votes, members), TIMEOUT); } catch (TimeoutException | ExecutionException e) {
+    try {
+      return scheduler.get(startVoterChange(term, memberId, votes, members), TIMEOUT);
+    } catch (TimeoutException | ExecutionException e) {
       return false;
     }
   }
@@ -226,7 +230,9 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
 
   private MetadataResult append(ReplicatedLog<MetadataResult> joined, long term, byte[] encoded)
       throws InterruptedException {
-    try { var proposal = scheduler.get(joined.propose(term, encoded), TIMEOUT); return switch (proposal) {
+    try {
+      var proposal = scheduler.get(joined.propose(term, encoded), TIMEOUT);
+      return switch (proposal) {
         case Proposal.Committed<MetadataResult>(var _, var result) -> result;
         case Proposal.NotLeader<MetadataResult>(var leader) ->
             throw new DeposedException("this member does not lead; the leader is " + leader);
@@ -236,7 +242,8 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
             throw new DeposedException("leadership was lost before the outcome was known");
       };
     } catch (TimeoutException e) {
-      throw new DeposedException("no majority of members answered within " + TIMEOUT); } catch (ExecutionException e) {
+      throw new DeposedException("no majority of members answered within " + TIMEOUT);
+    } catch (ExecutionException e) {
       throw new DeposedException("the log failed: " + e.getCause());
     }
   }

@@ -1,29 +1,26 @@
 package dev.stator.storage.node;
 
-import dev.stator.storage.partition.environment.SnapshotSource;
-import java.util.concurrent.FutureTask;
-import java.util.ArrayList;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.replication.Faults;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.storage.partition.environment.SnapshotSource;
 import dev.stator.storage.replica.CatalogEntry;
 import dev.stator.storage.replica.Replicas;
-import dev.stator.storage.snapshot.SnapshotFetcher;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreResources;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 
 /**
@@ -39,7 +36,8 @@ public final class ReplicaSeeder implements AutoCloseable {
   private final SnapshotSource fetcher;
   private final StoreResources resources;
   private final Map<Long, Future<OrderResult>> copies = new HashMap<>();
-  private final List<Thread> threads = new ArrayList<>(); private boolean closed;
+  private final List<Thread> threads = new ArrayList<>();
+  private boolean closed;
 
   public ReplicaSeeder(Replicas replicas, SnapshotSource fetcher, StoreResources resources) {
     this.replicas = replicas;
@@ -50,7 +48,10 @@ public final class ReplicaSeeder implements AutoCloseable {
   /** Starts to copy the first voter's replica, or returns the state of the copy. */
   synchronized OrderResult seed(
       FencingToken token, PartitionRecord partition, List<PeerAddress> voters) {
-    if (closed) { return new OrderResult.Refused("The node is closing"); } long id = partition.partitionId();
+    if (closed) {
+      return new OrderResult.Refused("The node is closing");
+    }
+    long id = partition.partitionId();
     var earlier = copies.get(id);
     if (isKnown(id) && (earlier == null || earlier.isDone())) {
       copies.remove(id);
@@ -75,9 +76,14 @@ public final class ReplicaSeeder implements AutoCloseable {
         : new OrderResult.Refused(Faults.describe(copy.exceptionNow()));
   }
 
-  private Future<OrderResult> startCopy(CatalogEntry entry) { var task = new FutureTask<>(() -> copy(entry)); threads.removeIf(thread -> !thread.isAlive()); threads.add(replicas.scheduler().startPlatform("seed-" + entry.partitionId(), task)); return task; }
+  private Future<OrderResult> startCopy(CatalogEntry entry) {
+    var task = new FutureTask<>(() -> copy(entry));
+    threads.removeIf(thread -> !thread.isAlive());
+    threads.add(replicas.scheduler().startPlatform("seed-" + entry.partitionId(), task));
+    return task;
+  }
 
-private boolean isKnown(long partitionId) {
+  private boolean isKnown(long partitionId) {
     return replicas.catalog().get(partitionId) != null || replicas.hasBase(partitionId);
   }
 
@@ -123,5 +129,22 @@ private boolean isKnown(long partitionId) {
   }
 
   /** Waits for the copies to stop, because they use the stores' resources. */
-@Override public synchronized void close() { closed = true; threads.forEach(Thread::interrupt); boolean interrupted = false; for (var thread : threads) { while (thread.isAlive()) { try { thread.join(); } catch (InterruptedException e) { interrupted = true; } } } if (interrupted) { Thread.currentThread().interrupt(); } }
+  @Override
+  public synchronized void close() {
+    closed = true;
+    threads.forEach(Thread::interrupt);
+    boolean interrupted = false;
+    for (var thread : threads) {
+      while (thread.isAlive()) {
+        try {
+          thread.join();
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
 }

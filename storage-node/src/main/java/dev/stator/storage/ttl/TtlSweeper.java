@@ -128,12 +128,12 @@ public final class TtlSweeper implements FeatureService {
     byte[] command = CommandCodec.encode(LogCommand.of(body)).toArray();
     boolean alone = body instanceof LogCommand.ListExpiries;
     try {
-      var proposed = 
-                  replica
-                      .partition()
-                      .writeGate()
-                      .pass(() ->
-                          alone ? log.proposeAlone(term, command) : log.propose(term, command)); var proposal = node.scheduler().get(proposed, PROPOSAL_TIMEOUT);
+      var proposed =
+          replica
+              .partition()
+              .writeGate()
+              .pass(() -> alone ? log.proposeAlone(term, command) : log.propose(term, command));
+      var proposal = node.scheduler().get(proposed, PROPOSAL_TIMEOUT);
       return proposal instanceof Proposal.Committed<Outcome>(_, var outcome)
           && outcome instanceof Outcome.Done;
     } catch (ExecutionException | TimeoutException e) {

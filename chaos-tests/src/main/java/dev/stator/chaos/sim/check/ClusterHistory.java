@@ -209,9 +209,10 @@ public final class ClusterHistory {
     }
   }
 
-  /** Whether a partition's log has committed the job's split or merge. */
-  public boolean hasChangedRange(long jobId) {
-    return rangeChangingJobs.contains(jobId);
+  /** Whether a partition's log has committed the job's split or merge, or is merging for it. */
+  public boolean hasTakenEffect(long jobId) {
+    return rangeChangingJobs.contains(jobId)
+        || all().stream().anyMatch(partition -> partition.model().merging().isOpen(jobId));
   }
 
   // --- Rows ---

@@ -75,6 +75,11 @@ public final class MergeModel {
     return merge != null && !merge.settled;
   }
 
+  /** Whether the job's merge has begun, and is neither committed nor cancelled. */
+  public boolean isOpen(long jobId) {
+    return merge != null && merge.jobId == jobId && merge.phase == Phase.OPEN;
+  }
+
   /** Returns the right partition of the current or last merge. */
   public long neighbourId() {
     return Objects.requireNonNull(merge).neighbour.partitionId();

@@ -44,7 +44,6 @@ import dev.stator.storage.service.NodeOrders;
 import dev.stator.storage.service.NodeService;
 import dev.stator.storage.serving.CallResources;
 import dev.stator.storage.serving.Partition;
-import dev.stator.storage.snapshot.SnapshotFetcher;
 import dev.stator.storage.snapshot.SnapshotSender;
 import dev.stator.storage.store.file.ReplicaFolder;
 import dev.stator.storage.store.resources.StoreLimits;
@@ -181,7 +180,7 @@ final class NodeProcess {
   /** The handler requires the snapshot sender and the dispute resolver, which stay idle. */
   private NodeOrders serveOrders(NodeContext context, OrderTokens tokens) {
     var sender = new SnapshotSender(context.limits().snapshotBytesPerSecond(), context.pacer());
-    
+
     var all = new ArrayList<>(services);
     all.add(new DisputeResolver(id, replicas, context.channels()));
     var orders =

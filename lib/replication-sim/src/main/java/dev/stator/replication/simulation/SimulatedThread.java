@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * inherit the executor. The JDK has no public API for this, so the JVM needs {@value #JVM_OPTION}.
  *
  * <p>The JDK and the stores have threads of their own. If the thread waits for one of them, on a
- * monitor or with a real timeout, the whole simulation waits too, so the schedule is not affected. This does not hold for the threads that inherit the executor.
+ * monitor or with a real timeout, the whole simulation waits too, so the schedule is not affected.
+ * This does not hold for the threads that inherit the executor.
  */
 final class SimulatedThread {
   private static final String JVM_OPTION = "--add-opens=java.base/java.lang=ALL-UNNAMED";

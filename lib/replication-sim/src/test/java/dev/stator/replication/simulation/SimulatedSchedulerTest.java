@@ -45,7 +45,9 @@ class SimulatedSchedulerTest {
                 index -> {
                   boolean acquired = scheduler.tryAcquire(permit, DELAY);
                   scheduler.sleep(DELAY);
-                  scheduler.start("waiting", () -> Scheduler.SYSTEM.parkNanos(realWaitNanos)).join();
+                  scheduler
+                      .start("waiting", () -> Scheduler.SYSTEM.parkNanos(realWaitNanos))
+                      .join();
                   events.add(index + " " + acquired + " " + scheduler.nanoTime());
                   permit.release(acquired ? 1 : 0);
                 }));
