@@ -59,10 +59,12 @@ final class InternalCalls {
           TailService/FollowTail
           """);
 
-  /** The caller sends these once, and examines the state before it sends another. */
+  /**
+   * The caller sends these once, and examines the state before it sends another. {@code
+   * LateOrdersTest} delivers a late StopReplica.
+   */
   static final Set<String> NEVER_RETRIED =
-      names(
-          "MetadataBackupService/RestoreMetadata NodeService/StopReplica ScrubService/RepairMember");
+      names("MetadataBackupService/RestoreMetadata NodeService/StopReplica");
 
   /** Only a partition's own leader proposes these commands, so no RPC carries them. */
   static final Set<String> NEVER_SENT =

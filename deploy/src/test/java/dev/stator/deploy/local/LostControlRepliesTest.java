@@ -3,6 +3,7 @@ package dev.stator.deploy.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.AdminClient;
@@ -33,6 +34,7 @@ import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.RunningDigest;
 import dev.stator.proto.upgrade.UpgradeStatus;
+import dev.stator.proto.wire.ScrubServiceGrpc;
 import dev.stator.proto.wire.TableReply;
 import dev.stator.rpc.control.CapacityClient;
 import dev.stator.rpc.control.ControlPlaneClient;
@@ -52,6 +54,7 @@ import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -120,13 +123,17 @@ class LostControlRepliesTest extends LostRepliesFixture {
   @Test
   @LosesReplies({
     "ScrubService/CompareMembers",
+    "ScrubService/RepairMember",
     "NodeService/CompareDigest",
     "NodeService/SeedReplica"
   })
   void repeatedComparisonsAndSeedOrdersLeaveReplicasServing() throws Exception {
     var cluster = start(CONFIG);
     cluster.createTable();
-    assertTrue(new ScrubClient(cluster.client).compareMembers(true).getFirst().index() > 0);
+    var digest = new ScrubClient(cluster.client).compareMembers(true).getFirst();
+    assertTrue(digest.index() > 0);
+    var scrub = ScrubServiceGrpc.newBlockingStub(cluster.controlChannel());
+    assertThrows(StatusRuntimeException.class, () -> scrub.repairMember(digest.encode()));
 
     var partition = cluster.member.image().partitionOf(cluster.rowKey("a"));
     var node = cluster.admin.node(cluster.member.image().nodes().get("n1"), Await.TIMEOUT);
@@ -212,6 +219,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
     }
     Await.until("c2 leads", second::leads);
     assertEquals(List.of("c2"), second.voters());
+    cluster.member = second;
     return second;
   }
 

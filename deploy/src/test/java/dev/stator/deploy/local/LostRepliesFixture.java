@@ -10,6 +10,7 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +18,10 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs real clusters under {@link ReplyLoss}, and enforces each test's {@link LosesReplies}. */
+/**
+ * Runs real clusters under {@link ReplyLoss}, and enforces each test's {@link LosesReplies}. Each
+ * test ends with a {@link LateDelivery} of its calls.
+ */
 @Slow
 @Isolated
 abstract class LostRepliesFixture {
@@ -25,11 +29,14 @@ abstract class LostRepliesFixture {
 
   @TempDir Path data;
   private final Closing parts = new Closing();
+  private final List<TcpCluster> clusters = new ArrayList<>();
   final ReplyLoss loss = parts.add(new ReplyLoss());
 
   TcpCluster start(LocalConfig config) throws IOException {
-    return parts.add(
-        new TcpCluster(Files.createDirectories(data.resolve(config.region())), config));
+    var cluster =
+        parts.add(new TcpCluster(Files.createDirectories(data.resolve(config.region())), config));
+    clusters.add(cluster);
+    return cluster;
   }
 
   void awaitLoss(String name) {
@@ -46,7 +53,7 @@ abstract class LostRepliesFixture {
   }
 
   @AfterEach
-  void checkLossesAndStop(TestInfo test) {
+  void checkLossesAndLateCalls(TestInfo test) throws IOException {
     try (parts) {
       var lost = loss.names();
       var declared = test.getTestMethod().orElseThrow().getAnnotation(LosesReplies.class).value();
@@ -58,6 +65,12 @@ abstract class LostRepliesFixture {
           List.of(),
           lost.stream().filter(InternalCalls.NEVER_SENT::contains).toList(),
           "These were sent");
+      var calls = loss.stop();
+      for (var cluster : clusters) {
+        try (var late = new LateDelivery(cluster)) {
+          late.run(calls, clusters);
+        }
+      }
     }
   }
 }

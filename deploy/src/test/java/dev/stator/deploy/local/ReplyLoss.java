@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.item.StorageReplyCodec;
 import dev.stator.proto.wire.CallBatch;
 import dev.stator.proto.wire.Command;
 import dev.stator.proto.wire.OrderReply;
 import dev.stator.proto.wire.ProposeCommandRequest;
 import dev.stator.proto.wire.ReplyBatch;
 import dev.stator.proto.wire.StorageCallMessage;
+import dev.stator.proto.wire.StorageReplyMessage;
 import dev.stator.testing.Await;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -27,6 +31,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +80,8 @@ final class ReplyLoss implements ServerInterceptor, AutoCloseable {
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Queue<Lost<?, ?>> lost = new ConcurrentLinkedQueue<>();
   private final Map<String, Callable<Boolean>> delays = new ConcurrentHashMap<>();
+  private final Queue<RecordedCall> recorded = new ConcurrentLinkedQueue<>();
+  private volatile boolean stopped;
 
   ReplyLoss() {
     CURRENT.set(this);
@@ -93,6 +100,12 @@ final class ReplyLoss implements ServerInterceptor, AutoCloseable {
     return calls;
   }
 
+  /** Loses no further replies, and returns the calls that have lost one and the accepted writes. */
+  List<RecordedCall> stop() {
+    stopped = true;
+    return List.copyOf(recorded);
+  }
+
   /** Delays the failure of a method's calls, and so their retries, until the condition holds. */
   void delayUntil(String method, Callable<Boolean> condition) {
     delays.put(method, condition);
@@ -105,7 +118,7 @@ final class ReplyLoss implements ServerInterceptor, AutoCloseable {
     if (InternalCalls.READ_ONLY.contains(method)) {
       return next.startCall(call, headers);
     }
-    var lossy = new LossyCall<>(call, method);
+    var lossy = new LossyCall<>(call, method, headers.keys().contains("stator-generation"));
     return new SimpleForwardingServerCallListener<>(next.startCall(lossy, headers)) {
       @Override
       public void onMessage(Q request) {
@@ -117,12 +130,15 @@ final class ReplyLoss implements ServerInterceptor, AutoCloseable {
 
   private final class LossyCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final String method;
+    private final boolean fromControlPlane;
+    private final long startNanos = System.nanoTime();
     private final Map<Long, StorageCallMessage> writes = new ConcurrentHashMap<>();
     private volatile Q request;
     private volatile boolean failed;
 
-    LossyCall(ServerCall<Q, R> call, String method) {
+    LossyCall(ServerCall<Q, R> call, String method, boolean fromControlPlane) {
       super(call);
+      this.fromControlPlane = fromControlPlane;
       this.method = method;
     }
 
@@ -137,7 +153,7 @@ final class ReplyLoss implements ServerInterceptor, AutoCloseable {
 
     @Override
     public void sendMessage(R reply) {
-      if (reply instanceof Message message && hasFirstReply(message) && !failed) {
+      if (!stopped && reply instanceof Message message && hasFirstReply(message) && !failed) {
         failed = true;
         lost.add(new Lost<>(getMethodDescriptor(), request, reply));
         names.add(method);
@@ -155,7 +171,10 @@ final class ReplyLoss implements ServerInterceptor, AutoCloseable {
         boolean first = false;
         for (var each : batch.getRepliesList()) {
           var write = writes.remove(each.getCall());
-          first |= write != null && isFirst(write, write.getWrite(), each);
+          if (write != null) {
+            first |= isFirst(write, write.getWrite(), each);
+            recordWrite(write, each);
+          }
         }
         return first;
       }
@@ -178,7 +197,26 @@ final class ReplyLoss implements ServerInterceptor, AutoCloseable {
         key.add(InternalCalls.nameOf(command));
         key.add(identity(command));
       }
-      return seen.add(key);
+      boolean first = seen.add(key);
+      if (first && !(call instanceof StorageCallMessage)) {
+        record(call);
+      }
+      return first;
+    }
+
+    /** A rejected write leaves no deduplication record, so a copy of it would be a new write. */
+    private void recordWrite(StorageCallMessage write, StorageReplyMessage reply) {
+      if (StorageReplyCodec.fromMessage(reply) instanceof StorageReply.Written(var outcome)
+          && !(outcome instanceof Outcome.Rejected || outcome instanceof Outcome.ConditionFailed)) {
+        record(CallBatch.newBuilder().addCalls(write).build());
+      }
+    }
+
+    private void record(Message call) {
+      var server = (InetSocketAddress) getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+      recorded.add(
+          new RecordedCall(
+              getMethodDescriptor(), call, server.getPort(), fromControlPlane, startNanos));
     }
 
     @Override

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class RetryCoverageTest {
   @Test
-  void everyMethodAndCommandIsTestedWithALostReplyOrNeedsNoSuchTest() throws Exception {
+  void everyMethodAndCommandIsTestedWithALostReplyAndALateDeliveryOrNeedsNoSuchTest()
+      throws Exception {
     var classified = new TreeSet<>(InternalCalls.READ_ONLY);
     classified.addAll(InternalCalls.NEVER_RETRIED);
     classified.addAll(InternalCalls.NEVER_SENT);

@@ -9,6 +9,7 @@ import dev.stator.control.ControlPlaneConfig;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.key.Keyspace;
@@ -31,6 +32,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +46,9 @@ final class TcpCluster implements AutoCloseable {
   private static final DateTimeFormatter AMZ_DATE =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-  final ControlPlane member;
+  /** The control plane's leader. */
+  ControlPlane member;
+
   final Router router;
   final AdminClient admin;
   final ControlPlaneClient client;
@@ -52,10 +57,12 @@ final class TcpCluster implements AutoCloseable {
       parts.add(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
   private final Map<String, StorageNode> nodes = new ConcurrentHashMap<>();
   private final RoleConfigs roles;
+  private final Set<String> nodeAddresses = new HashSet<>();
+  private final Map<String, ControlPlaneConfig> membersByAddress = new HashMap<>();
 
   TcpCluster(Path data, LocalConfig config) throws IOException {
     roles = new RoleConfigs(data, config, MemoryBudget.forLocalCluster(MemoryBudget.heapBytes()));
-    member = parts.add(ControlPlane.start(roles.controlPlane(new CollectorRegistry())));
+    member = startMember(roles.controlPlane(new CollectorRegistry()));
     parts.add(() -> stopNodes(Set.copyOf(nodes.keySet())));
     for (String zone : List.of("A", "B", "C")) {
       startNode(zone);
@@ -79,6 +86,7 @@ final class TcpCluster implements AutoCloseable {
         StorageNode.start(roles.node(zone, member.serviceAddress(), new CollectorRegistry()));
     String id = node.registered().orTimeout(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     nodes.put(id, node);
+    nodeAddresses.add(node.serviceAddress());
     return id;
   }
 
@@ -90,31 +98,63 @@ final class TcpCluster implements AutoCloseable {
 
   ControlPlane joinMember(String id) throws IOException {
     var first = roles.controlPlane(new CollectorRegistry());
-    return parts.add(
-        ControlPlane.start(
-            new ControlPlaneConfig(
-                roles.data().resolve(id),
-                id,
-                /* az= */ "",
-                first.host(),
-                first.bind(),
-                TestPorts.reserve(),
-                TestPorts.reserve(),
-                List.of(),
-                List.of(member.serviceAddress()),
-                false,
-                3,
-                3,
-                3,
-                3,
-                1,
-                first.streamRetention(),
-                first.settings(),
-                first.electionTimeout(),
-                first.durable(),
-                first.metrics(),
-                first.security(),
-                first.objectStore())));
+    return startMember(
+        new ControlPlaneConfig(
+            roles.data().resolve(id),
+            id,
+            /* az= */ "",
+            first.host(),
+            first.bind(),
+            TestPorts.reserve(),
+            TestPorts.reserve(),
+            List.of(),
+            List.of(member.serviceAddress()),
+            false,
+            3,
+            3,
+            3,
+            3,
+            1,
+            first.streamRetention(),
+            first.settings(),
+            first.electionTimeout(),
+            first.durable(),
+            first.metrics(),
+            first.security(),
+            first.objectStore()));
+  }
+
+  private ControlPlane startMember(ControlPlaneConfig config) throws IOException {
+    var started = parts.add(ControlPlane.start(config));
+    membersByAddress.put(started.serviceAddress(), config);
+    return started;
+  }
+
+  /** The member then leads in a later term, without what it kept in memory. */
+  void restartMember() throws IOException {
+    var config = membersByAddress.get(member.serviceAddress());
+    member.close();
+    config.metrics().clear();
+    member = startMember(config);
+    Await.until("the member leads", member::leads);
+  }
+
+  boolean hasMemberPort(int port) {
+    return membersByAddress.keySet().stream().anyMatch(address -> address.endsWith(":" + port));
+  }
+
+  boolean hasNodePort(int port) {
+    return nodeAddresses.stream().anyMatch(address -> address.endsWith(":" + port));
+  }
+
+  List<NodeRecord> runningNodes() {
+    return member.image().nodes().values().stream()
+        .filter(node -> nodes.containsKey(node.nodeId()))
+        .toList();
+  }
+
+  LocalConfig config() {
+    return roles.config();
   }
 
   Channel controlChannel() {

@@ -88,7 +88,7 @@ final class NodeHandler {
   }
 
   /** Returns the term for a node's fence, or 0. A deposed leader must not lower it. */
-  private long fencingTerm(long nodeTerm) throws InterruptedException {
+  long fencingTerm(long nodeTerm) throws InterruptedException {
     var restore = RestorePoint.of(history.latest());
     long term = leadership.servingTerm();
     if (restore.fencingTerm(term) < nodeTerm) {
