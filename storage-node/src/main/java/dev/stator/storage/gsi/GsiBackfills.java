@@ -1,5 +1,6 @@
 package dev.stator.storage.gsi;
 
+import java.util.Collections;
 import dev.stator.model.Bytes;
 import dev.stator.model.index.IndexDelta;
 import dev.stator.model.index.SecondaryIndex;
@@ -53,7 +54,7 @@ final class GsiBackfills {
 
   /** Returns the backfills by index ID. */
   Map<Integer, StoredBackfill> all() {
-    return Map.copyOf(byIndex);
+    return Collections.unmodifiableMap(new TreeMap<>(byIndex));
   }
 
   /** Returns whether a backfill has changed since the last call. */
