@@ -1,6 +1,5 @@
 package dev.stator.storage.gsi;
 
-import java.util.Collections;
 import dev.stator.model.Bytes;
 import dev.stator.model.index.IndexDelta;
 import dev.stator.model.index.SecondaryIndex;
@@ -17,6 +16,7 @@ import dev.stator.storage.row.StoredRange;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.table.IndexCache;
 import dev.stator.storage.table.PartitionTables;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
