@@ -5,7 +5,9 @@ import static dev.stator.runtime.health.Finding.Check.BACKUPS;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.clusterbackup.ClusterBackup;
+import dev.stator.model.datajob.DataJob;
 import dev.stator.model.datajob.ObjectStoreProperty;
+import dev.stator.model.load.TableLoad;
 import dev.stator.model.pitr.PitrSettings;
 import dev.stator.model.settings.BackupSettings;
 import dev.stator.model.tablebackup.BackupArn;
@@ -102,14 +104,24 @@ final class CoverageRules {
             .toList();
     return tables.stream()
         .filter(table -> !copied.contains(table.tableUuid()))
-        .filter(table -> clusterBackups.stream().noneMatch(backup -> contains(backup, table)))
+        .filter(table -> !isInAny(clusterBackups, table, filledMillis(image, table)))
         .toList();
   }
 
   /** A record lists only its first failed tables. Another finding reports how many there are. */
-  private static boolean contains(ClusterBackup backup, TableRecord table) {
-    return table.createdMillis() <= backup.createdMillis()
-        && !backup.failedUuids().contains(table.tableUuid());
+  private static boolean isInAny(
+      List<ClusterBackup> backups, TableRecord table, long filledMillis) {
+    return backups.stream()
+        .anyMatch(backup ->
+            filledMillis <= backup.createdMillis()
+                && !backup.failedUuids().contains(table.tableUuid()));
+  }
+
+  /** A cluster backup leaves out a table that is still being restored or imported. */
+  private static long filledMillis(ClusterImage image, TableRecord table) {
+    String jobId = TableLoad.jobId(image, table);
+    var job = jobId == null ? null : DataJob.find(image, jobId);
+    return Math.max(table.createdMillis(), job == null ? 0 : job.endedMillis());
   }
 
   private static List<String> subjects(List<TableRecord> tables) {

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.clusterbackup.ClusterBackup;
+import dev.stator.model.datajob.DataJob;
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.load.TableLoad;
 import dev.stator.model.pitr.PitrArchive;
 import dev.stator.model.pitr.PitrSettings;
 import dev.stator.model.pitr.Window;
@@ -148,6 +151,17 @@ class BackupAgeRulesTest {
     apply(ClusterBackupRecords.put(image, clusterBackup(List.of())));
     assertFinding(HOUR, "");
     assertFinding(170 * HOUR, UNPROTECTED);
+  }
+
+  @Test
+  void aClusterBackupDoesNotProtectATableThatWasStillBeingLoaded() {
+    apply(ClusterBackupRecords.put(image, clusterBackup(List.of())));
+    var job = DataJob.start(DataJob.Kind.IMPORT, "a", "r", "Orders", 0, Map.of());
+    apply(PropertyChange.put(ClusterProperties.tableKey(TABLE, TableLoad.JOB), job.id()));
+    apply(job.end(null, HOUR - 1).replacing(image));
+    assertFinding(2 * HOUR, "");
+    apply(job.end(null, HOUR + 1).replacing(image));
+    assertFinding(2 * HOUR, UNPROTECTED);
   }
 
   @Test
