@@ -7,6 +7,7 @@ import dev.stator.control.service.DiagnosticsEndpoint;
 import dev.stator.control.service.MemberEndpoint;
 import dev.stator.control.service.MetadataBackupEndpoint;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.ScanInterval;
 import dev.stator.replication.Replication;
 import dev.stator.rpc.control.ClusterHeader;
 import dev.stator.rpc.control.GenerationHeader;
@@ -209,7 +210,12 @@ public final class ControlPlane implements AutoCloseable {
 
   /** The leader exports the findings, and so does every member that has no contact with one. */
   private HealthMonitor startHealthMonitor() {
-    var monitor = closing.add(new HealthMonitor(member::surveyHealth, System::nanoTime));
+    var monitor =
+        closing.add(
+            new HealthMonitor(
+                member::surveyHealth,
+                () -> ScanInterval.CHECK.of(member.image()),
+                System::nanoTime));
     var leadership = member.leadership();
     var metrics =
         new HealthMetrics(

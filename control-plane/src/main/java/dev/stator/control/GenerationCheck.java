@@ -11,6 +11,8 @@ import dev.stator.rpc.node.NodeSurveyClient;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -25,6 +27,9 @@ import java.util.function.Supplier;
  */
 final class GenerationCheck {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** Any node that has seen the restore can report it. */
+  private static final int NODES_PER_ROUND_MAX = 32;
 
   private final MemberFolder folder;
   private final MemberDirectory directory;
@@ -62,11 +67,12 @@ final class GenerationCheck {
       return INTERVAL;
     }
     try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (var node : map.get().nodes().values()) {
-        if (node.replacedBy() == null && !reports.alive(node.nodeId())) {
-          executor.execute(() -> checkNode(node));
-        }
-      }
+      var nodes = new ArrayList<>(map.get().nodes().values());
+      Collections.shuffle(nodes);
+      nodes.stream()
+          .filter(node -> node.replacedBy() == null && !reports.alive(node.nodeId()))
+          .limit(NODES_PER_ROUND_MAX)
+          .forEach(node -> executor.execute(() -> checkNode(node)));
       if (!leads) {
         directory.others().forEach(peer -> executor.execute(() -> checkMember(peer)));
       }

@@ -330,7 +330,7 @@ final class LeaderServices {
       nodes.runRound(
           status.term(),
           image,
-          heat.current(image),
+          heat.forDisplay(image),
           nodeId -> latencies.getOrDefault(nodeId, LatencyReport.NONE));
     }
     return updater.runRound(role());

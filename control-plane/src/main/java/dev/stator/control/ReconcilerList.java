@@ -11,6 +11,7 @@ import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.ClusterIdReconciler;
 import dev.stator.control.core.reconcile.MetadataClockReconciler;
 import dev.stator.control.core.reconcile.PartitionLeaders;
+import dev.stator.control.core.reconcile.PeriodicReconciler;
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.control.core.reconcile.StartupSettingsReconciler;
 import dev.stator.control.core.reconcile.replica.InitialPartitionsReconciler;
@@ -88,9 +89,10 @@ record ReconcilerList(
         new ReplicaRepairReconciler(leaders),
         new ReplicaRebuildReconciler(reports, leaders, System::nanoTime),
         new ExtraVoterReconciler(reports, leaders),
-        scrub,
+        new PeriodicReconciler(scrub, System::nanoTime),
         new StrayReplicaReconciler(reports, System::nanoTime),
-        new LeaderSpreadReconciler(reports, System::nanoTime));
+        new PeriodicReconciler(
+            new LeaderSpreadReconciler(reports, System::nanoTime), System::nanoTime));
   }
 
   /** On a secure cluster, the first partitions wait for the key that encrypts their logs. */

@@ -234,7 +234,7 @@ public final class AdminClient implements AutoCloseable {
    */
   public Membership members() {
     try {
-      return controlPlane.members();
+      return controlPlane.members(List.of());
     } catch (ControlPlaneUnavailableException e) {
       throw noLeader();
     }
@@ -346,7 +346,7 @@ public final class AdminClient implements AutoCloseable {
   /** Returns the ID of the control plane's leader, or null if there is none. */
   public @Nullable String controlPlaneLeader() {
     try {
-      return controlPlane.members().leader();
+      return controlPlane.members(List.of()).leader();
     } catch (ControlPlaneUnavailableException e) {
       return null;
     }

@@ -264,16 +264,19 @@ public final class HeatCodec {
   }
 
   private static HeatRates decode(HeatRatesMessage message) {
-    return new HeatRates(
-        message.getReadUnits(),
-        message.getWriteUnits(),
-        message.getThrottledReads(),
-        message.getThrottledWrites(),
-        message.getSearchUnits());
+    return message.getSerializedSize() == 0
+        ? HeatRates.ZERO
+        : new HeatRates(
+            message.getReadUnits(),
+            message.getWriteUnits(),
+            message.getThrottledReads(),
+            message.getThrottledWrites(),
+            message.getSearchUnits());
   }
 
   private static SplitAdvice decode(SplitAdviceMessage message) {
-    if (message.getPattern() == SplitAdviceMessage.Pattern.UNRECOGNIZED) {
+    if (message.getPattern() == SplitAdviceMessage.Pattern.UNRECOGNIZED
+        || message.getSerializedSize() == 0) {
       return SplitAdvice.NONE;
     }
     return new SplitAdvice(

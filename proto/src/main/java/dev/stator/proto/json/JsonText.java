@@ -3,6 +3,8 @@ package dev.stator.proto.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.PrintStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
@@ -27,6 +29,18 @@ public final class JsonText {
   /** Returns a value with indentation and a final newline, as commands print it. */
   public static String indented(Content value) {
     return compact(out -> value.writeTo(out.useDefaultPrettyPrinter())) + "\n";
+  }
+
+  /** Prints what {@link #indented} returns, without holding it in memory. */
+  public static void print(PrintStream stream, Content value) {
+    try (var out =
+        JsonFactories.STANDARD.createGenerator(new OutputStreamWriter(stream, stream.charset()))) {
+      value.writeTo(out.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET).useDefaultPrettyPrinter());
+      out.writeRaw('\n');
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns a value without whitespace. */

@@ -8,7 +8,9 @@ import dev.stator.proto.wire.HeartbeatRequest;
 import dev.stator.proto.wire.OrderReply;
 import dev.stator.proto.wire.PeerMessage;
 import dev.stator.proto.wire.ReplicaStatus;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Orders to storage nodes and their reports, between records and messages. */
@@ -102,10 +104,12 @@ public final class NodeCodec {
 
   public static NodeReport decode(HeartbeatRequest message) {
     var clock = message.getClock();
+    var names = new HashMap<String, String>();
+    var voters = new HashMap<List<String>, List<String>>();
     return new NodeReport(
         message.getNodeId(),
         message.getPhysicalMillis(),
-        message.getReplicasList().stream().map(NodeCodec::decode).toList(),
+        message.getReplicasList().stream().map(each -> decode(each, names, voters)).toList(),
         VersionCodec.decode(message.getSupportedVersions()),
         message.getPlantedBugsList(),
         new ClockReport(
@@ -152,15 +156,21 @@ public final class NodeCodec {
   }
 
   static ReplicaReport decode(ReplicaStatus message) {
+    return decode(message, new HashMap<>(), new HashMap<>());
+  }
+
+  /** The replicas of one report share equal names and voter lists, to save memory. */
+  private static ReplicaReport decode(
+      ReplicaStatus message, Map<String, String> names, Map<List<String>, List<String>> voters) {
     return new ReplicaReport(
         message.getPartitionId(),
-        message.getRole(),
-        orNull(message.getLeader()),
+        names.computeIfAbsent(message.getRole(), name -> name),
+        orNull(names.computeIfAbsent(message.getLeader(), name -> name)),
         message.getServing(),
         message.getTerm(),
         message.getCommittedIndex(),
         message.getAppliedIndex(),
-        message.getVotersList(),
+        voters.computeIfAbsent(message.getVotersList(), List::copyOf),
         message.getLeaderContactMillis(),
         message.getAlive(),
         message.getRangeEpoch(),
@@ -190,12 +200,14 @@ public final class NodeCodec {
   }
 
   private static SnapshotProgress decode(ReplicaStatus.Snapshot message) {
-    return new SnapshotProgress(
-        message.getQueued(),
-        message.getSnapshotId(),
-        message.getReceivedBytes(),
-        message.getTotalBytes(),
-        message.getFailure());
+    var progress =
+        new SnapshotProgress(
+            message.getQueued(),
+            message.getSnapshotId(),
+            message.getReceivedBytes(),
+            message.getTotalBytes(),
+            message.getFailure());
+    return progress.equals(SnapshotProgress.NONE) ? SnapshotProgress.NONE : progress;
   }
 
   private static String orEmpty(@Nullable String text) {

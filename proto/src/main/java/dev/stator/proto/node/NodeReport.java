@@ -3,7 +3,10 @@ package dev.stator.proto.node;
 import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.version.VersionRange;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A storage node's status, sent in heartbeats and in replies to status calls.
@@ -64,8 +67,31 @@ public record NodeReport(
   }
 
   public NodeReport {
-    replicas = List.copyOf(replicas);
+    replicas = ReplicaList.copyOf(replicas);
     plantedBugs = List.copyOf(plantedBugs);
+  }
+
+  /** Returns the time between heartbeats: half a second, rising to one second at 1,000 nodes. */
+  public static Duration interval(int nodes) {
+    return Duration.ofMillis(Math.clamp(nodes, 500, 1_000));
+  }
+
+  /** Returns the node's replica of a partition, or null. */
+  public @Nullable ReplicaReport replica(long partitionId) {
+    return ReplicaList.copyOf(replicas).find(partitionId);
+  }
+
+  /** Returns the report with only the replicas of some partitions. */
+  public NodeReport select(LongPredicate partitionIds) {
+    return with(nodeId, ReplicaList.copyOf(replicas).select(partitionIds));
+  }
+
+  /**
+   * Whether the replicas are known to differ from an earlier report's only in their counters and
+   * ages. Takes constant time.
+   */
+  public boolean changesOnlyCountersOf(NodeReport earlier) {
+    return ReplicaList.copyOf(replicas).sharesStatuses(ReplicaList.copyOf(earlier.replicas));
   }
 
   NodeReport with(String nodeId, List<ReplicaReport> replicas) {

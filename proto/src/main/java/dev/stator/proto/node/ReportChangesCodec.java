@@ -2,8 +2,6 @@ package dev.stator.proto.node;
 
 import dev.stator.proto.wire.HeartbeatRequest;
 import dev.stator.proto.wire.HeartbeatRequest.ReplicaChanges;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -37,9 +35,9 @@ public final class ReportChangesCodec {
 
   private static void add(
       ReplicaChanges.Builder changes, ReplicaReport before, ReplicaReport after) {
-    long[] previous = counters(before);
-    long[] current = counters(after);
-    if (!withCounters(before, current).equals(after)) {
+    long[] previous = ReplicaList.counters(before);
+    long[] current = ReplicaList.counters(after);
+    if (!ReplicaList.withCounters(before, current).equals(after)) {
       changes.addCounters(REPLACED).addReplaced(NodeCodec.encode(after));
       return;
     }
@@ -61,77 +59,35 @@ public final class ReportChangesCodec {
    * @throws IllegalArgumentException if the changes do not match the base
    */
   public static NodeReport decode(HeartbeatRequest message, NodeReport base) {
-    var values = message.getChanges().getCountersList().iterator();
-    var replaced = message.getChanges().getReplacedList().iterator();
-    var replicas = new ArrayList<ReplicaReport>(base.replicas().size());
-    for (var before : base.replicas()) {
-      long mask = next(values);
-      replicas.add(
-          mask == REPLACED ? NodeCodec.decode(next(replaced)) : updated(before, mask, values));
-    }
-    if (values.hasNext() || replaced.hasNext()) {
-      throw new IllegalArgumentException("The heartbeat has changes for too many replicas.");
-    }
-    return NodeCodec.decode(message).with(base.nodeId(), replicas);
-  }
-
-  private static ReplicaReport updated(ReplicaReport before, long mask, Iterator<Long> values) {
-    if (mask == 0) {
-      return before;
-    }
-    long[] counters = counters(before);
-    for (int i = 0; i < counters.length; i++) {
-      if ((mask & (1L << i)) != 0) {
-        counters[i] = next(values);
+    var changes = message.getChanges();
+    var replicas = ReplicaList.copyOf(base.replicas()).edit();
+    int position = 0;
+    int replaced = 0;
+    for (int index = 0; index < base.replicas().size(); index++) {
+      long mask = changes.getCounters(checked(position++, changes.getCountersCount()));
+      if (mask == REPLACED) {
+        replicas.replace(
+            index,
+            NodeCodec.decode(changes.getReplaced(checked(replaced++, changes.getReplacedCount()))));
+        continue;
+      }
+      for (int counter = 0; counter < ReplicaList.COUNTERS && mask >>> counter != 0; counter++) {
+        if ((mask & (1L << counter)) != 0) {
+          replicas.set(
+              index, counter, changes.getCounters(checked(position++, changes.getCountersCount())));
+        }
       }
     }
-    return withCounters(before, counters);
+    if (position < changes.getCountersCount() || replaced < changes.getReplacedCount()) {
+      throw new IllegalArgumentException("The heartbeat has changes for too many replicas.");
+    }
+    return NodeCodec.decode(message).with(base.nodeId(), replicas.build());
   }
 
-  private static <T> T next(Iterator<T> values) {
-    if (!values.hasNext()) {
+  private static int checked(int position, int count) {
+    if (position >= count) {
       throw new IllegalArgumentException("The changes in the heartbeat are incomplete.");
     }
-    return values.next();
-  }
-
-  /** The order is part of the protocol. */
-  private static long[] counters(ReplicaReport replica) {
-    return new long[] {
-      replica.leaderContactMillis(),
-      Math.max(-1, replica.progress().lagMillis()),
-      replica.committedIndex(),
-      replica.appliedIndex(),
-      replica.commandsApplied(),
-      replica.readsServed(),
-      replica.indexLagMillis()
-    };
-  }
-
-  private static ReplicaReport withCounters(ReplicaReport replica, long[] counters) {
-    var progress = replica.progress();
-    return new ReplicaReport(
-        replica.partitionId(),
-        replica.role(),
-        replica.leader(),
-        replica.serving(),
-        replica.term(),
-        /* committedIndex= */ counters[2],
-        /* appliedIndex= */ counters[3],
-        replica.voters(),
-        /* leaderContactMillis= */ counters[0],
-        replica.alive(),
-        replica.rangeEpoch(),
-        replica.start(),
-        replica.end(),
-        /* commandsApplied= */ counters[4],
-        /* readsServed= */ counters[5],
-        /* indexLagMillis= */ counters[6],
-        replica.fault(),
-        replica.snapshot(),
-        replica.semanticsVersion(),
-        replica.verifyingVectors(),
-        new ReplicaProgress(
-            /* lagMillis= */ counters[1], progress.voteRestricted(), progress.awaitedVoters()));
+    return position;
   }
 }

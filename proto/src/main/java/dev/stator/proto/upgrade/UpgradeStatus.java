@@ -1,6 +1,7 @@
 package dev.stator.proto.upgrade;
 
 import dev.stator.model.version.VersionRange;
+import dev.stator.proto.wire.UpgradeRequest;
 import dev.stator.proto.wire.UpgradeStatusMessage;
 import java.util.Collections;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The progress of a rolling upgrade.
@@ -19,6 +21,9 @@ public record UpgradeStatus(
     int clusterVersion, List<MemberVersion> members, SortedMap<Long, Integer> partitionVersions) {
   /** The version of a partition whose replicas are all unreachable. */
   public static final int UNKNOWN = 0;
+
+  /** About 2 MB. Pages are large, because the leader surveys the nodes for each. */
+  static final int PAGE_PARTITIONS = 250_000;
 
   /** The steps of an upgrade. */
   public enum State {
@@ -72,11 +77,40 @@ public record UpgradeStatus(
   }
 
   public UpgradeStatusMessage encode() {
+    return encode(UpgradeRequest.getDefaultInstance());
+  }
+
+  /** Returns the page that a request asks for. */
+  public UpgradeStatusMessage encode(UpgradeRequest request) {
     var message = UpgradeStatusMessage.newBuilder().setClusterVersion(clusterVersion);
     members.forEach(member -> message.addMembers(member.encode()));
-    partitionVersions.forEach((id, version) ->
-        message.addPartitionsBuilder().setPartitionId(id).setSemanticsVersion(version));
+    for (var partition : partitionVersions.tailMap(request.getAfterPartitionId() + 1).entrySet()) {
+      if (request.getPaged() && message.getPartitionsCount() == PAGE_PARTITIONS) {
+        return message.setMorePartitions(true).build();
+      }
+      message
+          .addPartitionsBuilder()
+          .setPartitionId(partition.getKey())
+          .setSemanticsVersion(partition.getValue());
+    }
     return message.build();
+  }
+
+  /** Decodes a first page, with the partitions of all further pages. */
+  public static UpgradeStatus decodePages(
+      UpgradeStatusMessage first, Function<UpgradeRequest, UpgradeStatusMessage> fetch) {
+    var all = first.toBuilder();
+    var page = first;
+    while (page.getMorePartitions()) {
+      page =
+          fetch.apply(
+              UpgradeRequest.newBuilder()
+                  .setPaged(true)
+                  .setAfterPartitionId(page.getPartitionsList().getLast().getPartitionId())
+                  .build());
+      all.addAllPartitions(page.getPartitionsList());
+    }
+    return decode(all.build());
   }
 
   public static UpgradeStatus decode(UpgradeStatusMessage message) {

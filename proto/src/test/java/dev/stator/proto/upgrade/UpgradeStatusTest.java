@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.version.VersionRange;
 import dev.stator.proto.upgrade.UpgradeStatus.State;
+import dev.stator.proto.wire.UpgradeRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,5 +48,18 @@ class UpgradeStatusTest {
 
   private static MemberVersion member(String name, @Nullable VersionRange supported) {
     return new MemberVersion(name, MemberVersion.STORAGE_NODE, "h:1", supported);
+  }
+
+  @Test
+  void manyPartitionsAreSentInPages() {
+    var versions = new TreeMap<Long, Integer>();
+    for (long id = 1; id <= UpgradeStatus.PAGE_PARTITIONS + 1; id++) {
+      versions.put(id, 3);
+    }
+    var status = new UpgradeStatus(3, List.of(), versions);
+    var first = status.encode(UpgradeRequest.newBuilder().setPaged(true).build());
+    assertEquals(UpgradeStatus.PAGE_PARTITIONS, first.getPartitionsCount());
+    assertEquals(status, UpgradeStatus.decodePages(first, status::encode));
+    assertEquals(versions.size(), status.encode().getPartitionsCount(), "for earlier releases");
   }
 }

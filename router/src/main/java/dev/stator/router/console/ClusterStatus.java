@@ -1,7 +1,9 @@
 package dev.stator.router.console;
 
 import dev.stator.admin.doctor.HealthJson;
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.json.JsonText;
 import dev.stator.proto.membership.Membership;
 import dev.stator.proto.node.NodeReport;
@@ -15,8 +17,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterStatus {
   private static final Duration REPORT_AGE_MAX = Duration.ofMillis(900);
+  private static final int PAGE_PARTITIONS = 10_000;
   private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(4);
 
   private final Supplier<ClusterImage> map;
@@ -34,6 +39,7 @@ public final class ClusterStatus {
   private final ReentrantLock asking = new ReentrantLock();
   private @Nullable Membership membership;
   private long askedAtNanos;
+  private List<PartitionRecord> askedFor = List.of();
 
   /**
    * @param knownLeaders the node that last answered this router as each partition's leader
@@ -48,9 +54,15 @@ public final class ClusterStatus {
     this.health = new ClusterHealth(controlPlane);
   }
 
-  public String json() {
+  /**
+   * @param start the key in hexadecimal at which the page of partitions starts
+   */
+  public String json(String start) {
     var image = map.get();
-    var members = membership();
+    var key = Bytes.ofHex(start);
+    var first = Objects.requireNonNullElse(image.partitions().floorKey(key), key);
+    var page = image.partitions().tailMap(first).values().stream().limit(PAGE_PARTITIONS).toList();
+    var members = membership(page);
     var reports = members == null ? List.<NodeReport>of() : members.reports();
     var out = new JsonOutput(4096).beginObject();
     out.name("clusterId").text(image.clusterId()).name("version").number(image.version());
@@ -58,8 +70,12 @@ public final class ClusterStatus {
     out.name("controlPlane").text(leader == null ? "unreachable" : leader);
     addresses(out);
     health(out);
-    nodes(out, image, reports);
-    partitions(out, image, reports);
+    nodes(out, image, reports, members == null ? Map.of() : members.totals());
+    partitions(out, page, reports);
+    var next = page.isEmpty() ? null : image.partitions().higherKey(page.getLast().start());
+    if (next != null) {
+      out.name("nextStart").text(next.hex());
+    }
     out.name("tables").beginArray();
     image.tables().values().stream()
         .sorted((one, other) -> one.name().compareTo(other.name()))
@@ -99,34 +115,32 @@ public final class ClusterStatus {
                 : JsonText.object(json -> HealthJson.writeFields(json, report.forStatus())));
   }
 
-  private void nodes(JsonOutput out, ClusterImage image, List<NodeReport> reports) {
+  private void nodes(
+      JsonOutput out,
+      ClusterImage image,
+      List<NodeReport> reports,
+      Map<String, Membership.Totals> totals) {
+    var byNode = reports.stream().collect(Collectors.toMap(NodeReport::nodeId, report -> report));
     out.name("nodes").beginArray();
     image.nodes().values().stream()
         .sorted((one, other) -> one.nodeId().compareTo(other.nodeId()))
         .forEach(node -> {
           out.beginObject().name("id").text(node.nodeId()).name("az").text(node.az());
           out.name("address").text(node.serviceAddress());
-          var report = find(reports, node.nodeId());
+          var report = byNode.get(node.nodeId());
           if (report != null) {
             out.name("reportedMillis").number(report.physicalMillis());
-            out.name("replicas").number(report.replicas().size());
-            out.name("leads")
-                .number(report.replicas().stream().filter(ReplicaReport::serving).count());
-            out.name("writes").number(sum(report, true)).name("reads").number(sum(report, false));
+            // A leader of an earlier release sends all replicas instead of totals.
+            var total = totals.getOrDefault(node.nodeId(), Membership.Totals.of(report));
+            out.name("replicas").number(total.replicas()).name("leads").number(total.leaders());
+            out.name("writes").number(total.writes()).name("reads").number(total.reads());
           }
           out.endObject();
         });
     out.endArray();
   }
 
-  private static long sum(NodeReport report, boolean writes) {
-    return report.replicas().stream()
-        .filter(replica -> !writes || replica.serving())
-        .mapToLong(replica -> writes ? replica.commandsApplied() : replica.readsServed())
-        .sum();
-  }
-
-  private void partitions(JsonOutput out, ClusterImage image, List<NodeReport> reports) {
+  private void partitions(JsonOutput out, List<PartitionRecord> page, List<NodeReport> reports) {
     var leaders = knownLeaders.get();
     var byPartition = new HashMap<Long, Map<String, ReplicaReport>>();
     for (var report : reports) {
@@ -137,7 +151,7 @@ public final class ClusterStatus {
       }
     }
     out.name("partitions").beginArray();
-    for (var partition : image.partitions().values()) {
+    for (var partition : page) {
       var byNode = byPartition.getOrDefault(partition.partitionId(), Map.of());
       out.beginObject().name("id").number(partition.partitionId());
       out.name("start").text(partition.start().hex());
@@ -171,24 +185,18 @@ public final class ClusterStatus {
     out.endObject();
   }
 
-  private static @Nullable NodeReport find(List<NodeReport> reports, String nodeId) {
-    for (var report : reports) {
-      if (report.nodeId().equals(nodeId)) {
-        return report;
-      }
-    }
-    return null;
-  }
-
   /**
    * The control plane leader's view of the members, at most a second old. All callers share one
    * request.
    */
-  private @Nullable Membership membership() {
+  private @Nullable Membership membership(List<PartitionRecord> page) {
     asking.lock();
     try {
-      if (membership == null || System.nanoTime() - askedAtNanos > REPORT_AGE_MAX.toNanos()) {
-        membership = controlPlane.members(MEMBERS_TIMEOUT);
+      if (membership == null
+          || !page.equals(askedFor)
+          || System.nanoTime() - askedAtNanos > REPORT_AGE_MAX.toNanos()) {
+        membership = controlPlane.members(page, /* totals= */ true, MEMBERS_TIMEOUT);
+        askedFor = page;
         askedAtNanos = System.nanoTime();
       }
     } catch (ControlPlaneUnavailableException e) {

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class ControlPlaneLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneLink.class);
   private static final long CLOCK_SAMPLE_ROUND_TRIP_NANOS_MAX = 100_000_000;
-  private static final Duration HEARTBEAT = Duration.ofMillis(500);
+
   private static final Duration LEADER_KNOWN_FOR = Duration.ofSeconds(3);
 
   private final ControlPlaneClient client;
@@ -110,9 +110,7 @@ final class ControlPlaneLink implements AutoCloseable {
     return watch == null ? ClusterImage.EMPTY : watch.saved();
   }
 
-  /**
-   * Starts sending a report twice a second. {@code clockOffset} receives the offset in each reply.
-   */
+  /** Starts sending reports. {@code clockOffset} receives the offset in each reply. */
   synchronized void startHeartbeats(
       Supplier<NodeReport> report, TermFence fence, LongConsumer clockOffset) {
     // A stalled disk can block all carriers of virtual threads.
@@ -142,7 +140,8 @@ final class ControlPlaneLink implements AutoCloseable {
       UnexpectedExceptions.check("heartbeat", e);
       LOG.warn("a heartbeat failed", e);
     }
-    return HEARTBEAT;
+    var current = watch;
+    return NodeReport.interval(current == null ? 0 : current.image().nodes().size());
   }
 
   /** Returns whether a control plane leader has recently accepted a heartbeat. */

@@ -37,7 +37,11 @@ final class StatusCommand implements Callable<Integer> {
     return Guarded.run(() -> {
       try (var admin = cluster.connect()) {
         var report = StatusReport.collect(admin);
-        System.out.print(json ? StatusJson.format(report) : StatusText.columns(report));
+        if (json) {
+          StatusJson.print(report, System.out);
+        } else {
+          System.out.print(StatusText.columns(report));
+        }
         return report.healthy() ? 0 : 1;
       }
     });

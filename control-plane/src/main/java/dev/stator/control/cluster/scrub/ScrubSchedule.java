@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -38,6 +37,11 @@ final class ScrubSchedule {
   private final long startNanos;
   private final Map<String, Long> attemptedNanos = new HashMap<>();
   private final Map<String, Long> dueSinceNanos = new HashMap<>();
+
+  /** The keys of partitions that no longer existed at the last scan. */
+  private List<String> obsolete = List.of();
+
+  private record Candidate(String key, long sinceAttemptNanos, long ageMillis) {}
 
   ScrubSchedule(LongSupplier nanoTime, LongSupplier wallMillis) {
     this.nanoTime = nanoTime;
@@ -84,13 +88,22 @@ final class ScrubSchedule {
     dueSinceNanos.keySet().retainAll(due);
     due.forEach(key -> dueSinceNanos.putIfAbsent(key, now));
     long retryNanos = ScrubSettings.intervalAtMost(image, RETRY_DELAY).toNanos();
-    ToLongFunction<String> sinceAttempt = key -> now - attemptedNanos.getOrDefault(key, startNanos);
+    obsolete =
+        ClusterProperties.withPrefix(image, PARTITION_PREFIX).keySet().stream()
+            .filter(key -> image.partition(partitionId(key)) == null)
+            .toList();
     return due.stream()
-        .filter(key -> sinceAttempt.applyAsLong(key) >= retryNanos)
+        .map(key ->
+            new Candidate(
+                key,
+                now - attemptedNanos.getOrDefault(key, startNanos),
+                ageMillis(image, key, nowMillis)))
+        .filter(each -> each.sinceAttemptNanos() >= retryNanos)
         .sorted(
-            Comparator.comparingLong(sinceAttempt)
-                .thenComparingLong(key -> ageMillis(image, key, nowMillis))
+            Comparator.comparingLong(Candidate::sinceAttemptNanos)
+                .thenComparingLong(Candidate::ageMillis)
                 .reversed())
+        .map(Candidate::key)
         .toList();
   }
 
@@ -107,11 +120,11 @@ final class ScrubSchedule {
   /**
    * Returns the changes that record a successful scrub and forget the partitions that were merged.
    */
-  List<PropertyChange> completed(ClusterImage image, String key) {
+  synchronized List<PropertyChange> completed(ClusterImage image, String key) {
     var changes = new ArrayList<PropertyChange>();
     changes.add(PropertyChange.put(key, Long.toString(wallMillis.getAsLong())));
-    ClusterProperties.withPrefix(image, PARTITION_PREFIX).keySet().stream()
-        .filter(each -> image.partition(partitionId(each)) == null)
+    obsolete.stream()
+        .filter(image.properties()::containsKey)
         .forEach(each -> changes.add(PropertyChange.remove(each)));
     return changes;
   }

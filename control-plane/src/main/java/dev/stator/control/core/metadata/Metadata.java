@@ -27,7 +27,7 @@ import org.pcollections.OrderedPMap;
  * @param nextTrigger id of the next trigger
  * @param triggers by id
  * @param remembered results of recent requests, oldest first, for deduplication
- * @param replicas the replica counts of {@code image}
+ * @param replicas the replicas of {@code image}, by node
  */
 public record Metadata(
     ClusterImage image,

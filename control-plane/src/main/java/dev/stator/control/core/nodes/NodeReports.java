@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,14 +32,15 @@ public final class NodeReports {
 
   private static final Duration COMPARISON_INTERVAL = Duration.ofMillis(500);
   private static final Duration LATENCY_AGE_MAX = Duration.ofSeconds(4);
-  private static final long MEDIAN_AGE_MILLIS_MAX = 100;
-  private static final int NODES_PER_MEDIAN_REUSE = 16;
+  private static final long CLOCKS_AGE_MILLIS_MAX = 100;
+  private static final int NODES_PER_CLOCK_REUSE = 16;
 
   private final SlownessDetector slowness = new SlownessDetector();
   private long comparedNanos;
-  private long recentMedianMillis;
-  private long medianAtMillis;
-  private int medianReuses;
+  private long[] sortedAheadMillis = {};
+  private long sortedAtMillis;
+  private int reportsSinceSort;
+  private long statusVersion;
   private final Duration electionTimeout;
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
@@ -67,7 +69,6 @@ public final class NodeReports {
   }
 
   /**
-   * @param replicas those of the report, by partition ID
    * @param wasTrusted whether any report since the node's registration had a trusted clock
    */
   private record LastContact(
@@ -75,9 +76,16 @@ public final class NodeReports {
       ClockSamples clock,
       @Nullable NodeReport report,
       long reportId,
-      Map<Long, ReplicaReport> replicas,
       int replicasMax,
       boolean wasTrusted) {
+    List<ReplicaReport> replicas() {
+      return report == null ? List.of() : report.replicas();
+    }
+
+    @Nullable ReplicaReport replica(long partitionId) {
+      return report == null ? null : report.replica(partitionId);
+    }
+
     boolean reportsClockTrust() {
       return report != null && report.supportedVersions().newest() >= CLOCK_REPORTS_VERSION;
     }
@@ -95,13 +103,7 @@ public final class NodeReports {
     store(
         nodeId,
         new LastContact(
-            nanoTime.getAsLong(),
-            ClockSamples.NONE,
-            null,
-            0,
-            Map.of(),
-            replicasMax(nodeId),
-            false));
+            nanoTime.getAsLong(), ClockSamples.NONE, null, 0, replicasMax(nodeId), false));
   }
 
   /**
@@ -113,14 +115,7 @@ public final class NodeReports {
   }
 
   /** Like {@link #reported(NodeReport)}, with an ID for {@link #latestWithId}. */
-  public long reported(NodeReport report, long reportId) {
-    Map<Long, ReplicaReport> replicas = HashMap.newHashMap(report.replicas().size());
-    report.replicas().forEach(replica -> replicas.putIfAbsent(replica.partitionId(), replica));
-    return reported(report, reportId, replicas);
-  }
-
-  private synchronized long reported(
-      NodeReport report, long reportId, Map<Long, ReplicaReport> replicas) {
+  public synchronized long reported(NodeReport report, long reportId) {
     var known = contacts.get(report.nodeId());
     long ahead = report.physicalMillis() - monotonicMillis();
     var clock = (known == null || !isAlive(known) ? ClockSamples.NONE : known.clock()).with(ahead);
@@ -128,15 +123,9 @@ public final class NodeReports {
     store(
         report.nodeId(),
         new LastContact(
-            nanoTime.getAsLong(),
-            clock,
-            report,
-            reportId,
-            replicas,
-            report.replicasMax(),
-            wasTrusted));
+            nanoTime.getAsLong(), clock, report, reportId, report.replicasMax(), wasTrusted));
     compareLatencies();
-    return clock.aheadMillis() - recentMedianAheadMillis();
+    return clock.aheadMillis() - medianAheadMillis();
   }
 
   /** Returns the node's latest report if it has this ID, and otherwise null. */
@@ -145,46 +134,68 @@ public final class NodeReports {
     return known != null && known.reportId() == reportId ? known.report() : null;
   }
 
-  /** Computing the median sorts all clocks, so in a large cluster several heartbeats share one. */
-  private long recentMedianAheadMillis() {
-    if (medianReuses > 0 && monotonicMillis() - medianAtMillis < MEDIAN_AGE_MILLIS_MAX) {
-      medianReuses--;
-    } else {
-      recentMedianMillis = medianAheadMillis();
-      medianAtMillis = monotonicMillis();
-      medianReuses = reporting().size() / NODES_PER_MEDIAN_REUSE;
+  /**
+   * Every heartbeat and log entry needs the sorted clocks, so a large cluster reuses them briefly.
+   */
+  private long[] sortedAheadMillis() {
+    if (reportsSinceSort >= sortedAheadMillis.length / NODES_PER_CLOCK_REUSE
+        || monotonicMillis() - sortedAtMillis >= CLOCKS_AGE_MILLIS_MAX) {
+      sortedAheadMillis = aheadMillis().sorted().toArray();
+      sortedAtMillis = monotonicMillis();
+      reportsSinceSort = 0;
     }
-    return recentMedianMillis;
+    return sortedAheadMillis;
   }
 
   private void store(String nodeId, LastContact contact) {
+    reportsSinceSort++;
     var before = contacts.put(nodeId, contact);
-    updateServingNodes(nodeId, before == null ? Map.of() : before.replicas(), contact.replicas());
+    if (before == null
+        || before.report() == null
+        || contact.report() == null
+        || !contact.report().changesOnlyCountersOf(before.report())) {
+      statusChanged(nodeId, before, contact);
+    }
   }
 
-  private void updateServingNodes(
-      String nodeId, Map<Long, ReplicaReport> before, Map<Long, ReplicaReport> after) {
-    before.forEach((partitionId, replica) -> {
-      if (replica.serving() && !isServing(after.get(partitionId))) {
-        var nodeIds = Objects.requireNonNull(servingNodes.get(partitionId));
-        nodeIds.remove(nodeId);
-        if (nodeIds.isEmpty()) {
-          servingNodes.remove(partitionId);
-        }
+  private void statusChanged(
+      String nodeId, @Nullable LastContact before, @Nullable LastContact after) {
+    statusVersion++;
+    for (long partitionId : servedOnlyIn(before, after)) {
+      var nodeIds = Objects.requireNonNull(servingNodes.get(partitionId));
+      nodeIds.remove(nodeId);
+      if (nodeIds.isEmpty()) {
+        servingNodes.remove(partitionId);
       }
-    });
-    after.forEach((partitionId, replica) -> {
-      if (replica.serving() && !isServing(before.get(partitionId))) {
-        var nodeIds = servingNodes.computeIfAbsent(partitionId, _ -> new ArrayList<>(1));
-        nodeIds.add(nodeId);
-        // The leader must not depend on the order in which reports arrive.
-        nodeIds.sort(Comparator.naturalOrder());
-      }
-    });
+    }
+    for (long partitionId : servedOnlyIn(after, before)) {
+      var nodeIds = servingNodes.computeIfAbsent(partitionId, _ -> new ArrayList<>(1));
+      nodeIds.add(nodeId);
+      // The leader must not depend on the order in which reports arrive.
+      nodeIds.sort(Comparator.naturalOrder());
+    }
   }
 
-  private static boolean isServing(@Nullable ReplicaReport replica) {
+  private static Set<Long> servedOnlyIn(
+      @Nullable LastContact contact, @Nullable LastContact other) {
+    var ids = new HashSet<Long>();
+    for (var replica : contact == null ? List.<ReplicaReport>of() : contact.replicas()) {
+      long id = replica.partitionId();
+      if (replica.serving() && !serves(other, id) && serves(contact, id)) {
+        ids.add(id);
+      }
+    }
+    return ids;
+  }
+
+  private static boolean serves(@Nullable LastContact contact, long partitionId) {
+    var replica = contact == null ? null : contact.replica(partitionId);
     return replica != null && replica.serving();
+  }
+
+  /** Returns a number that rises whenever more than the counters and ages of any replica change. */
+  public synchronized long statusVersion() {
+    return statusVersion;
   }
 
   private void compareLatencies() {
@@ -202,7 +213,7 @@ public final class NodeReports {
     slowness.update(
         recent,
         nodeId ->
-            Objects.requireNonNull(contacts.get(nodeId)).replicas().values().stream()
+            Objects.requireNonNull(contacts.get(nodeId)).replicas().stream()
                 .map(ReplicaReport::voters)
                 .distinct()
                 .toList(),
@@ -237,18 +248,18 @@ public final class NodeReports {
    * clock.
    */
   public synchronized List<Long> clocksMillis() {
-    var live = reporting();
-    if (live.size() == 1 && !live.getFirst().wasTrusted()) {
+    long[] sorted = sortedAheadMillis();
+    if (sorted.length == 1 && reporting().stream().noneMatch(LastContact::wasTrusted)) {
       return List.of();
     }
     long monotonic = monotonicMillis();
-    return aheadMillis().mapToObj(ahead -> monotonic + ahead).toList();
+    return LongStream.of(sorted).mapToObj(ahead -> monotonic + ahead).toList();
   }
 
   /** With an even number of nodes, this member's clock decides between the middle two. */
   private long medianAheadMillis() {
     long own = physicalMillis.getAsLong() - monotonicMillis();
-    long[] sorted = aheadMillis().sorted().toArray();
+    long[] sorted = sortedAheadMillis();
     return sorted.length == 0
         ? own
         : Math.clamp(own, sorted[(sorted.length - 1) / 2], sorted[sorted.length / 2]);
@@ -310,6 +321,12 @@ public final class NodeReports {
     return nanoTime.getAsLong() - node.atNanos() <= SILENCE_MAX.toNanos();
   }
 
+  /** Returns a node's latest report, or null. */
+  public synchronized @Nullable NodeReport latest(String nodeId) {
+    var known = contacts.get(nodeId);
+    return known == null ? null : known.report();
+  }
+
   /** The latest report of each node that ever reported to this leader, by node id. */
   public synchronized List<NodeReport> latest() {
     return contacts.values().stream()
@@ -325,14 +342,17 @@ public final class NodeReports {
     return known != null
         && isAlive(known)
         && known.report() != null
-        && !known.replicas().containsKey(partitionId);
+        && known.replica(partitionId) == null;
   }
 
   /** Forgets all other nodes, which have been removed from the cluster. */
   public synchronized void retain(Set<String> nodeIds) {
+    if (nodeIds.containsAll(contacts.keySet())) {
+      return;
+    }
     contacts.forEach((nodeId, contact) -> {
       if (!nodeIds.contains(nodeId)) {
-        updateServingNodes(nodeId, contact.replicas(), Map.of());
+        statusChanged(nodeId, contact, null);
       }
     });
     contacts.keySet().retainAll(nodeIds);
@@ -362,6 +382,6 @@ public final class NodeReports {
   /** What a node last reported of its replica of a partition, or null. */
   public synchronized @Nullable ReplicaReport replica(String nodeId, long partitionId) {
     var known = contacts.get(nodeId);
-    return known == null ? null : known.replicas().get(partitionId);
+    return known == null ? null : known.replica(partitionId);
   }
 }

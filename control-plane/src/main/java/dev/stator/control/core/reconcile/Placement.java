@@ -1,6 +1,7 @@
 package dev.stator.control.core.reconcile;
 
 import dev.stator.control.core.metadata.Metadata;
+import dev.stator.control.core.metadata.NodePeers;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,18 +40,18 @@ public final class Placement {
       int partitionsWanted,
       int replicas,
       ToIntFunction<String> replicasMax) {
-    int partitions = partitionsThatFit(nodes, partitionsWanted, replicas, replicasMax);
-    var byLoad = new HashMap<String, Integer>();
+    var groups = groupsThatFit(nodes, partitionsWanted, replicas, replicasMax);
+    int partitions = groups.size();
     var leads = new HashMap<String, Integer>();
     var records = new ArrayList<PartitionRecord>();
     for (int i = 0; i < partitions; i++) {
-      var voters = voters(nodes, replicas, byLoad);
+      var voters = groups.get(i);
       var first =
           voters.stream()
               .min(Comparator.comparing((String id) -> leads.getOrDefault(id, 0)))
               .orElseThrow();
       leads.merge(first, 1, Integer::sum);
-      voters.forEach(id -> byLoad.merge(id, 1, Integer::sum));
+
       var start = i == 0 ? Bytes.EMPTY : bound(i, partitions);
       var end = i == partitions - 1 ? null : bound(i + 1, partitions);
       records.add(new PartitionRecord(0, start, end, 1, voters, first, false));
@@ -57,47 +59,79 @@ public final class Placement {
     return records;
   }
 
-  private static int partitionsThatFit(
+  /** Returns the voters of each partition. */
+  private static List<List<String>> groupsThatFit(
       List<NodeRecord> nodes, int wanted, int replicas, ToIntFunction<String> replicasMax) {
     var load = new HashMap<String, Integer>();
-    for (int placed = 0; placed < wanted; placed++) {
-      for (var nodeId : voters(nodes, replicas, load)) {
+    var peers = new NodePeers(_ -> Map.of());
+    var groups = new ArrayList<List<String>>();
+    while (groups.size() < wanted) {
+      var voters = voters(nodes, replicas, load, peers);
+      for (var nodeId : voters) {
         if (load.merge(nodeId, 1, Integer::sum) > replicasMax.applyAsInt(nodeId)) {
-          return placed;
+          return groups;
         }
       }
+      groups.add(voters);
     }
-    return wanted;
+    return groups;
   }
 
-  /** Chooses the least loaded nodes, each in a zone with the fewest replicas so far. */
+  /** A node's rank as the next replica of a partition. The least is the best. */
+  private record Candidate(
+      NodeRecord node, int replicasInZone, boolean full, int excessPeers, int replicas) {
+    static final Comparator<Candidate> BEST_FIRST =
+        Comparator.comparingInt(Candidate::replicasInZone)
+            .thenComparing(Candidate::full)
+            .thenComparingInt(Candidate::excessPeers)
+            .thenComparingInt(Candidate::replicas);
+  }
+
+  private static int countInZone(List<NodeRecord> nodes, NodeRecord target) {
+    int count = 0;
+    for (var node : nodes) {
+      count += node.az().equals(target.az()) && node.region().equals(target.region()) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /**
+   * Chooses the least loaded nodes within the limit of peers, each in a zone with the fewest
+   * replicas so far.
+   */
   private static List<String> voters(
-      List<NodeRecord> nodes, int replicas, Map<String, Integer> load) {
+      List<NodeRecord> nodes, int replicas, Map<String, Integer> load, NodePeers peers) {
     if (nodes.size() < replicas) {
       throw new IllegalArgumentException(
           nodes.size() + " nodes cannot hold " + replicas + " replicas");
     }
     var chosen = new ArrayList<String>();
-    var perZone = new HashMap<String, Integer>();
-    var preference =
-        Comparator.comparingInt((NodeRecord node) -> perZone.getOrDefault(zone(node), 0))
-            .thenComparingInt(node -> load.getOrDefault(node.nodeId(), 0));
+    var chosenNodes = new ArrayList<NodeRecord>();
     while (chosen.size() < replicas) {
       var best =
           nodes.stream()
               .filter(node -> !chosen.contains(node.nodeId()))
-              .min(preference)
-              .orElseThrow();
+              .map(node ->
+                  new Candidate(
+                      node,
+                      countInZone(chosenNodes, node),
+                      /* full= */ false,
+                      peers.excess(chosen, "", node.nodeId()),
+                      load.getOrDefault(node.nodeId(), 0)))
+              .min(Candidate.BEST_FIRST)
+              .orElseThrow()
+              .node();
+      peers.add(chosen, "", best.nodeId());
       chosen.add(best.nodeId());
-      perZone.merge(zone(best), 1, Integer::sum);
+      chosenNodes.add(best);
     }
     return chosen;
   }
 
   /**
    * Chooses the target for the partition's replica on {@code leaving}. It prefers zones with the
-   * fewest other replicas of the partition, and then the node with the fewest replicas, including
-   * pending moves.
+   * fewest other replicas of the partition, then nodes within the limit of peers, and then the node
+   * with the fewest replicas, including pending moves.
    *
    * @return null if there is no such node, or all nodes of the preferred zones have reached their
    *     limits
@@ -106,6 +140,13 @@ public final class Placement {
       Metadata metadata, PartitionRecord partition, String leaving, NodeReports reports) {
     var image = metadata.image();
     var pending = pendingChanges(metadata);
+    var peers = peersAfterMoves(metadata);
+    var staying =
+        partition.replicas().stream()
+            .filter(id -> !id.equals(leaving))
+            .map(image.nodes()::get)
+            .filter(Objects::nonNull)
+            .toList();
     var counts = new ReplicaCounts(metadata, reports);
     var recovery = PartitionRecovery.of(image.propertySet(), partition.partitionId());
     var abandoned = recovery == null ? List.<String>of() : recovery.abandoned();
@@ -115,15 +156,30 @@ public final class Placement {
                 && reports.alive(node.nodeId())
                 && !abandoned.contains(node.nodeId())
                 && !partition.replicas().contains(node.nodeId()))
-        .min(
-            Comparator.comparingInt(
-                    (NodeRecord node) -> zonePeers(image, partition, leaving, node).size())
-                .thenComparing(node -> counts.isFull(node.nodeId()))
-                .thenComparingInt(node ->
-                    metadata.replicas().of(node.nodeId()) + pending.getOrDefault(node.nodeId(), 0))
-                .thenComparing(NodeRecord::nodeId))
-        .filter(node -> !counts.isFull(node.nodeId()))
+        .map(node ->
+            new Candidate(
+                node,
+                countInZone(staying, node),
+                counts.isFull(node.nodeId()),
+                peers.excess(partition.replicas(), leaving, node.nodeId()),
+                metadata.replicas().of(node.nodeId()) + pending.getOrDefault(node.nodeId(), 0)))
+        .min(Candidate.BEST_FIRST.thenComparing(each -> each.node().nodeId()))
+        .filter(best -> !best.full())
+        .map(Candidate::node)
         .orElse(null);
+  }
+
+  private static NodePeers peersAfterMoves(Metadata metadata) {
+    var peers = new NodePeers(nodeId -> metadata.replicas().on(nodeId).peers());
+    for (var job : metadata.runningJobs()) {
+      if (job.spec() instanceof JobSpec.Move(var partitionId, var from, var to)) {
+        var partition = metadata.image().partition(partitionId);
+        if (partition != null) {
+          peers.add(partition.replicas(), from, to);
+        }
+      }
+    }
+    return peers;
   }
 
   /** The message for the operator when there is no target. */

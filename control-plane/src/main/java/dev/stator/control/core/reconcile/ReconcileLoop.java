@@ -69,13 +69,18 @@ public final class ReconcileLoop implements AutoCloseable {
   }
 
   private void schedule() throws InterruptedException {
-    var context = due().isEmpty() ? null : leadership.confirm();
+    var context = hasWork() ? leadership.confirm() : null;
     if (context == null) {
       queue.begin(List.of());
       return;
     }
-    // Collect the work again: the metadata is known to be current only after the confirmation.
+    // Collect the work now: the metadata is known to be current only after the confirmation.
     queue.begin(due()).forEach(work -> scheduler.start("reconciler", () -> execute(work, context)));
+  }
+
+  private boolean hasWork() {
+    var now = metadata.get();
+    return reconcilers.stream().anyMatch(reconciler -> !reconciler.due(now).isEmpty());
   }
 
   private List<Reconciler.Work> due() {

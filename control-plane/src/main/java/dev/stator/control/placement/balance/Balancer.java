@@ -18,6 +18,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.ScanInterval;
 import dev.stator.model.heat.ClusterHeat;
 import dev.stator.model.settings.BalancerState;
 import dev.stator.proto.balancer.BalancerStatus;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +57,7 @@ public final class Balancer {
   private final ListeningPeriod listening;
   private final BalancerMetrics metrics;
   private volatile History history = History.NONE;
+  private volatile @Nullable Summary summary;
 
   /** The control plane's log, as this member has it. */
   public interface ControlLog {
@@ -70,6 +73,9 @@ public final class Balancer {
   private record History(long term, boolean upgraded, PolicyMemory memory, List<JobSpec> refused) {
     static final History NONE = new History(-1, false, PolicyMemory.EMPTY, List.of());
   }
+
+  /** The result of the last round in a cluster that is too large to plan on demand. */
+  private record Summary(long term, long nextRoundNanos, BalancerStatus status) {}
 
   private record Round(Metadata metadata, ClusterSnapshot snapshot, Plan plan) {}
 
@@ -105,7 +111,13 @@ public final class Balancer {
       metrics.follow();
       return INTERVAL;
     }
+    var last = summary;
+    if (last != null && last.term() == term && nanoTime.getAsLong() - last.nextRoundNanos() < 0) {
+      listening.observe(term);
+      return INTERVAL;
+    }
     var round = plan(term);
+    summary = summarize(term, round);
     var state = BalancerState.of(round.metadata().image());
     metrics.round(state, round.metadata(), round.plan().findings());
     // Start-up settings, which may disable the balancer, are recorded just after an upgrade.
@@ -129,9 +141,28 @@ public final class Balancer {
     return INTERVAL;
   }
 
-  /** Returns the current state and plan. Call it on the leader. It submits nothing. */
+  private @Nullable Summary summarize(long term, Round round) {
+    var image = round.metadata().image();
+    var interval = ScanInterval.LOAD.of(image);
+    return interval.isZero()
+        ? null
+        : new Summary(
+            term,
+            nanoTime.getAsLong() + interval.toNanos(),
+            StatusBuilder.build(image, round.snapshot(), round.plan()));
+  }
+
+  /**
+   * Returns the current state and plan; in a large cluster, the last round's plan. Call it on the
+   * leader. It submits nothing.
+   */
   public BalancerStatus status() {
-    var round = plan(log.servingTerm());
+    long term = log.servingTerm();
+    var last = summary;
+    if (last != null && last.term() == term) {
+      return StatusBuilder.withCurrentJobs(last.status(), log.metadata());
+    }
+    var round = plan(term);
     return StatusBuilder.build(round.metadata().image(), round.snapshot(), round.plan());
   }
 

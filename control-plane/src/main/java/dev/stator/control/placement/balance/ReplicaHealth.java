@@ -2,8 +2,9 @@ package dev.stator.control.placement.balance;
 
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaReport;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,48 +15,41 @@ final class ReplicaHealth {
   /** Several seconds of a saturated partition, because two nodes report at different times. */
   private static final long LAG_ENTRIES_MAX = 20_000;
 
-  /** By partition, then by node. */
-  private final Map<Long, Map<String, ReplicaReport>> replicas = new HashMap<>();
+  private final NodeReports reports;
+  private final Map<String, NodeReport> live = new HashMap<>();
 
   private final long leaderSilenceMillisMax;
 
   ReplicaHealth(NodeReports reports) {
+    this.reports = reports;
     this.leaderSilenceMillisMax = reports.leaderSilenceMillisMax();
     for (var report : reports.latest()) {
       if (reports.alive(report.nodeId())) {
-        for (var replica : report.replicas()) {
-          if (replica.alive()) {
-            replicas
-                .computeIfAbsent(replica.partitionId(), _ -> new HashMap<>())
-                .put(report.nodeId(), replica);
-          }
-        }
+        live.put(report.nodeId(), report);
       }
     }
   }
 
   /** Returns the node that serves the partition in the highest term, or null. */
   @Nullable String leader(PartitionRecord partition) {
-    return running(partition).entrySet().stream()
-        .filter(entry -> entry.getValue().serving())
-        .max(Comparator.comparingLong(entry -> entry.getValue().term()))
-        .map(Map.Entry::getKey)
-        .orElse(null);
+    var leader = reports.servingLeader(partition.partitionId());
+    return leader == null || running(leader, partition) == null ? null : leader;
   }
 
   /** Returns the replicas that run and, if there is a leader, vote and follow its log. */
   List<String> ready(PartitionRecord partition, @Nullable String leader) {
-    var running = running(partition);
-    var leading = leader == null ? null : running.get(leader);
-    return partition.replicas().stream()
-        .filter(nodeId -> {
-          var replica = running.get(nodeId);
-          return replica != null
-              && replica.appliedIndex() >= 0
-              && (leading == null
-                  || (leading.voters().contains(nodeId) && follows(replica, leading)));
-        })
-        .toList();
+    var leading = leader == null ? null : running(leader, partition);
+    var ready = new ArrayList<String>(partition.replicas().size());
+    for (var nodeId : partition.replicas()) {
+      var replica = nodeId.equals(leader) ? leading : running(nodeId, partition);
+      if (replica != null
+          && replica.appliedIndex() >= 0
+          && (leading == null
+              || (leading.voters().contains(nodeId) && follows(replica, leading)))) {
+        ready.add(nodeId);
+      }
+    }
+    return ready.size() == partition.replicas().size() ? partition.replicas() : ready;
   }
 
   private boolean follows(ReplicaReport replica, ReplicaReport leader) {
@@ -68,7 +62,9 @@ final class ReplicaHealth {
         && leader.committedIndex() - replica.appliedIndex() <= LAG_ENTRIES_MAX;
   }
 
-  private Map<String, ReplicaReport> running(PartitionRecord partition) {
-    return replicas.getOrDefault(partition.partitionId(), Map.of());
+  private @Nullable ReplicaReport running(String nodeId, PartitionRecord partition) {
+    var report = live.get(nodeId);
+    var replica = report == null ? null : report.replica(partition.partitionId());
+    return replica != null && replica.alive() ? replica : null;
   }
 }

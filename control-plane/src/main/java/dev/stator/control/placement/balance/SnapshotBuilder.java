@@ -41,19 +41,20 @@ final class SnapshotBuilder {
     var image = metadata.image();
     var heat = heatSource.apply(image);
     return new ClusterSnapshot(
-        nodes(image, heat, listening),
+        nodes(metadata, heat, listening),
         partitions(image, heat),
         List.copyOf(metadata.jobs().values()),
         refused,
         image.clusterVersion());
   }
 
-  private List<NodeState> nodes(ClusterImage image, ClusterHeat heat, Duration listening) {
+  private List<NodeState> nodes(Metadata metadata, ClusterHeat heat, Duration listening) {
+    var image = metadata.image();
     var nodes = new ArrayList<NodeState>();
     for (var node : new TreeMap<>(image.nodes()).values()) {
       if (node.replacedBy() == null) {
         nodes.add(node(node, heat.nodes().get(node.nodeId()), listening));
-      } else if (holdsReplicas(image, node)) {
+      } else if (metadata.replicas().of(node.nodeId()) > 0) {
         // Its replicas are normally copied to its successor. If that is silent too, they are
         // rebuilt like those of any silent node.
         var successor = ReplicaRepairReconciler.successor(image, node).nodeId();
@@ -75,11 +76,6 @@ final class SnapshotBuilder {
       }
     }
     return nodes;
-  }
-
-  private static boolean holdsReplicas(ClusterImage image, NodeRecord node) {
-    return image.partitions().values().stream()
-        .anyMatch(each -> each.replicas().contains(node.nodeId()));
   }
 
   private NodeState node(NodeRecord node, @Nullable NodeHeat heat, Duration listening) {
@@ -129,7 +125,7 @@ final class SnapshotBuilder {
               leader,
               health.ready(partition, leader),
               partition.automaticBoundary() && !provisioned.contains(partition.start()),
-              bulkPuts.stream().anyMatch(partition.range()::overlaps),
+              !bulkPuts.isEmpty() && bulkPuts.stream().anyMatch(partition.range()::overlaps),
               measured == null ? null : loads.of(measured)));
     }
     return partitions;

@@ -1,5 +1,6 @@
 package dev.stator.control.placement.balance;
 
+import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.placement.balance.policy.Plan;
 import dev.stator.control.placement.balance.policy.model.ClusterSnapshot;
 import dev.stator.control.placement.balance.policy.model.NodeState;
@@ -34,6 +35,16 @@ final class StatusBuilder {
             .map(
                 each -> new BalancerStatus.Finding(each.kind().name(), each.subject(), each.text()))
             .toList());
+  }
+
+  /** Updates the parts of a status that need no planning. */
+  static BalancerStatus withCurrentJobs(BalancerStatus status, Metadata metadata) {
+    return new BalancerStatus(
+        BalancerState.of(metadata.image()),
+        status.nodes(),
+        metadata.jobs().values().stream().filter(JobRecord::automatic).toList(),
+        status.plan(),
+        status.findings());
   }
 
   private static List<BalancerStatus.Node> nodes(ClusterImage image, ClusterSnapshot snapshot) {

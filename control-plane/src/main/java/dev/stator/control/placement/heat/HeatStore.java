@@ -2,6 +2,7 @@ package dev.stator.control.placement.heat;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.ScanInterval;
 import dev.stator.model.heat.ClusterHeat;
 import dev.stator.model.heat.HeatOverview;
 import dev.stator.model.heat.HeatRates;
@@ -45,16 +46,21 @@ public final class HeatStore {
   private static final long OVERVIEW_KEY_BYTES_MAX = 256 << 10;
   private static final int OVERVIEW_KEYS_PER_RANKING_MAX = 10;
 
+  private record Combined(long untilNanos, ClusterHeat heat) {}
+
   private record Received(long atNanos, HeatReport report) {}
 
   private final LongSupplier nanoTime;
   private final Map<String, Received> reports = new HashMap<>();
   private final KeyHistory history = new KeyHistory();
   private final RouterThrottles routerThrottles = new RouterThrottles();
+  private long prunedNanos;
+  private volatile @Nullable Combined combined;
   private TableLookup lookup = TableLookup.of(ClusterImage.EMPTY);
 
   public HeatStore(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
+    this.prunedNanos = nanoTime.getAsLong();
   }
 
   /** Replaces a node's report. Ignores a node that is not in the map. */
@@ -63,7 +69,10 @@ public final class HeatStore {
       return;
     }
     long now = nanoTime.getAsLong();
-    reports.values().removeIf(received -> now - received.atNanos > REPORT_AGE_NANOS_MAX);
+    if (now - prunedNanos > REPORT_AGE_NANOS_MAX) {
+      prunedNanos = now;
+      reports.values().removeIf(received -> now - received.atNanos > REPORT_AGE_NANOS_MAX);
+    }
     reports.put(report.node().nodeId(), new Received(now, report));
     var counts = history.current(now);
     report.hotKeys().forEach(key -> counts.add(key, key.perSecond() * report.windowMillis() / 1e3));
@@ -114,7 +123,21 @@ public final class HeatStore {
 
   /** Returns the recent measurements of the nodes and ranges in a map. */
   public ClusterHeat current(ClusterImage image) {
-    return combine(recent(image), image);
+    var heat = combine(recent(image), image);
+    var interval = ScanInterval.LOAD.of(image);
+    combined =
+        interval.isZero()
+            ? null
+            : new Combined(nanoTime.getAsLong() + 2 * interval.toNanos(), heat);
+    return heat;
+  }
+
+  /** Like {@link #current}, but a large cluster reuses the result of the balancer's last round. */
+  public ClusterHeat forDisplay(ClusterImage image) {
+    var last = combined;
+    return last != null && nanoTime.getAsLong() - last.untilNanos() < 0
+        ? last.heat()
+        : current(image);
   }
 
   private synchronized List<HeatReport> recent(ClusterImage image) {
@@ -186,7 +209,7 @@ public final class HeatStore {
   /** Returns the current load for display. */
   public HeatOverview overview(ClusterImage image, int partitionsMax) {
     var recent = recent(image);
-    var heat = combine(recent, image);
+    var heat = forDisplay(image);
     var keys = new KeyCounts(8 * OVERVIEW_KEY_BYTES_MAX);
     var tables = new ArrayList<TableHeat>();
     synchronized (this) {

@@ -1,6 +1,7 @@
 package dev.stator.control.placement.history;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.ScanInterval;
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.history.HistoryPage;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
@@ -60,9 +61,13 @@ public final class HistoryUpdater {
     this.clock = clock;
   }
 
-  /** Whether a round should run now, so that a split gets its exact time. Thread-safe. */
+  /**
+   * Whether a round should run now, so that a split gets its exact time. Large clusters wait for
+   * the next round. Thread-safe.
+   */
   public boolean partitionsChanged() {
-    return MapDifference.partitionsChanged(seen, map.get());
+    var image = map.get();
+    return ScanInterval.CHECK.of(image).isZero() && MapDifference.partitionsChanged(seen, image);
   }
 
   /** Returns the delay until the next round. */

@@ -36,7 +36,16 @@ final class MapDifference {
       boolean split,
       long millis,
       List<BoundaryChange> changes) {
+    var others = without.partitions().values().iterator();
+    var other = others.hasNext() ? others.next() : null;
     for (var right : with.partitions().values()) {
+      while (other != null && other != right && other.start().compareTo(right.start()) < 0) {
+        other = others.hasNext() ? others.next() : null;
+      }
+      if (other == right) {
+        other = others.hasNext() ? others.next() : null;
+        continue;
+      }
       var left =
           without.partition(right.partitionId()) == null
               ? without.partitionOf(right.start())

@@ -42,10 +42,7 @@ final class DrainSteps {
 
   /** Returns the next step, or null while moves are running. */
   @Nullable Work due(Metadata metadata, JobRecord job, Drain drain) {
-    var held =
-        metadata.image().partitions().values().stream()
-            .filter(partition -> partition.replicas().contains(drain.nodeId()))
-            .toList();
+    var held = metadata.replicas().on(drain.nodeId()).partitions();
     var moving =
         movesFrom(metadata, drain.nodeId()).stream().map(JobSpec.Move::partitionId).toList();
     var waiting = held.stream().filter(each -> !moving.contains(each.partitionId())).toList();

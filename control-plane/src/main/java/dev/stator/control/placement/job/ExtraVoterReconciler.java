@@ -6,6 +6,7 @@ import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.PartitionLeaders;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
+import dev.stator.control.core.reconcile.ReplicaMismatches;
 import dev.stator.control.core.reconcile.ServingLeader;
 import dev.stator.control.core.reconcile.replica.ReplicaRepairReconciler;
 import dev.stator.model.cluster.ClusterImage;
@@ -26,10 +27,12 @@ public final class ExtraVoterReconciler implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(ExtraVoterReconciler.class);
 
   private final NodeReports reports;
+  private final ReplicaMismatches mismatches;
   private final PartitionLeaders leaders;
 
   public ExtraVoterReconciler(NodeReports reports, PartitionLeaders leaders) {
     this.reports = reports;
+    this.mismatches = new ReplicaMismatches(reports);
     this.leaders = leaders;
   }
 
@@ -37,20 +40,21 @@ public final class ExtraVoterReconciler implements Reconciler {
   public List<Work> due(Metadata metadata) {
     var image = metadata.image();
     var work = new ArrayList<Work>();
-    for (var report : reports.latest()) {
-      for (var replica : report.replicas()) {
-        var partition = replica.serving() ? image.partition(replica.partitionId()) : null;
-        if (partition != null
-            && hasExtraVoter(partition, replica.voters())
-            && reports.alive(report.nodeId())
-            && !metadata.touchedByJob(partition.partitionId())
-            && !ReplicaRepairReconciler.hasLostReplica(image, partition)) {
-          work.add(
-              new Work(
-                  Keys.partition(partition.partitionId()),
-                  "extra-voter/" + partition.partitionId(),
-                  context -> remove(context, image, partition)));
-        }
+    for (var mismatch : mismatches.find(metadata)) {
+      var replica = reports.replica(mismatch.nodeId(), mismatch.partitionId());
+      var partition = image.partition(mismatch.partitionId());
+      if (replica != null
+          && replica.serving()
+          && partition != null
+          && hasExtraVoter(partition, replica.voters())
+          && reports.alive(mismatch.nodeId())
+          && !metadata.touchedByJob(partition.partitionId())
+          && !ReplicaRepairReconciler.hasLostReplica(image, partition)) {
+        work.add(
+            new Work(
+                Keys.partition(partition.partitionId()),
+                "extra-voter/" + partition.partitionId(),
+                context -> remove(context, image, partition)));
       }
     }
     return work;

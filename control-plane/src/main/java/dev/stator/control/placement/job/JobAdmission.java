@@ -81,9 +81,8 @@ public final class JobAdmission {
   }
 
   private @Nullable String missingTarget(Metadata metadata, String nodeId) {
-    for (var partition : metadata.image().partitions().values()) {
-      if (partition.replicas().contains(nodeId)
-          && Placement.target(metadata, partition, nodeId, reports) == null) {
+    for (var partition : metadata.replicas().on(nodeId).partitions()) {
+      if (Placement.target(metadata, partition, nodeId, reports) == null) {
         return Placement.noTarget(partition, nodeId);
       }
     }

@@ -208,13 +208,13 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
 
   @Override
   public void upgradeStatus(UpgradeRequest request, StreamObserver<UpgradeStatusMessage> observer) {
-    responder.onLeader(observer, upgrades::status);
+    responder.onLeader(observer, () -> upgrades.status(request));
   }
 
   @Override
   public void finalizeUpgrade(
       UpgradeRequest request, StreamObserver<UpgradeStatusMessage> observer) {
-    responder.onLeader(observer, upgrades::finalizeUpgrade);
+    responder.onLeader(observer, () -> upgrades.finalizeUpgrade(request));
   }
 
   @Override

@@ -11,15 +11,19 @@ import dev.stator.proto.wire.MapUpdate;
 import dev.stator.proto.wire.WatchRequest;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.runtime.health.UnexpectedExceptions;
+import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Streams the cluster map to watchers. Each has its own thread, which sends only while the stream
  * is ready, so a slow watcher catches up from the history instead of filling a queue.
+ *
+ * <p>Routers get each change at once, because requests wait for it. If there are many other
+ * watchers, they get it in batches, so that sending it does not delay the next change.
  */
 final class MapStreams implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MapStreams.class);
@@ -38,9 +45,23 @@ final class MapStreams implements AutoCloseable {
 
   private static final int WATCHERS_MAX = 10_000;
 
+  /** Changes often come in pairs, as when a table is created and activated. */
+  private static final Duration FIRST_BATCH_DELAY = Duration.ofMillis(50);
+
+  private static final int BATCH_WATCHERS = 16;
+  private static final Duration BATCH_INTERVAL = Duration.ofMillis(10);
+
   private final MapHistory history;
   private final BooleanSupplier hasRecentMap;
   private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
+  private final Set<Feed> routerFeeds = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean idle = new AtomicBoolean();
+  private final AtomicBoolean changed = new AtomicBoolean();
+  private final BackgroundLoop batches = BackgroundLoop.virtual("map-batches", this::wakeBatch);
+
+  /** The watchers that the current series of batches has not reached. Used by its loop only. */
+  private Iterator<Feed> remaining = Collections.emptyIterator();
+
   private volatile boolean closed;
 
   /**
@@ -49,7 +70,36 @@ final class MapStreams implements AutoCloseable {
   MapStreams(MapHistory history, BooleanSupplier hasRecentMap) {
     this.history = history;
     this.hasRecentMap = hasRecentMap;
-    history.listen(() -> feeds.forEach(Feed::wake));
+    history.listen(this::mapChanged);
+    batches.start();
+  }
+
+  private void mapChanged() {
+    if (feeds.size() <= BATCH_WATCHERS) {
+      feeds.forEach(Feed::wake);
+      return;
+    }
+    routerFeeds.forEach(Feed::wake);
+    changed.set(true);
+    if (idle.getAndSet(false)) {
+      batches.wake();
+    }
+  }
+
+  private Duration wakeBatch() {
+    if (!remaining.hasNext()) {
+      idle.set(true);
+      if (!changed.getAndSet(false)) {
+        return Duration.ofMinutes(1);
+      }
+      idle.set(false);
+      remaining = feeds.iterator();
+      return FIRST_BATCH_DELAY;
+    }
+    for (int i = 0; i < BATCH_WATCHERS && remaining.hasNext(); i++) {
+      remaining.next().wake();
+    }
+    return BATCH_INTERVAL;
   }
 
   int watchers() {
@@ -85,12 +135,16 @@ final class MapStreams implements AutoCloseable {
     stream.setOnReadyHandler(feed::wake);
     stream.setOnCancelHandler(feed::wake);
     feeds.add(feed);
+    if (feed.router != null) {
+      routerFeeds.add(feed);
+    }
     Thread.ofVirtual().name("map-stream").start(feed);
   }
 
   @Override
   public void close() {
     closed = true;
+    batches.close();
     feeds.forEach(Feed::wake);
   }
 
@@ -142,6 +196,7 @@ final class MapStreams implements AutoCloseable {
         LOG.debug("A watcher's stream ended: {}", e.toString());
       } finally {
         feeds.remove(this);
+        routerFeeds.remove(this);
       }
     }
 

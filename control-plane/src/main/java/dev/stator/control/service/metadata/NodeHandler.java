@@ -9,6 +9,7 @@ import dev.stator.control.service.Responder;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.version.ClusterVersion;
+import dev.stator.proto.membership.Membership;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.RegistrationCodec;
@@ -21,6 +22,7 @@ import dev.stator.proto.wire.MembersRequest;
 import dev.stator.proto.wire.RegisterNodeReply;
 import dev.stator.proto.wire.RegisterNodeRequest;
 import dev.stator.replication.Peer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -133,6 +135,7 @@ final class NodeHandler {
 
   private void addReports(MembersRequest request, MembersReply.Builder reply) {
     long bytes = 0;
+    var selected = new HashSet<>(request.getSelection().getPartitionIdsList());
     for (var report : reports.latest()) {
       if (report.nodeId().compareTo(request.getAfterNodeId()) <= 0) {
         continue;
@@ -141,7 +144,11 @@ final class NodeHandler {
         reply.setMoreReports(true);
         return;
       }
-      var message = NodeCodec.encode(report);
+      if (request.getSelection().getTotals()) {
+        reply.putTotals(report.nodeId(), Membership.Totals.of(report).encode());
+      }
+      var message =
+          NodeCodec.encode(request.hasSelection() ? report.select(selected::contains) : report);
       bytes += message.getSerializedSize();
       reply.addReports(message);
     }

@@ -8,6 +8,7 @@ import dev.stator.control.service.Leadership;
 import dev.stator.control.service.Responder;
 import dev.stator.model.Bytes;
 import dev.stator.proto.upgrade.UpgradeStatus;
+import dev.stator.proto.wire.UpgradeRequest;
 import dev.stator.proto.wire.UpgradeStatusMessage;
 import java.util.ArrayList;
 import java.util.TreeMap;
@@ -31,25 +32,25 @@ final class UpgradeHandler {
     this.survey = survey;
   }
 
-  UpgradeStatusMessage status() throws InterruptedException {
-    return survey.collect(history.latest()).encode();
+  UpgradeStatusMessage status(UpgradeRequest request) throws InterruptedException {
+    return survey.collect(history.latest()).encode(request);
   }
 
   /**
    * An older process can still start between the survey and the commit. That is safe: it stops when
    * it sees the new version, like one that starts later.
    */
-  UpgradeStatusMessage finalizeUpgrade() throws InterruptedException {
+  UpgradeStatusMessage finalizeUpgrade(UpgradeRequest request) throws InterruptedException {
     long term = leadership.servingTerm();
     var status = survey.collect(history.latest());
     if (status.state() != UpgradeStatus.State.READY) {
-      return status.encode();
+      return status.encode(request);
     }
     int target = status.targetVersion();
     var result = leadership.propose(term, Bytes.EMPTY, new RaiseClusterVersion(target));
     var _ = Responder.expect(MetadataResult.Done.class, result);
     LOG.info("Raised the cluster version from {} to {}", status.clusterVersion(), target);
-    return new UpgradeStatus(target, status.members(), status.partitionVersions()).encode();
+    return new UpgradeStatus(target, status.members(), status.partitionVersions()).encode(request);
   }
 
   UpgradeStatusMessage memberVersions() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.core.metadata.NodePeers;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.testing.Seeds;
@@ -67,6 +68,19 @@ class PlacementTest {
         partition.replicas().forEach(id -> perZone.merge(zoneOf(nodes, id), 1, Integer::sum));
         assertEquals(List.of(1, 2, 2), perZone.values().stream().sorted().toList());
       }
+    }
+  }
+
+  @Test
+  void zonesOfDifferentSizesDoNotMakeAllNodesPeers() {
+    var nodes = nodes(100, 3);
+    var partitions = Placement.initial(nodes, 2_000, 3, _ -> 128);
+    for (var node : nodes) {
+      var held =
+          partitions.stream().filter(each -> each.replicas().contains(node.nodeId())).toList();
+      assertEquals(60, held.size(), 6.0);
+      var peers = NodePeers.count(node.nodeId(), held);
+      assertTrue(peers.size() <= NodePeers.PREFERRED_MAX + 2, peers::toString);
     }
   }
 

@@ -4,12 +4,14 @@ import dev.stator.admin.status.StatusReport;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.NodeRecord;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.heat.HeatRates;
 import dev.stator.model.heat.NodeHeat;
 import dev.stator.model.heat.PartitionHeat;
 import dev.stator.proto.balancer.BalancerStatus;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.rpc.health.ClusterSnapshot;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +41,9 @@ public record ClusterOverview(
   /** Six heartbeats. The control plane itself waits longer before it acts. */
   private static final long SILENCE_MILLIS_MAX = 3_000;
 
+  /** The reports of this many partitions are in memory at a time. */
+  private static final int PAGE_PARTITIONS = 10_000;
+
   /** Returns an overview of only the map. */
   public static ClusterOverview ofMap(ClusterImage image, String notice) {
     var partitions =
@@ -51,7 +56,9 @@ public record ClusterOverview(
 
   /** Combines the leader's report with a map, which may be slightly older or newer. */
   public static ClusterOverview of(LeaderReport report, ClusterImage image) {
-    String leader = report.members().leader();
+    var records = List.copyOf(image.partitions().values());
+    var members = report.members().apply(page(records, 0));
+    String leader = members.leader();
     var contacts = index(report.balancer().nodes(), BalancerStatus.Node::nodeId);
     if (contacts.values().stream().anyMatch(node -> state(node) == NodeOverview.State.UNKNOWN)) {
       var map =
@@ -61,19 +68,26 @@ public record ClusterOverview(
       return new ClusterOverview(
           image, map.notice, leader, map.nodes, map.partitions, report.jobs(), report.balancer());
     }
-    var reports = index(report.members().reports(), NodeReport::nodeId);
-    reports.keySet().removeIf(nodeId -> state(contacts.get(nodeId)) != NodeOverview.State.UP);
-    var snapshot = new ClusterSnapshot(image, reports);
     var heat = index(report.heat().partitions(), PartitionHeat::partitionId);
-    var partitions =
-        image.partitions().values().stream()
-            .map(each ->
-                new PartitionOverview(
-                    each, StatusReport.partition(snapshot, each), heat.get(each.partitionId())))
-            .toList();
+    var partitions = new ArrayList<PartitionOverview>();
+    for (int from = 0; from < records.size(); from += PAGE_PARTITIONS) {
+      var page = page(records, from);
+      members = from == 0 ? members : report.members().apply(page);
+      var reports = index(members.reports(), NodeReport::nodeId);
+      reports.keySet().removeIf(nodeId -> state(contacts.get(nodeId)) != NodeOverview.State.UP);
+      var snapshot = new ClusterSnapshot(image, reports);
+      page.forEach(each ->
+          partitions.add(
+              new PartitionOverview(
+                  each, StatusReport.partition(snapshot, each), heat.get(each.partitionId()))));
+    }
     var nodes = nodes(image, partitions, contacts, index(report.heat().nodes(), NodeHeat::nodeId));
     return new ClusterOverview(
         image, null, leader, nodes, partitions, report.jobs(), report.balancer());
+  }
+
+  private static List<PartitionRecord> page(List<PartitionRecord> records, int from) {
+    return records.subList(from, Math.min(records.size(), from + PAGE_PARTITIONS));
   }
 
   /** Returns the partition with this ID, or null. */

@@ -47,12 +47,11 @@ public final class OverviewReader {
   public ClusterOverview overview() {
     try {
       var balancer = new BalancerClient(controlPlane).status();
-      // Any member answers this call, but only with reports if it leads. The previous call has
-      // directed the client to the leader.
-      var members = controlPlane.members();
+
       var heat = new HeatClient(controlPlane).overview(Integer.MAX_VALUE);
+      // Only the leader has reports. The previous calls have directed the client to it.
       return ClusterOverview.of(
-          new LeaderReport(members, balancer, heat, controlPlane.jobs()), map.get());
+          new LeaderReport(controlPlane::members, balancer, heat, controlPlane.jobs()), map.get());
     } catch (ControlPlaneUnavailableException e) {
       return withoutLeader();
     } catch (RefusedException e) {

@@ -8,6 +8,7 @@ import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.proto.json.JsonText;
 import dev.stator.runtime.health.Finding;
 import java.io.IOException;
+import java.io.PrintStream;
 
 /** Formats a status report as JSON. The field names are a public interface. */
 public final class StatusJson {
@@ -15,6 +16,10 @@ public final class StatusJson {
 
   public static String format(StatusReport report) {
     return JsonText.indented(json -> report(json, report));
+  }
+
+  public static void print(StatusReport report, PrintStream out) {
+    JsonText.print(out, json -> report(json, report));
   }
 
   private static void report(JsonGenerator json, StatusReport report) throws IOException {

@@ -26,6 +26,7 @@ import dev.stator.runtime.security.ProcessRole;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,6 +209,10 @@ public record StatusReport(
       List<TableEncryption> encryption) {
     var snapshot = survey.snapshot();
     var image = snapshot.image();
+    var replicas =
+        image.partitions().values().stream()
+            .flatMap(partition -> partition.replicas().stream())
+            .collect(Collectors.groupingBy(nodeId -> nodeId, Collectors.counting()));
     var nodes =
         image.nodes().values().stream()
             .filter(node -> node.replacedBy() == null)
@@ -220,9 +225,7 @@ public record StatusReport(
                     node.serviceAddress(),
                     snapshot.reports().containsKey(node.nodeId()),
                     node.draining(),
-                    image.partitions().values().stream()
-                        .filter(partition -> partition.replicas().contains(node.nodeId()))
-                        .count(),
+                    replicas.getOrDefault(node.nodeId(), 0L),
                     plantedBugs(snapshot, node.nodeId()),
                     clock(snapshot, node.nodeId())))
             .toList();

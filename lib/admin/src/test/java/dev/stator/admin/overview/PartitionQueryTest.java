@@ -86,7 +86,7 @@ class PartitionQueryTest {
                     List.of()))
             .toList();
     return new LeaderReport(
-        new Membership("c", "c1", List.of(), reports, ClusterVersion.supported()),
+        _ -> new Membership("c", "c1", List.of(), reports, ClusterVersion.supported()),
         new BalancerStatus(BalancerState.ACTIVE, contacts, List.of(), List.of(), List.of()),
         new HeatOverview(List.of(), heat, List.of(), List.of()),
         List.of());

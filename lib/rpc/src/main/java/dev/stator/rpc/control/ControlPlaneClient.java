@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.RestorePoint;
 import dev.stator.model.membership.ControlPlaneMembers;
 import dev.stator.proto.cluster.ChangedTable;
@@ -33,15 +34,19 @@ import dev.stator.proto.wire.MembersRequest;
 import dev.stator.proto.wire.SubmitJobRequest;
 import dev.stator.proto.wire.UpdateTableRequest;
 import dev.stator.proto.wire.UpgradeRequest;
+import dev.stator.proto.wire.UpgradeStatusMessage;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import io.grpc.Channel;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,6 +62,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControlPlaneClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** For a call in which the leader asks every node. */
+  private static final long SURVEY_ATTEMPT_MILLIS = 7_000;
 
   private final List<String> configured;
   private volatile List<String> addresses;
@@ -249,14 +257,25 @@ public final class ControlPlaneClient implements AutoCloseable {
   }
 
   public UpgradeStatus upgradeStatus() {
-    return UpgradeStatus.decode(
-        leader(TIMEOUT, stub -> stub.upgradeStatus(UpgradeRequest.getDefaultInstance())));
+    return upgradePages(ControlPlaneServiceBlockingStub::upgradeStatus);
   }
 
   /** Raises the cluster version unless a member blocks that. Returns the status afterwards. */
   public UpgradeStatus finalizeUpgrade() {
-    return UpgradeStatus.decode(
-        leader(TIMEOUT, stub -> stub.finalizeUpgrade(UpgradeRequest.getDefaultInstance())));
+    return upgradePages(ControlPlaneServiceBlockingStub::finalizeUpgrade);
+  }
+
+  private UpgradeStatus upgradePages(
+      BiFunction<ControlPlaneServiceBlockingStub, UpgradeRequest, UpgradeStatusMessage> first) {
+    var request = UpgradeRequest.newBuilder().setPaged(true).build();
+    return UpgradeStatus.decodePages(
+        survey(stub -> first.apply(stub, request)),
+        next -> survey(stub -> stub.upgradeStatus(next)));
+  }
+
+  private <T> T survey(Function<ControlPlaneServiceBlockingStub, T> call) {
+    return calls.leader(
+        ControlPlaneServiceGrpc::newBlockingStub, TIMEOUT, SURVEY_ATTEMPT_MILLIS, call);
   }
 
   /** The members and, as the leader answers, the latest report of each storage node. */
@@ -265,15 +284,33 @@ public final class ControlPlaneClient implements AutoCloseable {
   }
 
   public Membership members(Duration timeout) {
+    return members(MembersRequest.newBuilder(), timeout);
+  }
+
+  /** Asks only for the replicas of some partitions. A leader of an earlier release returns all. */
+  public Membership members(List<PartitionRecord> partitions) {
+    return members(partitions, /* totals= */ false, TIMEOUT);
+  }
+
+  public Membership members(List<PartitionRecord> partitions, boolean totals, Duration timeout) {
+    var selection = MembersRequest.Selection.newBuilder().setTotals(totals);
+    partitions.forEach(partition -> selection.addPartitionIds(partition.partitionId()));
+    return members(MembersRequest.newBuilder().setSelection(selection), timeout);
+  }
+
+  private Membership members(MembersRequest.Builder request, Duration timeout) {
     long startNanos = System.nanoTime();
-    var request = MembersRequest.newBuilder().setPaged(true);
+    request.setPaged(true);
+    var totals = new HashMap<String, Membership.Totals>();
     var reports = new ArrayList<NodeReport>();
     var remaining = timeout;
     while (true) {
       var page = leader(remaining, stub -> stub.members(request.build()));
       page.getReportsList().forEach(report -> reports.add(NodeCodec.decode(report)));
+      page.getTotalsMap()
+          .forEach((nodeId, each) -> totals.put(nodeId, Membership.Totals.decode(each)));
       if (!page.getMoreReports()) {
-        return membership(page, List.copyOf(reports));
+        return membership(page, reports, totals);
       }
       request.setAfterNodeId(reports.getLast().nodeId());
       remaining = timeout.minusNanos(System.nanoTime() - startNanos);
@@ -343,7 +380,8 @@ public final class ControlPlaneClient implements AutoCloseable {
     return UnsafeByteOperations.unsafeWrap(id);
   }
 
-  private static Membership membership(MembersReply reply, List<NodeReport> reports) {
+  private static Membership membership(
+      MembersReply reply, List<NodeReport> reports, Map<String, Membership.Totals> totals) {
     return new Membership(
         reply.getClusterId(),
         reply.getLeader().isEmpty() ? null : reply.getLeader(),
@@ -353,6 +391,7 @@ public final class ControlPlaneClient implements AutoCloseable {
                     each.getMemberId(), each.getServiceAddress(), each.getRaftAddress()))
             .toList(),
         reports,
-        VersionCodec.decode(reply.getSupportedVersions()));
+        VersionCodec.decode(reply.getSupportedVersions()),
+        totals);
   }
 }

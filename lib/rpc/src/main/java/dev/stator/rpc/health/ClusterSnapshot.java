@@ -4,6 +4,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.ReplicaReport;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,36 +13,58 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSnapshot {
   private final ClusterImage image;
   private final Map<String, NodeReport> reports;
-  private final @Nullable ClusterSnapshot later;
-  private final Map<String, Map<Long, ReplicaReport>> replicasByNode = new HashMap<>();
+
+  private final Map<String, NodeReport> laterReports;
+  private final Map<Long, String> leaders;
 
   /**
    * @param reports by node ID; a node that did not respond is absent
    */
   public ClusterSnapshot(ClusterImage image, Map<String, NodeReport> reports) {
-    this(image, reports, null);
+    this(image, reports, Map.of(), leaders(reports));
   }
 
   private ClusterSnapshot(
-      ClusterImage image, Map<String, NodeReport> reports, @Nullable ClusterSnapshot later) {
-    this.later = later;
+      ClusterImage image,
+      Map<String, NodeReport> reports,
+      Map<String, NodeReport> laterReports,
+      Map<Long, String> leaders) {
     this.image = image;
-    this.reports = Map.copyOf(reports);
-    this.reports.forEach((nodeId, report) -> {
-      var replicas = new HashMap<Long, ReplicaReport>();
-      report.replicas().forEach(replica -> replicas.putIfAbsent(replica.partitionId(), replica));
-      replicasByNode.put(nodeId, replicas);
+    this.reports = Collections.unmodifiableMap(new HashMap<>(reports));
+    this.laterReports = new HashMap<>(laterReports);
+    this.leaders = leaders;
+  }
+
+  private static Map<Long, String> leaders(Map<String, NodeReport> reports) {
+    var leaders = new HashMap<Long, String>();
+    reports.forEach((nodeId, report) -> {
+      for (var replica : report.replicas()) {
+        if (replica.serving()) {
+          String other = leaders.get(replica.partitionId());
+          var rival = other == null ? null : find(reports, other, replica.partitionId());
+          if (rival == null || replica.term() > rival.term()) {
+            leaders.put(replica.partitionId(), nodeId);
+          }
+        }
+      }
     });
+    return leaders;
+  }
+
+  private static @Nullable ReplicaReport find(
+      Map<String, NodeReport> reports, String nodeId, long partitionId) {
+    var report = reports.get(nodeId);
+    return report == null ? null : report.replica(partitionId);
   }
 
   /** Adds a second report of some nodes, which shows whether their replicas make progress. */
   public ClusterSnapshot withLaterReports(Map<String, NodeReport> laterReports) {
-    return new ClusterSnapshot(image, reports, new ClusterSnapshot(image, laterReports));
+    return new ClusterSnapshot(image, reports, laterReports, leaders);
   }
 
   /** Returns the second report of a replica, or null if there is none. */
   @Nullable ReplicaReport laterReplica(String nodeId, long partitionId) {
-    return later == null ? null : later.replica(nodeId, partitionId);
+    return find(laterReports, nodeId, partitionId);
   }
 
   public ClusterImage image() {
@@ -55,7 +78,7 @@ public final class ClusterSnapshot {
 
   /** Returns the node's report of its replica, or null if there is none. */
   public @Nullable ReplicaReport replica(String nodeId, long partitionId) {
-    return replicasByNode.getOrDefault(nodeId, Map.of()).get(partitionId);
+    return find(reports, nodeId, partitionId);
   }
 
   /**
@@ -63,16 +86,7 @@ public final class ClusterSnapshot {
    * wins.
    */
   public @Nullable String servingLeader(long partitionId) {
-    String leader = null;
-    long term = -1;
-    for (var report : reports.values()) {
-      var replica = replica(report.nodeId(), partitionId);
-      if (replica != null && replica.serving() && replica.term() > term) {
-        leader = report.nodeId();
-        term = replica.term();
-      }
-    }
-    return leader;
+    return leaders.get(partitionId);
   }
 
   /** Returns whether the partition has a serving leader and all of its replicas are running. */

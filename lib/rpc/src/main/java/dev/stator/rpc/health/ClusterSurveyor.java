@@ -68,10 +68,9 @@ public final class ClusterSurveyor {
   /** Asks the processes in the map while {@code source} runs, so that their timeouts overlap. */
   public Survey survey(ClusterImage image, MemberSource source) throws InterruptedException {
     var nodes =
-        image.nodes().values().stream()
-            .filter(node -> node.replacedBy() == null)
-            .map(node -> async(() -> storageNode(node)))
-            .toList();
+        StaggeredCalls.start(
+            image.nodes().values().stream().filter(node -> node.replacedBy() == null).toList(),
+            this::storageNode);
     var asked = new HashMap<ControlPlaneMember, CompletableFuture<Member>>();
     ControlPlaneMembers.of(image).active().forEach(each -> asked.put(each, askMember(each)));
     var members = source.collect();

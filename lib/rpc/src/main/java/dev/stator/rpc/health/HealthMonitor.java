@@ -5,6 +5,7 @@ import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class HealthMonitor implements AutoCloseable {
   private static final Duration AGE_MAX = Duration.ofSeconds(45);
 
   private final Source source;
+  private final Supplier<Duration> intervalMin;
   private final LongSupplier nanoTime;
   private final BackgroundLoop loop = BackgroundLoop.virtual("health", this::runRound);
   private @Nullable HealthReport latest;
@@ -38,7 +40,15 @@ public final class HealthMonitor implements AutoCloseable {
     HealthReport survey() throws InterruptedException;
   }
 
-  public HealthMonitor(Source source, LongSupplier nanoTime) {
+  HealthMonitor(Source source, LongSupplier nanoTime) {
+    this(source, () -> Duration.ZERO, nanoTime);
+  }
+
+  /**
+   * @param intervalMin returns the least time between surveys, which grows with the cluster
+   */
+  public HealthMonitor(Source source, Supplier<Duration> intervalMin, LongSupplier nanoTime) {
+    this.intervalMin = intervalMin;
     this.source = source;
     this.nanoTime = nanoTime;
     this.askedNanos = nanoTime.getAsLong() - INTEREST.toNanos();
@@ -81,7 +91,8 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   private boolean hasReportWithin(Duration age) {
-    return latest != null && nanoTime.getAsLong() - surveyedNanos < age.toNanos();
+    return latest != null
+        && nanoTime.getAsLong() - surveyedNanos < age.plus(intervalMin.get()).toNanos();
   }
 
   private Duration runRound() throws InterruptedException {
@@ -94,7 +105,7 @@ public final class HealthMonitor implements AutoCloseable {
     HealthReport report = null;
     try {
       report = new HealthReport(FindingLimits.apply(source.survey().problems()));
-      return INTERVAL;
+      return INTERVAL.plus(intervalMin.get());
     } finally {
       finish(report);
     }

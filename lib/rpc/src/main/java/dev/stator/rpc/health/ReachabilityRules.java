@@ -26,6 +26,7 @@ public final class ReachabilityRules {
     var reached =
         ports.stream().flatMap(each -> each.reachable().stream()).collect(Collectors.toSet());
     var labels = labels(survey);
+    var drained = survey.drained();
     var down = new HashSet<String>();
     // A joining member opens its Raft port only once it is admitted.
     survey.members().members().stream()
@@ -36,7 +37,7 @@ public final class ReachabilityRules {
     for (var server : survey.servers()) {
       if (server.answer() instanceof DiagnosticsClient.Unreachable(String error)) {
         boolean listens = reached.contains(server.address());
-        findings.add(unreachable(survey, server, error, listens));
+        findings.add(unreachable(server, error, listens, drained.contains(server.name())));
         if (!listens) {
           down.addAll(List.of(server.address(), server.raftAddress()));
         }
@@ -126,10 +127,11 @@ public final class ReachabilityRules {
     return findings;
   }
 
-  private static Finding unreachable(Survey survey, Server server, String error, boolean listens) {
+  private static Finding unreachable(
+      Server server, String error, boolean listens, boolean drained) {
     var subject = List.of(server.name());
     String message = "No response at %s (%s).".formatted(server.address(), error);
-    if (survey.drained().contains(server.name())) {
+    if (drained) {
       return REACHABILITY.warning(
           subject,
           message + " The node is drained.",

@@ -115,9 +115,12 @@ public enum ReplicaCondition {
   }
 
   private static boolean isFollowed(ClusterSnapshot snapshot, long partitionId, String nodeId) {
-    return snapshot.reports().keySet().stream()
-        .map(other -> snapshot.replica(other, partitionId))
-        .anyMatch(other -> other != null && nodeId.equals(other.leader()) && hearsLeader(other));
+    var partition = snapshot.image().partition(partitionId);
+    return partition != null
+        && partition.replicas().stream()
+            .map(other -> snapshot.replica(other, partitionId))
+            .anyMatch(
+                other -> other != null && nodeId.equals(other.leader()) && hearsLeader(other));
   }
 
   /** Whether too few of a partition's replicas run to elect a leader. */

@@ -45,7 +45,12 @@ public record Survey(
             .filter(NodeRecord::draining)
             .map(NodeRecord::nodeId)
             .collect(Collectors.toCollection(HashSet::new));
-    image.partitions().values().forEach(partition -> partition.replicas().forEach(drained::remove));
+    if (!drained.isEmpty()) {
+      image
+          .partitions()
+          .values()
+          .forEach(partition -> partition.replicas().forEach(drained::remove));
+    }
     return drained;
   }
 

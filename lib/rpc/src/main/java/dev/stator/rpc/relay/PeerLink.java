@@ -127,11 +127,14 @@ final class PeerLink {
   }
 
   /**
-   * Returns whether the link is unused and healthy, so that its next tick can wait. If so, {@code
-   * wake} runs as soon as the link is used. Call this after {@link #tick}.
+   * Returns whether the link is unused, and healthy or one of many, so that its next tick can wait.
+   * If so, {@code wake} runs as soon as the link is used. Call this after {@link #tick}.
    */
   boolean trySleep(Runnable wake) {
-    if (tick % IDLE_TICKS != 0 || tick - usedTick < IDLE_TICKS || !prompt || candidate != null) {
+    if (tick % IDLE_TICKS != 0
+        || tick - usedTick < IDLE_TICKS
+        || !(prompt || routes.hasManyLinks())
+        || candidate != null) {
       return false;
     }
     onUse = wake; // before used is read, so that no use is missed
@@ -211,6 +214,9 @@ final class PeerLink {
   }
 
   private @Nullable Detour detourToCompare() {
+    if (routes.hasManyLinks() && active == null && tick - usedTick >= IDLE_TICKS) {
+      return null; // Losing a zone must not open a tunnel for each of its unused links.
+    }
     var relays = routes.relaysFor(address, !answering);
     if (!relays.isEmpty() && tick >= nextTunnelTick && !Thread.currentThread().isInterrupted()) {
       if (candidate != null

@@ -26,12 +26,20 @@ public final class PeerRoutes implements AutoCloseable {
   /** The time between the pings of a link that is unused and healthy. */
   private static final int SLEEP_TICKS = 24;
 
+  /**
+   * With more links, all unused ones sleep, for longer, so that the rate of pings stays bounded.
+   */
+  private static final int LINKS_AT_FULL_RATE = 256;
+
+  private static final int RELAY_CANDIDATES_MAX = 16;
+
   final RelayService service;
   final GrpcChannels channels;
   final boolean probesIdleLinks;
   private final Duration tick;
   private final Map<String, Monitored> links = new ConcurrentHashMap<>();
   private volatile Map<String, String> namesByAddress = Map.of();
+  private volatile List<String> sortedAddresses = List.of();
   private @Nullable BackgroundLoop refresher;
   private boolean closed;
 
@@ -46,7 +54,7 @@ public final class PeerRoutes implements AutoCloseable {
     @Override
     public Duration run() {
       link.tick();
-      return link.trySleep(loop::wake) ? tick.multipliedBy(SLEEP_TICKS) : tick;
+      return link.trySleep(loop::wake) ? sleepTime() : tick;
     }
 
     @Override
@@ -100,6 +108,9 @@ public final class PeerRoutes implements AutoCloseable {
     if (closed) {
       return;
     }
+    if (!servers.keySet().equals(namesByAddress.keySet())) {
+      sortedAddresses = servers.keySet().stream().sorted().toList();
+    }
     namesByAddress = servers;
     links.forEach((address, monitored) -> {
       if (!servers.containsKey(address) || channels.isInProcess(address)) {
@@ -111,9 +122,23 @@ public final class PeerRoutes implements AutoCloseable {
       if (!links.containsKey(address) && !channels.isInProcess(address)) {
         var monitored = new Monitored(new PeerLink(this, address));
         links.put(address, monitored);
-        monitored.loop.start();
+        // Connecting to many servers at once would make the first pings time out.
+        boolean sleeps = hasManyLinks() && monitored.link.trySleep(monitored.loop::wake);
+        monitored.loop.startAfter(
+            sleeps
+                ? sleepTime().multipliedBy(links.size()).dividedBy(servers.size())
+                : Duration.ZERO);
       }
     }
+  }
+
+  boolean hasManyLinks() {
+    return namesByAddress.size() > LINKS_AT_FULL_RATE;
+  }
+
+  private Duration sleepTime() {
+    return tick.multipliedBy(
+        (long) SLEEP_TICKS * Math.max(1, Math.ceilDiv(namesByAddress.size(), LINKS_AT_FULL_RATE)));
   }
 
   /** Returns the channel for a call that starts now. Callers must not keep it. */
@@ -151,9 +176,22 @@ public final class PeerRoutes implements AutoCloseable {
     return current == null || current.link.isPoorRelay();
   }
 
-  /** Returns the other servers with a better link. Degraded ones count only if all are. */
+  /**
+   * Returns the other servers with a better link, from a fixed sample for each target. Degraded
+   * ones count only if all are.
+   */
   List<String> relaysFor(String target, boolean silent) {
-    var others = new TreeMap<>(links);
+    var all = sortedAddresses;
+    int count = Math.min(all.size(), RELAY_CANDIDATES_MAX);
+    var others = new TreeMap<String, Monitored>();
+    for (long i = 0; i < count; i++) {
+      String address =
+          all.get(Math.floorMod(target.hashCode() + i * all.size() / count, all.size()));
+      var other = links.get(address);
+      if (other != null) {
+        others.put(address, other);
+      }
+    }
     others.remove(target);
     others.values().removeIf(other -> !other.link.isBetterThan(silent));
     if (!others.values().stream().allMatch(other -> other.link.isDegraded())) {

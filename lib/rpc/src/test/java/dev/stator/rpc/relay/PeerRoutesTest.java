@@ -40,6 +40,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -293,5 +294,24 @@ class PeerRoutesTest {
         }
       };
     }
+  }
+
+  @Test
+  void amongManyServersOnlyASampleIsConsideredAsRelay() throws Exception {
+    var many = new HashMap<String, String>();
+    for (int i = 0; i < 300; i++) {
+      many.put("n" + i + ".invalid:1", "n" + i);
+    }
+    // No ping is due during the test.
+    routes =
+        closing.add(
+            new PeerRoutes(
+                RelayService.NODES, closing.add(new GrpcChannels()), false, Duration.ofDays(1)));
+    routes.start(() -> many);
+    Await.until(
+        "the links exist",
+        () ->
+            many.keySet().stream().allMatch(target -> routes.relaysFor(target, true).size() >= 15));
+    assertEquals(16, routes.relaysFor("other.invalid:1", true).size());
   }
 }

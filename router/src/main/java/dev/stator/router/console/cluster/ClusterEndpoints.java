@@ -5,6 +5,7 @@ import dev.stator.admin.overview.KeyspaceIndex;
 import dev.stator.admin.overview.OverviewReader;
 import dev.stator.admin.overview.OverviewReader.Servers;
 import dev.stator.admin.overview.PartitionQuery;
+import dev.stator.model.cluster.ScanInterval;
 import dev.stator.router.console.endpoint.ConsoleCall;
 import dev.stator.router.console.endpoint.ConsoleEndpoint;
 import dev.stator.router.console.endpoint.ConsoleException;
@@ -34,7 +35,11 @@ public final class ClusterEndpoints {
     this.services = services;
     health = new ClusterHealth(services.controlPlane());
     var reader = new OverviewReader(services::image, services.controlPlane(), services.channels());
-    overview = new SharedRead<>(reader::overview, reader::withoutLeader, SharedRead.Timing.DEFAULT);
+    overview =
+        new SharedRead<>(
+            reader::overview,
+            reader::withoutLeader,
+            () -> SharedRead.Timing.DEFAULT.extendedBy(ScanInterval.LOAD.of(services.image())));
     servers = new SharedRead<>(reader::servers, () -> Servers.UNKNOWN, SharedRead.Timing.DEFAULT);
   }
 

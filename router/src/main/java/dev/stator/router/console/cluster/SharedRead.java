@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SharedRead<T> {
   private final Callable<T> read;
   private final Supplier<T> fallback;
-  private final Timing timing;
+  private final Supplier<Timing> timing;
   private @Nullable CompletableFuture<T> running;
   private long startedNanos;
   private @Nullable T latest;
@@ -32,9 +32,21 @@ final class SharedRead<T> {
   record Timing(Duration fresh, Duration timeout, Duration retention) {
     static final Timing DEFAULT =
         new Timing(Duration.ofMillis(900), Duration.ofSeconds(3), Duration.ofSeconds(6));
+
+    /** Returns the timing for a read that takes longer, and should run less often. */
+    Timing extendedBy(Duration extra) {
+      return new Timing(
+          fresh.plus(extra),
+          timeout.plus(extra.multipliedBy(3)),
+          retention.plus(extra.multipliedBy(3)));
+    }
   }
 
   SharedRead(Callable<T> read, Supplier<T> fallback, Timing timing) {
+    this(read, fallback, () -> timing);
+  }
+
+  SharedRead(Callable<T> read, Supplier<T> fallback, Supplier<Timing> timing) {
     this.read = read;
     this.fallback = fallback;
     this.timing = timing;
@@ -46,11 +58,11 @@ final class SharedRead<T> {
     synchronized (this) {
       if (latest != null
           && !outdated
-          && System.nanoTime() - finishedNanos < timing.fresh.toNanos()) {
+          && System.nanoTime() - finishedNanos < timing.get().fresh.toNanos()) {
         return latest;
       }
       result = running == null ? start() : running;
-      waitNanos = startedNanos + timing.timeout.toNanos() - System.nanoTime();
+      waitNanos = startedNanos + timing.get().timeout.toNanos() - System.nanoTime();
     }
     try {
       return result.get(waitNanos, TimeUnit.NANOSECONDS);
@@ -93,12 +105,13 @@ final class SharedRead<T> {
     running = null;
     latest = value;
     finishedNanos = System.nanoTime();
-    CompletableFuture.delayedExecutor(timing.retention.toNanos(), TimeUnit.NANOSECONDS)
-        .execute(this::expire);
+    long resultNanos = finishedNanos;
+    CompletableFuture.delayedExecutor(timing.get().retention.toNanos(), TimeUnit.NANOSECONDS)
+        .execute(() -> expire(resultNanos));
   }
 
-  private synchronized void expire() {
-    if (System.nanoTime() - finishedNanos >= timing.retention.toNanos()) {
+  private synchronized void expire(long resultNanos) {
+    if (finishedNanos == resultNanos) {
       latest = null;
     }
   }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +57,11 @@ public final class HttpEndpoint implements AutoCloseable {
   public sealed interface Page {
     record Text(String contentType, Supplier<String> content) implements Page {}
 
-    /** A text with a cheaper form, which the header {@code Prefer: return=minimal} selects. */
-    record TextWithMinimal(String contentType, Supplier<String> full, Supplier<String> minimal)
+    /**
+     * A text with a cheaper form, which the header {@code Prefer: return=minimal} selects. The full
+     * form receives the query parameter {@code start}, or an empty text.
+     */
+    record TextWithMinimal(String contentType, UnaryOperator<String> full, Supplier<String> minimal)
         implements Page {}
 
     /** A page that is too large to hold as text. Its writer may be called more than once. */

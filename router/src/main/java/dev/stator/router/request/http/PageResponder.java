@@ -9,7 +9,9 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the health line, the health checks, the metrics and the status. */
@@ -44,9 +46,16 @@ final class PageResponder {
             ResponseWriter.sendText(
                 request, response, 200, ResponseWriter.contentType(type), content.get());
         case Page.TextWithMinimal(var type, var full, var minimal) -> {
-          var content = "return=minimal".equals(request.header(PREFER)) ? minimal : full;
+          String start = Objects.requireNonNullElse(request.query("start"), "");
+          if (start.length() % 2 != 0 || !start.chars().allMatch(HexFormat::isHexDigit)) {
+            ResponseWriter.sendText(
+                request, response, 400, null, "'start' must be the previous page's nextStart.");
+            return;
+          }
+          String content =
+              "return=minimal".equals(request.header(PREFER)) ? minimal.get() : full.apply(start);
           ResponseWriter.sendText(
-              request, response, 200, ResponseWriter.contentType(type), content.get());
+              request, response, 200, ResponseWriter.contentType(type), content);
         }
         case Page.Probe probe -> probe(probe, request, response);
         case Page.Streamed(var type, var content) -> {

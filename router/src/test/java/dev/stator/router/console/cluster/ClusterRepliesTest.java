@@ -95,7 +95,7 @@ class ClusterRepliesTest {
     var reports = List.of(new NodeReport("n1", 0, replicas));
     return ClusterOverview.of(
         new LeaderReport(
-            new Membership("c", "c1", List.of(), reports, ClusterVersion.supported()),
+            _ -> new Membership("c", "c1", List.of(), reports, ClusterVersion.supported()),
             new BalancerStatus(
                 BalancerState.ACTIVE, List.of(node), List.of(), List.of(), List.of(finding)),
             new HeatOverview(List.of(), List.of(heat), List.of(), List.of()),

@@ -18,6 +18,7 @@ import dev.stator.model.trigger.TriggerRecord;
 import dev.stator.proto.cluster.ClusterCodec;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -222,13 +223,29 @@ final class MetadataDraft {
     return changed != null ? changed : before.image().partition(partitionId);
   }
 
-  /** All partitions, by id. */
-  Collection<PartitionRecord> partitions() {
-    var all = new TreeMap<Long, PartitionRecord>();
-    before.image().partitions().values().forEach(each -> all.put(each.partitionId(), each));
-    all.putAll(partitions);
-    all.keySet().removeAll(removedPartitions);
-    return all.values();
+  /** Returns the partitions that have a replica on a node, by ID. */
+  Collection<PartitionRecord> partitionsOn(String nodeId) {
+    var held = new TreeMap<Long, PartitionRecord>();
+    before.replicas().on(nodeId).partitions().forEach(each -> held.put(each.partitionId(), each));
+    held.putAll(partitions);
+    held.keySet().removeAll(removedPartitions);
+    held.values().removeIf(each -> !each.replicas().contains(nodeId));
+    return held.values();
+  }
+
+  /** Counts the partitions that prefer a node as their leader. */
+  int preferredLeaderships(String nodeId) {
+    int count = before.replicas().preferredLeaders().getOrDefault(nodeId, 0);
+    var changedIds = new HashSet<>(removedPartitions);
+    changedIds.addAll(partitions.keySet());
+    for (long id : changedIds) {
+      count += prefers(partition(id), nodeId) - prefers(before.image().partition(id), nodeId);
+    }
+    return count;
+  }
+
+  private static int prefers(@Nullable PartitionRecord partition, String nodeId) {
+    return partition != null && partition.firstLeader().equals(nodeId) ? 1 : 0;
   }
 
   void put(PartitionRecord partition) {

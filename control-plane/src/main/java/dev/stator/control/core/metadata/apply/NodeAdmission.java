@@ -98,7 +98,7 @@ final class NodeAdmission {
   }
 
   private static boolean holdsReplicas(MetadataDraft draft, String nodeId) {
-    return draft.partitions().stream().anyMatch(each -> each.replicas().contains(nodeId));
+    return !draft.partitionsOn(nodeId).isEmpty();
   }
 
   private static MetadataResult admitNew(MetadataDraft draft, Registration node) {

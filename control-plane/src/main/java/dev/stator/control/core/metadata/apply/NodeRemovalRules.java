@@ -50,10 +50,10 @@ final class NodeRemovalRules {
 
   /** Returns what still involves a node, or null. */
   private static @Nullable String use(MetadataDraft draft, String nodeId) {
-    for (var partition : draft.partitions()) {
-      if (partition.replicas().contains(nodeId)) {
-        return "%s still has a replica of partition %d.".formatted(nodeId, partition.partitionId());
-      }
+    var held = draft.partitionsOn(nodeId);
+    if (!held.isEmpty()) {
+      return "%s still has a replica of partition %d."
+          .formatted(nodeId, held.iterator().next().partitionId());
     }
     for (var job : draft.jobs().values()) {
       if (job.runs() && involves(job.spec(), nodeId)) {

@@ -10,7 +10,6 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 
@@ -172,14 +171,13 @@ final class PartitionRules {
    * child first elects its parent's leader, and leader balancing transfers it later.
    */
   private static String leastLeading(MetadataDraft draft, PartitionRecord parent) {
-    var leads = new HashMap<String, Integer>();
-    draft.partitions().forEach(each -> leads.merge(each.firstLeader(), 1, Integer::sum));
+
     return parent.replicas().stream()
         .filter(nodeId -> {
           var node = draft.node(nodeId);
           return node != null && node.takesReplicas();
         })
-        .min(Comparator.comparing((String nodeId) -> leads.getOrDefault(nodeId, 0)))
+        .min(Comparator.comparingInt(draft::preferredLeaderships))
         .orElse(parent.firstLeader());
   }
 }

@@ -65,6 +65,9 @@ final class TableRules {
    * handles far more than the 1,000 writes a second that DynamoDB assumes.
    */
   static int room(MetadataDraft draft, int wanted) {
+    if (wanted <= 1) {
+      return 1;
+    }
     long nodes = draft.nodes().stream().filter(NodeRecord::takesReplicas).count();
     long most = Math.min(PARTITIONS_MAX, PARTITIONS_PER_NODE * nodes);
     return (int) Math.clamp(wanted, 1, Math.max(1, most));

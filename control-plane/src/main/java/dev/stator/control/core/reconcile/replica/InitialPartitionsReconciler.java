@@ -84,6 +84,9 @@ public final class InitialPartitionsReconciler implements Reconciler {
           ? List.of(new Work("cut-keyspace", context -> divideKeyspace(context, nodes)))
           : List.of();
     }
+    if (metadata.replicas().inactive() == 0) {
+      return List.of();
+    }
     var work = new ArrayList<Work>();
     for (var partition : metadata.image().partitions().values()) {
       if (!partition.active()) {

@@ -6,6 +6,7 @@ import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.PartitionLeaders;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
+import dev.stator.control.core.reconcile.ReplicaMismatches;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
@@ -64,6 +65,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   private static final Duration REPORTED_WITHIN = Duration.ofSeconds(3);
 
   private final NodeReports reports;
+  private final ReplicaMismatches mismatches;
   private final PartitionLeaders leaders;
   private final LongSupplier nanoTime;
   private final Map<Replica, Long> unhealthySinceNanos = new HashMap<>();
@@ -74,6 +76,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   public ReplicaRebuildReconciler(
       NodeReports reports, PartitionLeaders leaders, LongSupplier nanoTime) {
     this.reports = reports;
+    this.mismatches = new ReplicaMismatches(reports);
     this.leaders = leaders;
     this.nanoTime = nanoTime;
   }
@@ -100,7 +103,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     var image = metadata.image();
     var work = new ArrayList<Work>();
     var unhealthy = new HashMap<Replica, Long>();
-    for (var partition : image.partitions().values()) {
+    for (var partition : mismatches.partitions(metadata)) {
       var leader = reports.servingLeader(partition.partitionId());
       if (isMoving(metadata, partition, leader)) {
         continue;

@@ -12,7 +12,9 @@ import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.OrderResult;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +37,13 @@ public final class ReplicaRepairReconciler implements Reconciler {
   public List<Work> due(Metadata metadata) {
     var work = new ArrayList<Work>();
     var image = metadata.image();
-    for (var partition : image.partitions().values()) {
+    var affected = new TreeSet<>(Comparator.comparing(PartitionRecord::start));
+    for (var node : image.nodes().values()) {
+      if (node.replacedBy() != null) {
+        affected.addAll(metadata.replicas().on(node.nodeId()).partitions());
+      }
+    }
+    for (var partition : affected) {
       var lost = lostReplica(image, partition);
       if (lost != null && partition.active() && !metadata.isMoved(partition.partitionId())) {
         var successor = successor(image, lost);

@@ -5,6 +5,7 @@ import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
+import dev.stator.control.core.reconcile.ReplicaMismatches;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
@@ -32,11 +33,13 @@ public final class StrayReplicaReconciler implements Reconciler {
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final NodeReports reports;
+  private final ReplicaMismatches mismatches;
   private final LongSupplier nanoTime;
   private final Map<Stray, Long> sinceNanos = new HashMap<>();
 
   public StrayReplicaReconciler(NodeReports reports, LongSupplier nanoTime) {
     this.reports = reports;
+    this.mismatches = new ReplicaMismatches(reports);
     this.nanoTime = nanoTime;
   }
 
@@ -47,26 +50,26 @@ public final class StrayReplicaReconciler implements Reconciler {
     var image = metadata.image();
     var strays = new HashMap<Stray, Long>();
     var work = new ArrayList<Work>();
-    for (var report : reports.latest()) {
-      var node = image.nodes().get(report.nodeId());
-      for (var replica : report.replicas()) {
-        var partition = image.partition(replica.partitionId());
-        if (node == null
-            || !(partition == null
-                ? merged(metadata, node, replica)
-                : stray(metadata, partition, node, replica))) {
-          continue;
-        }
-        var stray = new Stray(replica.partitionId(), node.nodeId());
-        long since = sinceNanos.getOrDefault(stray, nanoTime.getAsLong());
-        strays.put(stray, since);
-        if (nanoTime.getAsLong() - since >= GRACE.toNanos()) {
-          work.add(
-              new Work(
-                  Keys.partition(replica.partitionId()),
-                  "stray/" + replica.partitionId() + "/" + node.nodeId(),
-                  context -> remove(context, node, replica.partitionId())));
-        }
+    for (var mismatch : mismatches.find(metadata)) {
+      var node = image.nodes().get(mismatch.nodeId());
+      var replica = reports.replica(mismatch.nodeId(), mismatch.partitionId());
+      var partition = image.partition(mismatch.partitionId());
+      if (node == null
+          || replica == null
+          || !(partition == null
+              ? merged(metadata, node, replica)
+              : stray(metadata, partition, node, replica))) {
+        continue;
+      }
+      var stray = new Stray(replica.partitionId(), node.nodeId());
+      long since = sinceNanos.getOrDefault(stray, nanoTime.getAsLong());
+      strays.put(stray, since);
+      if (nanoTime.getAsLong() - since >= GRACE.toNanos()) {
+        work.add(
+            new Work(
+                Keys.partition(replica.partitionId()),
+                "stray/" + replica.partitionId() + "/" + node.nodeId(),
+                context -> remove(context, node, replica.partitionId())));
       }
     }
     sinceNanos.clear();

@@ -17,7 +17,6 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.load.TableLoad;
 import dev.stator.model.table.Slices;
@@ -27,6 +26,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.runtime.concurrent.Parallel;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -132,10 +132,11 @@ public final class TableReconciler implements Reconciler {
 
   /** Returns the partitions that overlap one of the slices. */
   static List<PartitionRecord> holding(ClusterImage image, List<Slices> slices) {
-    var ranges = slices.stream().flatMap(rows -> Keyspace.ranges(rows).stream()).toList();
-    return image.partitions().values().stream()
-        .filter(partition ->
-            ranges.stream().anyMatch(new KeyRange(partition.start(), partition.end())::overlaps))
+    return slices.stream()
+        .flatMap(rows -> Keyspace.ranges(rows).stream())
+        .flatMap(range -> image.partitionMap().overlapping(range).stream())
+        .distinct()
+        .sorted(Comparator.comparing(PartitionRecord::start))
         .toList();
   }
 

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /**
  * Scores moves and transfers against one cost for the whole cluster: the sum, over all nodes and
@@ -96,6 +97,17 @@ final class Imbalance {
     double band = tolerances.get(dimension) * hysteresis;
     return source.usage(dimension) > target.usage(dimension)
         && (source.usage(dimension) >= mean + band || target.usage(dimension) <= mean - band);
+  }
+
+  /**
+   * Returns whether the node is far from its zone's or the cluster's mean. One node of each uneven
+   * pair is.
+   */
+  boolean isOutlier(Dimension dimension, NodeView node) {
+    double usage = node.usage(dimension);
+    double band = tolerances.get(dimension) * hysteresis;
+    return DoubleStream.of(mean(dimension), mean(dimension, node, node))
+        .anyMatch(mean -> usage >= mean + band || usage <= mean - band);
   }
 
   /** Returns how much a shift lowers the cost, or 0 if it is not worth a job for this dimension. */

@@ -54,12 +54,18 @@ final class MoveTargets {
     return round.nodes().stream().anyMatch(node -> isEligible(kind, partition, source, node));
   }
 
-  /** Returns the eligible, available node that leaves the cluster best balanced, or null. */
+  /**
+   * Returns the eligible, available node that adds the fewest excess peers, and then leaves the
+   * cluster best balanced, or null.
+   */
   @Nullable NodeView best(JobKind kind, PartitionView partition, NodeView source) {
     var replica = partition.replicaOn(source);
     return round.nodes().stream()
         .filter(node -> isAvailable(kind, node) && isEligible(kind, partition, source, node))
-        .max(Comparator.comparingDouble(node -> imbalance.gain(replica, source, node)))
+        .max(
+            Comparator.comparingInt((NodeView node) ->
+                    -round.peers().excess(partition.replicaIds(), source.id(), node.id()))
+                .thenComparingDouble(node -> imbalance.gain(replica, source, node)))
         .orElse(null);
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.control.placement.balance.policy;
 
+import dev.stator.control.core.metadata.NodePeers;
 import dev.stator.control.placement.balance.policy.model.Action;
 import dev.stator.control.placement.balance.policy.state.Dimension;
 import dev.stator.control.placement.balance.policy.state.JobKind;
@@ -45,6 +46,9 @@ final class ReplicaRule {
             .filter(NodeView::isInService)
             .sorted(Comparator.comparingDouble(node -> node.usage(dimension)))
             .toList();
+    if (leastUsedFirst.stream().noneMatch(node -> imbalance.isOutlier(dimension, node))) {
+      return;
+    }
     for (var source : leastUsedFirst.reversed()) {
       boolean planned = true;
       while (planned && round.hasSlot(JobKind.MOVE, source)) {
@@ -60,9 +64,9 @@ final class ReplicaRule {
     var outside = new ArrayList<NodeView>();
     for (var node : leastUsedFirst) {
       var list = node.zone().equals(source.zone()) ? inZone : outside;
-      if (list.size() < TARGETS_TRIED
+      if (imbalance.isUneven(dimension, source, node)
+          && (list.size() < TARGETS_TRIED || sharesLimitedPeer(source, node))
           && round.mayShift(source, node)
-          && imbalance.isUneven(dimension, source, node)
           && targets.hasRoom(JobKind.MOVE, node, 0)
           && targets.isAvailable(JobKind.MOVE, node)) {
         list.add(node);
@@ -70,6 +74,23 @@ final class ReplicaRule {
     }
     inZone.addAll(outside);
     return inZone;
+  }
+
+  /** A node far above the limit cannot return to it, and trying would only delay the balance. */
+  private boolean limitsPeers(NodeView source) {
+    return round.peers().of(source.id()).size() <= 2 * NodePeers.PREFERRED_MAX;
+  }
+
+  /** Whether the target may take a replica without adding a peer to a node that is at the limit. */
+  private boolean sharesLimitedPeer(NodeView source, NodeView target) {
+    var peers = round.peers();
+    return source.zone().equals(target.zone())
+        && limitsPeers(source)
+        && peers.of(target.id()).keySet().stream()
+            .anyMatch(peer ->
+                peers.of(source.id()).containsKey(peer)
+                    && Math.max(peers.of(peer).size(), peers.of(target.id()).size())
+                        >= NodePeers.PREFERRED_MAX);
   }
 
   private boolean planBestMove(
@@ -80,19 +101,31 @@ final class ReplicaRule {
     PartitionView bestPartition = null;
     NodeView bestTarget = null;
     double bestBenefit = 0;
+    boolean limitsPeers = limitsPeers(source);
+    int bestExcess = Integer.MAX_VALUE;
     for (var partition : source.partitions()) {
       if (!mayMove(dimension, partition, source)) {
         continue;
       }
       var replica = partition.replicaOn(source);
+      double weight =
+          limitsPeers ? 1 + round.peers().relief(partition.replicaIds(), source.id()) : 1;
       for (var target : shortlist) {
-        double benefit = imbalance.benefit(dimension, replica, source, target);
-        if (benefit > bestBenefit
+        double benefit = weight * imbalance.benefit(dimension, replica, source, target);
+        if (benefit <= 0) {
+          continue;
+        }
+        int excess =
+            limitsPeers
+                ? round.peers().excess(partition.replicaIds(), source.id(), target.id())
+                : 0;
+        if ((excess < bestExcess || (excess == bestExcess && benefit > bestBenefit))
             && !isInCooldown(partition, target)
             && targets.isEligible(JobKind.MOVE, partition, source, target)) {
           bestPartition = partition;
           bestTarget = target;
           bestBenefit = benefit;
+          bestExcess = excess;
         }
       }
     }

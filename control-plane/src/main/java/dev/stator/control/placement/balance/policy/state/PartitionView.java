@@ -67,6 +67,10 @@ public final class PartitionView {
     return replicas;
   }
 
+  public List<String> replicaIds() {
+    return state.record().replicas();
+  }
+
   public @Nullable NodeView leader() {
     return leader;
   }

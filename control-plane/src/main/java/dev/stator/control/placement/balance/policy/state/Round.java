@@ -1,5 +1,6 @@
 package dev.stator.control.placement.balance.policy.state;
 
+import dev.stator.control.core.metadata.NodePeers;
 import dev.stator.control.placement.balance.policy.model.Action;
 import dev.stator.control.placement.balance.policy.model.ClusterSnapshot;
 import dev.stator.control.placement.balance.policy.model.Finding;
@@ -28,6 +29,7 @@ public final class Round {
   private final Map<String, NodeView> nodes = new LinkedHashMap<>();
   private final Map<Long, PartitionView> partitions = new LinkedHashMap<>();
   private final Map<JobKind, Integer> jobsByKind = new EnumMap<>(JobKind.class);
+  private final NodePeers peers = new NodePeers(this::countPeers);
   private final List<Action> actions = new ArrayList<>();
   private final List<Finding> findings = new ArrayList<>();
 
@@ -64,6 +66,18 @@ public final class Round {
 
   public Collection<NodeView> nodes() {
     return nodes.values();
+  }
+
+  public NodePeers peers() {
+    return peers;
+  }
+
+  private Map<String, Integer> countPeers(String nodeId) {
+    var node = nodes.get(nodeId);
+    return node == null
+        ? Map.of()
+        : NodePeers.count(
+            nodeId, node.partitions().stream().map(each -> each.state().record()).toList());
   }
 
   /** Returns the partitions in key order. */
@@ -166,6 +180,7 @@ public final class Round {
     }
     if (partition.replicas().contains(source) && !partition.replicas().contains(target)) {
       source.shiftTo(target, partition.replicaOn(source));
+      peers.add(partition.replicaIds(), source.id(), target.id());
     }
   }
 
