@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.metadata.NodePeers;
 import dev.stator.model.settings.BalancerSettings;
-import dev.stator.testing.Soak;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class PolicyPeersTest {
   @Test
   void aClusterThatDoublesTwiceKeepsFewPeersPerNode() {
-    
+
     var simulation = new Simulation(1, 8);
     var cluster = simulation.cluster;
     simulation.roundInterval = Duration.ofSeconds(20);
@@ -29,7 +28,7 @@ class PolicyPeersTest {
 
     // Each node has 64 possible peers.
     assertTrue(peers.getAverage() < 30 && peers.getMax() < 40, peers::toString);
-    
+
     cluster.nodes.keySet().forEach(id -> assertTrue(cluster.replicas(id) >= 20, id));
     assertTrue(cluster.loadDeviation() < 0.15);
   }
