@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * request's thread.
  */
 final class OverdueCalls {
-  // Most requests have no overdue call, so both collections are allocated on first use.
+  // Most requests have no overdue call, so the collections are allocated on first use.
   private Map<String, CompletableFuture<StorageReply>> byNode = Collections.emptyMap();
+  private Map<String, CompletableFuture<StorageReply>> dropped = Collections.emptyMap();
   private Set<String> silent = Collections.emptySet();
 
   void add(String node, CompletableFuture<StorageReply> reply) {
@@ -35,9 +36,16 @@ final class OverdueCalls {
     return byNode.remove(node);
   }
 
-  /** Drops the calls, but keeps the silent nodes, which may also hold the next partition. */
+  /**
+   * Ignores the replies of the calls. Their nodes, which may also hold the next partition, stay
+   * silent until the calls end.
+   */
   void dropCalls() {
-    byNode.clear();
+    if (!byNode.isEmpty()) {
+      dropped.forEach(byNode::putIfAbsent);
+      dropped = byNode;
+      byNode = Collections.emptyMap();
+    }
   }
 
   void markSilent(String node) {
@@ -45,6 +53,7 @@ final class OverdueCalls {
       silent = new HashSet<>(4);
     }
     silent.add(node);
+    dropped.remove(node);
   }
 
   boolean isSilent(String node) {
@@ -57,7 +66,9 @@ final class OverdueCalls {
 
   /** Whether {@link #drainLateReplies} would end the silence of a node. */
   boolean hasLateReply() {
-    return silent.stream().map(byNode::get).anyMatch(call -> call != null && call.isDone());
+    return silent.stream()
+        .map(node -> byNode.getOrDefault(node, dropped.get(node)))
+        .anyMatch(call -> call != null && call.isDone());
   }
 
   /** If all replicas are silent, makes each of them eligible again. */
@@ -97,6 +108,11 @@ final class OverdueCalls {
     byNode.forEach((node, call) -> {
       if (call.isDone() && silent.remove(node) && call.state() == Future.State.SUCCESS) {
         consumer.accept(call.resultNow());
+      }
+    });
+    dropped.forEach((node, call) -> {
+      if (call.isDone()) {
+        silent.remove(node);
       }
     });
   }

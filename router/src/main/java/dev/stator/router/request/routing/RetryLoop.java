@@ -346,10 +346,7 @@ final class RetryLoop {
   private @Nullable String recordRejection(@Nullable StorageReply rejection, String asked) {
     return switch (rejection) {
       case null -> null;
-      case StorageReply.Unknown(var leader) -> {
-        copies.outcomeUnknown();
-        yield leader;
-      }
+      case StorageReply.Unknown(var leader) -> leader;
       case StorageReply.NotLeader(var leader) -> leader;
       case StorageReply.Overloaded(var reason, var cause) -> {
         handleOverload(reason, cause);
@@ -434,8 +431,7 @@ final class RetryLoop {
     }
     var answer = awaitReply(partition, node, reply);
     if (answer == null && write) {
-      copies.add(node, reply);
-    }
+      copies.add(node, reply); } else if (answer instanceof StorageReply.Unknown) { copies.outcomeUnknown(); }
     return answer;
   }
 
@@ -688,10 +684,36 @@ final class RetryLoop {
     return write && copies.mayHaveBeenApplied();
   }
 
-  /** See {@link WriteCopies#finalOutcome}. */
-  @Nullable Outcome finalOutcome(Outcome latest) {
-    copies.restoreCopiesAtRelayedNodes(client.exchanges);
-    return copies.finalOutcome(latest, client.timeouts, deadlineNanos);
+  /**
+   * Sends an item write until its outcome is final ({@link WriteCopies}). Returns null if the
+   * outcome is unknown.
+   */
+  @Nullable Outcome runWrite(Bytes command) {
+    do {
+      var latest = latestOutcome(command);
+      copies.restoreCopiesAtRelayedNodes(client.exchanges);
+      var outcome = copies.finalOutcome(latest, client.timeouts, deadlineNanos);
+      if (outcome == null || outcome instanceof Outcome.Applied || !copies.beginConfirmation()) {
+        return outcome;
+      }
+    } while (scheduler.nanoTime() - deadlineNanos < 0);
+    return null;
+  }
+
+  private Outcome latestOutcome(Bytes command) {
+    try {
+      if (run(partitionId -> new StorageCall.Write(partitionId, command), true)
+          instanceof StorageReply.Written(var outcome)) {
+        return outcome;
+      }
+    } catch (RequestException e) {
+      var late = copies.lateOutcome(); // for example, from the partition that held the key before
+      if (late == null) {
+        throw e;
+      }
+      return late;
+    }
+    throw new RequestException(ErrorCode.INTERNAL_SERVER_ERROR, "Unexpected reply to a write");
   }
 
   private static RequestException throttled(OverloadCause cause) {

@@ -228,21 +228,16 @@ public final class StorageClient implements AutoCloseable {
   }
 
   private static Outcome send(RetryLoop loop, Bytes command) {
-    var reply = loop.run(partitionId -> new StorageCall.Write(partitionId, command), true);
-    if (reply instanceof StorageReply.Written(var latest)) {
-      var outcome = loop.finalOutcome(latest);
-      // A conflict is not recorded under the request ID, so an unanswered attempt can still
-      // succeed.
-      if (outcome == null
-          || (outcome instanceof Outcome.Rejected rejected
-              && rejected.error() == ErrorCode.TRANSACTION_CONFLICT
-              && loop.mayHaveBeenApplied())) {
-        throw new RequestException(
-            ErrorCode.INTERNAL_SERVER_ERROR, "Whether the write took effect is unknown.");
-      }
-      return outcome;
+    var outcome = loop.runWrite(command);
+    // A conflict is not recorded under the request ID, so an unanswered attempt can still succeed.
+    if (outcome == null
+        || (outcome instanceof Outcome.Rejected rejected
+            && rejected.error() == ErrorCode.TRANSACTION_CONFLICT
+            && loop.mayHaveBeenApplied())) {
+      throw new RequestException(
+          ErrorCode.INTERNAL_SERVER_ERROR, "Whether the write took effect is unknown.");
     }
-    throw new RequestException(ErrorCode.INTERNAL_SERVER_ERROR, "Unexpected reply to a write");
+    return outcome;
   }
 
   /** In local mode, makes the next read of the table's global indexes wait for this write. */

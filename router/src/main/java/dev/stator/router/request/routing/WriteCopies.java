@@ -6,16 +6,19 @@ import dev.stator.router.request.routing.exchange.ExchangeFailedException;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The copies of one write whose result the router has not seen. Belongs to the request's thread.
  *
  * <p>A partition records only writes that took effect. So after one copy has failed its condition,
- * a delayed copy is evaluated again and can succeed. That is impossible for a copy that was
- * answered, or whose node has exited since: it is either earlier in the log, or never in it.
+ * a delayed copy is evaluated again and can succeed. A failure is therefore final only when every
+ * other copy has been answered, or its node has exited. A copy that ended without a result may be
+ * in the log. It precedes the failed copy there only if it ended before that copy was sent.
  */
 final class WriteCopies {
   private final List<Copy> unanswered = new ArrayList<>(0);
@@ -32,23 +35,37 @@ final class WriteCopies {
     }
 
     boolean wasNotSent() {
+      return failedWith(ExchangeFailedException::unsent);
+    }
+
+    boolean failedWith(Predicate<ExchangeFailedException> cause) {
       return reply.state() == Future.State.FAILED
           && reply.exceptionNow() instanceof ExchangeFailedException failure
-          && failure.connectionRefused();
+          && cause.test(failure);
+    }
+
+    boolean isUnknown() {
+      return isAnswered() && reply.resultNow() instanceof StorageReply.Unknown;
+    }
+
+    /** Returns null unless the partition has evaluated this copy. */
+    @Nullable Outcome outcome() {
+      return isAnswered()
+              && reply.resultNow() instanceof StorageReply.Written(var outcome)
+              && !(outcome instanceof Outcome.Expired || outcome instanceof Outcome.Moved)
+          ? outcome
+          : null;
     }
 
     boolean wasRejected() {
-      return isAnswered()
-          ? !(reply.resultNow() instanceof StorageReply.Written
-              || reply.resultNow() instanceof StorageReply.Unknown)
-          : wasNotSent();
+      return isAnswered() ? outcome() == null && !isUnknown() : wasNotSent();
     }
   }
 
   /** Adds a copy that failed or timed out. Its reply may still arrive. */
   void add(String node, CompletableFuture<StorageReply> reply) {
     var copy = new Copy(node, reply);
-    if (copy.wasNotSent()) {
+    if (copy.failedWith(ExchangeFailedException::connectionRefused)) {
       // The process that received the earlier copies has exited.
       unanswered.removeIf(Copy::wasNotSent);
       unanswered.stream()
@@ -77,6 +94,26 @@ final class WriteCopies {
     return outcomeUnknown || !unanswered.stream().allMatch(Copy::wasRejected);
   }
 
+  /** Returns an outcome that arrived after the router had stopped waiting for it, or null. */
+  @Nullable Outcome lateOutcome() {
+    return unanswered.stream().map(Copy::outcome).filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns whether a copy without a result may follow the failed one in the log. If so, forgets
+   * the copies, because the next one follows them all. Call it after {@link #finalOutcome} has
+   * returned a failure.
+   */
+  boolean beginConfirmation() {
+    if (unanswered.isEmpty()
+        || (!outcomeUnknown && unanswered.stream().noneMatch(Copy::isUnknown))) {
+      return false;
+    }
+    outcomeUnknown = true;
+    unanswered.clear();
+    return true;
+  }
+
   /**
    * Returns the write's final outcome, given that of its latest copy. A failure is final only if no
    * other copy can be applied after it, so this waits for their replies.
@@ -96,7 +133,12 @@ final class WriteCopies {
         return applied;
       }
     }
-    return settled ? latest : null;
+    if (!settled) {
+      return null;
+    }
+    return latest instanceof Outcome.Expired
+        ? Objects.requireNonNullElse(lateOutcome(), latest)
+        : latest;
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.key.KeyRange;
@@ -278,6 +279,72 @@ class StorageClientTest extends StorageClientFixture {
           return CompletableFuture.completedFuture(new StorageReply.Written(FAILED));
         });
     assertEquals(APPLIED, write());
+  }
+
+  /** The second leader applied its copy after the first one's had failed, and was then deposed. */
+  @Test
+  void aLateFailedConditionIsConfirmedIfALaterCopyHasNoResult() {
+    repliesLate(new StorageReply.Written(FAILED), new StorageReply.Unknown("n1"));
+    assertEquals(APPLIED, write());
+  }
+
+  @Test
+  void aFailedConditionIsConfirmedIfADelayedCopyHasNoResult() {
+    repliesLate(new StorageReply.Unknown(null), new StorageReply.Written(FAILED));
+    assertEquals(APPLIED, write());
+  }
+
+  @Test
+  void aLateFailedConditionCountsIfTheNextCopyHasExpired() {
+    repliesLate(new StorageReply.Written(FAILED), new StorageReply.Written(new Outcome.Expired(1)));
+    assertEquals(FAILED, write());
+  }
+
+  @Test
+  void aDeadlineThatIsRejectedLateIsReplaced() {
+    repliesLate(new StorageReply.Written(new Outcome.Expired(1)), new StorageReply.NotLeader("n1"));
+    assertEquals(APPLIED, write());
+  }
+
+  @Test
+  void aNodeThatWasSlowForTheParentIsAskedForTheChild() {
+    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 10, 1, 20, 4, 100));
+    movesWhileSilent(new StorageReply.NotLeader(null), WRITTEN);
+    assertEquals(APPLIED, write());
+  }
+
+  @Test
+  void theParentsLateAnswerCountsIfTheChildGivesNone() {
+    client = client(new RoutingLimits(500, 10, 1, 20, 4, 100));
+    movesWhileSilent(WRITTEN, new StorageReply.NotLeader(null));
+    assertEquals(APPLIED, write());
+  }
+
+  /** n1 replies to its first call when n2 gets one. After that, n1 leads and applies the write. */
+  private void repliesLate(StorageReply ofFirst, StorageReply ofSecond) {
+    client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 10, 1, 20, 4, 100));
+    var late = new CompletableFuture<StorageReply>();
+    nodes.when("n1", _ -> late.isDone() ? CompletableFuture.completedFuture(WRITTEN) : late);
+    nodes.when(
+        "n2",
+        _ ->
+            CompletableFuture.completedFuture(
+                late.complete(ofFirst) ? ofSecond : new StorageReply.NotLeader("n1")));
+    nodes.answers("n3", new StorageReply.NotLeader("n1"));
+  }
+
+  /** n1 replies for the parent only after the router has turned to the child, which n1 leads. */
+  private void movesWhileSilent(StorageReply ofParent, StorageReply ofChild) {
+    var child = new PartitionRecord(8, Bytes.EMPTY, null, 2, List.of("n1", "n3"), "n3", true);
+    var late = new CompletableFuture<StorageReply>();
+    nodes.when("n1", _ -> late.isDone() ? CompletableFuture.completedFuture(ofChild) : late);
+    nodes.answers("n2", new StorageReply.Moved(List.of(child)));
+    nodes.when(
+        "n3",
+        _ -> {
+          late.complete(ofParent);
+          return CompletableFuture.completedFuture(new StorageReply.NotLeader("n1"));
+        });
   }
 
   @Test

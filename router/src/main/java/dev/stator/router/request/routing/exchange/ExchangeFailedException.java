@@ -7,14 +7,30 @@ public final class ExchangeFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final boolean connectionRefused;
+  private final boolean unsent;
 
   public ExchangeFailedException(String address, String why) {
     this(address, why, false);
   }
 
   public ExchangeFailedException(String address, String why, boolean connectionRefused) {
-    super("The exchange with " + address + " failed: " + why, null, false, false);
+    this("The exchange with " + address + " failed: " + why, connectionRefused, connectionRefused);
+  }
+
+  private ExchangeFailedException(String message, boolean connectionRefused, boolean unsent) {
+    super(message, null, false, false);
     this.connectionRefused = connectionRefused;
+    this.unsent = unsent;
+  }
+
+  /** Returns this failure for a call that was still queued. */
+  ExchangeFailedException beforeSending() {
+    return new ExchangeFailedException(String.valueOf(getMessage()), connectionRefused, true);
+  }
+
+  /** Whether the node cannot have received the call. */
+  public boolean unsent() {
+    return unsent;
   }
 
   /** Returns the exception for the error that ended a gRPC stream. */

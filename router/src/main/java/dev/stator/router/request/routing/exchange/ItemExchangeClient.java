@@ -382,7 +382,8 @@ public final class ItemExchangeClient implements ItemExchange, AutoCloseable {
     private void end(ExchangeFailedException failure) {
       endedBy.compareAndSet(null, failure);
       failPendingIfEnded();
-      failQueued(failure); // they waited for this stream; their callers will choose another node
+      // The queued calls waited for this stream. Their callers will choose another node.
+      failQueued(failure.beforeSending());
     }
 
     void fail(RuntimeException failure) {
