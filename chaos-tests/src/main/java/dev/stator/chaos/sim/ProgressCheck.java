@@ -40,6 +40,9 @@ final class ProgressCheck {
         return "partition " + partition.partitionId() + " " + pending;
       }
     }
+    if (!clients.areServed()) {
+      return "the router's requests fail or do not end";
+    }
     return world.indexed() && !clients.tablesAreCurrent() ? "a table is outdated" : null;
   }
 

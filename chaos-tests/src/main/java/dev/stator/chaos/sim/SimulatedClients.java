@@ -8,29 +8,32 @@ import dev.stator.chaos.sim.model.OperationGenerator;
 import dev.stator.chaos.sim.model.SimulatedTables;
 import dev.stator.chaos.sim.node.Leader;
 import dev.stator.chaos.sim.node.SimulatedNode;
+import dev.stator.chaos.sim.router.SimulatedRouter;
 import dev.stator.model.Bytes;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that write, retry and read at any node, and sometimes at a partition that no longer owns
- * the key.
+ * Sends half of the reads and writes through a {@link SimulatedRouter}. The others go directly to a
+ * replica, once. They stand for what an outdated router or an SDK can send: calls to a deposed
+ * leader or a former owner, repeated request IDs and expired deadlines.
  */
 final class SimulatedClients {
-  private static final long RETRY_NANOS = 6_000_000;
   private static final long TIMEOUT_NANOS = 40_000_000;
   private static final long RECONCILE_NANOS = 30_000_000;
   private static final int TRIES_MAX = 6;
+  private static final int PROBE_READS = 6;
   private static final int FORMER_HOLDER_ONE_IN = 6;
 
   private final SimulatedNode.World world;
   private final ClusterHistory cluster;
   private final Random random;
   private final OperationGenerator generator;
+  private final SimulatedRouter router;
+  private CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(false);
   private int reads;
   private int moved;
 
@@ -39,6 +42,39 @@ final class SimulatedClients {
     this.cluster = world.cluster();
     this.random = world.simulation().random();
     this.generator = generator;
+    this.router = new SimulatedRouter(world);
+  }
+
+  SimulatedRouter router() {
+    return router;
+  }
+
+  /**
+   * Whether all requests have ended, and the router has then served a write and some reads. Repeats
+   * these until it has.
+   */
+  boolean areServed() {
+    if (router.isIdle() && !probe.resultNow()) {
+      int table = generator.anyTable();
+      probe =
+          router.write(
+              new ModelOperation.Add(
+                  table, generator.anyId(), 1, new ModelOperation.Precondition.Always()),
+              newRequestId());
+      for (int i = 0; i < PROBE_READS; i++) {
+        probe =
+            probe.thenCombine(
+                router.read(table, SimulatedTables.rowKey(table, generator.anyId()), true),
+                Boolean::logicalAnd);
+      }
+    }
+    return router.isIdle();
+  }
+
+  private Bytes newRequestId() {
+    var id = new byte[16];
+    random.nextBytes(id);
+    return Bytes.wrap(id);
   }
 
   int readsServed() {
@@ -56,14 +92,19 @@ final class SimulatedClients {
   void send(Invocation invocation) {
     cluster.register(invocation);
     if (invocation.operation() instanceof ModelOperation.Write write) {
-      new Attempt(invocation, owner(Invocation.rowKey(write)), TRIES_MAX).at(anyMember());
+      // The ID decides, so that the repetitions of a direct write are direct too.
+      if (!invocation.requestId().isEmpty() && invocation.requestId().get(0) < 0) {
+        var _ = router.write(write, newRequestId());
+      } else {
+        var _ = callLeader(owner(Invocation.rowKey(write)), invocation);
+      }
       return;
     }
     for (var partition : cluster.all()) {
       boolean ofAnyRange =
           invocation.operation() instanceof ModelOperation.Verify || random.nextBoolean();
       var command = ofAnyRange ? invocation : forThisRange(invocation, partition);
-      new Attempt(command, partition, TRIES_MAX).at(anyMember());
+      repeatUntilApplied(partition, command, TRIES_MAX);
     }
   }
 
@@ -102,70 +143,39 @@ final class SimulatedClients {
         : owners.get(random.nextInt(owners.size()));
   }
 
-  private final class Attempt {
-    private final Invocation invocation;
-    private final PartitionHistory partition;
-    private final int triesLeft;
+  private void repeatUntilApplied(PartitionHistory partition, Invocation command, int tries) {
+    var applied = callLeader(partition, command);
+    world
+        .simulation()
+        .later(
+            TIMEOUT_NANOS,
+            () -> {
+              if (!applied.getNow(false) && tries > 1) {
+                repeatUntilApplied(partition, command, tries - 1);
+              }
+            });
+  }
 
-    Attempt(Invocation invocation, PartitionHistory partition, int triesLeft) {
-      this.invocation = invocation;
-      this.partition = partition;
-      this.triesLeft = triesLeft;
+  /** Calls any node if there is no leader. The future tells whether the command has an outcome. */
+  private CompletableFuture<Boolean> callLeader(PartitionHistory partition, Invocation command) {
+    var leader = Leader.of(world, partition);
+    var member = leader == null ? anyMember() : leader.member();
+    var replica = member.replica(partition.partitionId());
+    if (replica == null) {
+      return CompletableFuture.completedFuture(false);
     }
-
-    void at(SimulatedNode member) {
-      var replica = member.replica(partition.partitionId());
-      if (replica == null) {
-        retry(null);
-        return;
-      }
-      var call = new StorageCall.Write(partition.partitionId(), invocation.bytes());
-      var answer = replica.partition().call(call);
-      answer.thenAccept(reply -> answered(member, reply));
-      retryUnlessAnswered(answer);
-    }
-
-    private void answered(SimulatedNode member, StorageReply reply) {
-      switch (reply) {
-        case StorageReply.Written(var outcome) -> cluster.acknowledged(invocation, outcome);
-        case StorageReply.NotLeader(var leader) -> retry(leader);
-        case StorageReply.Unknown(var leader) -> retry(leader);
-        case StorageReply.Moved(var known) -> {
-          moved++;
-          cluster.moved(member.node(), known);
-          retry(null);
-        }
-        default -> {}
-      }
-    }
-
-    private void retryUnlessAnswered(CompletableFuture<StorageReply> answer) {
-      world
-          .simulation()
-          .later(
-              TIMEOUT_NANOS,
-              () -> {
-                if (!answer.isDone()) {
-                  retry(null);
-                }
-              });
-    }
-
-    private void retry(@Nullable String leader) {
-      if (triesLeft == 0) {
-        return;
-      }
-      var next = leader == null || random.nextInt(4) == 0 ? anyMember() : member(leader);
-      var where =
-          invocation.operation() instanceof ModelOperation.Write write
-              ? owner(Invocation.rowKey(write))
-              : partition;
-      world
-          .simulation()
-          .later(
-              random.nextLong(RETRY_NANOS),
-              () -> new Attempt(invocation, where, triesLeft - 1).at(next));
-    }
+    return replica
+        .partition()
+        .call(new StorageCall.Write(partition.partitionId(), command.bytes()))
+        .thenApply(reply -> {
+          if (reply instanceof StorageReply.Written(var outcome)) {
+            cluster.acknowledged(command, outcome);
+          } else if (reply instanceof StorageReply.Moved(var known)) {
+            moved++;
+            cluster.moved(member.node(), known);
+          }
+          return reply instanceof StorageReply.Written;
+        });
   }
 
   // --- Reads ---
@@ -173,6 +183,10 @@ final class SimulatedClients {
   void read(boolean strong) {
     int table = generator.anyTable();
     var key = SimulatedTables.rowKey(table, generator.anyId());
+    if (random.nextBoolean()) {
+      var _ = router.read(table, key, strong);
+      return;
+    }
     long partitionId = owner(key).partitionId();
     var member = anyMember();
     var replica = member.replica(partitionId);

@@ -268,6 +268,7 @@ public final class Trial {
     }
     var pending = progress.pending();
     if (pending == null) {
+      clients.router().checkEffects();
       new FinalCheck(world).check();
     } else {
       violations.report("no progress with a majority: " + pending + progress.statuses());
@@ -280,6 +281,7 @@ public final class Trial {
     counts.put("entries", cluster.all().stream().mapToLong(PartitionHistory::entries).sum());
     counts.put("reads", (long) clients.readsServed());
     counts.put("redirects", (long) clients.timesMoved());
+    clients.router().responses().forEach((kind, count) -> counts.put("routed " + kind, count));
     counts.put("crashes", crashes);
     counts.put("stalls", (long) faults.stalls());
     counts.put(

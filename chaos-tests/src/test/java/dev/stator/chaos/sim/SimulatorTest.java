@@ -49,6 +49,11 @@ class SimulatorTest {
       List.of(
           "reads",
           "redirects",
+          "routed Applied",
+          "routed ConditionFailed",
+          "routed Found",
+          "routed THROTTLING",
+          "routed INTERNAL_SERVER_ERROR",
           "crashes",
           "stalls",
           "expired items",

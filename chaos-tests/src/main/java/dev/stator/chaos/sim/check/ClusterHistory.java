@@ -289,8 +289,13 @@ public final class ClusterHistory {
 
   // --- Responses ---
 
+  /** Returns the outcome of each copy of a command that a log has applied. */
+  public List<Outcome> outcomes(Invocation command) {
+    return outcomes.getOrDefault(command.bytes(), List.of());
+  }
+
   public void acknowledged(Invocation command, Outcome outcome) {
-    var recorded = outcomes.getOrDefault(command.bytes(), List.of());
+    var recorded = outcomes(command);
     violations.check(
         recorded.contains(outcome),
         "a client received "

@@ -1,6 +1,7 @@
 package dev.stator.chaos.sim.node;
 
 import dev.stator.chaos.sim.check.CheckedStateMachine;
+import dev.stator.chaos.sim.check.IndexProgressCheck;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicatedState;
@@ -46,8 +47,8 @@ final class CheckedReplication implements Replication {
       throws IOException {
     node.haltIfCrashed();
     try {
-      return (ReplicatedLog<R>)
-          real.open(groupId, peers, Objects.requireNonNull(states.remove(groupId)));
+      var log = real.open(groupId, peers, Objects.requireNonNull(states.remove(groupId)));
+      return (ReplicatedLog<R>) IndexProgressCheck.wrap(log, world.violations());
     } catch (IOException | RuntimeException e) {
       world.violations().report(node.node() + " could not open a replica", e);
       throw e;

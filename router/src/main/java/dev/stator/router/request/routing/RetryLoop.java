@@ -431,7 +431,10 @@ final class RetryLoop {
     }
     var answer = awaitReply(partition, node, reply);
     if (answer == null && write) {
-      copies.add(node, reply); } else if (answer instanceof StorageReply.Unknown) { copies.outcomeUnknown(); }
+      copies.add(node, reply);
+    } else if (answer instanceof StorageReply.Unknown) {
+      copies.outcomeUnknown();
+    }
     return answer;
   }
 

@@ -1,0 +1,232 @@
+package dev.stator.chaos.sim.router;
+
+import dev.stator.chaos.sim.model.Invocation;
+import dev.stator.chaos.sim.model.ModelOperation;
+import dev.stator.chaos.sim.model.SimulatedTables;
+import dev.stator.chaos.sim.node.SimulatedNode.World;
+import dev.stator.model.Bytes;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.RequestException;
+import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
+import dev.stator.replication.simulation.SimulatedScheduler;
+import dev.stator.router.request.routing.RoutingMetrics;
+import dev.stator.router.request.routing.StorageClient;
+import dev.stator.router.request.routing.exchange.ItemExchangeClient;
+import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.router.support.memory.RequestMemory;
+import dev.stator.rpc.node.CallContext;
+import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Scheduler;
+import dev.stator.runtime.memory.MemoryAccount;
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Counter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * A router's production {@link StorageClient} and streams, with short timeouts and a cluster map
+ * that is often outdated. Each request has its own thread.
+ */
+public final class SimulatedRouter {
+  private static final long MAP_DELAY_NANOS_MAX = 1_000_000_000;
+
+  private static final int PREEMPTED_ONE_IN = 5;
+  private static final ThreadLocal<RoutedWrite> WRITE_OF_THREAD = new ThreadLocal<>();
+
+  private final World world;
+  private final Random random;
+  private final Scheduler scheduler;
+  private final RoutingLimits limits;
+  private final Duration timeout;
+  private final CallFaults faults;
+  private final StorageClient client;
+  private final Map<String, ItemExchange> exchanges = new HashMap<>();
+  private final Map<Bytes, RoutedWrite> writesByCommand = new LinkedHashMap<>();
+  private final Map<String, Long> responses = new TreeMap<>();
+  private ClusterImage map = ClusterImage.EMPTY;
+  private int running;
+
+  public SimulatedRouter(World world) {
+    this.world = world;
+    this.random = world.simulation().random();
+    this.scheduler = SimulatedScheduler.external(world.simulation());
+    this.limits =
+        new RoutingLimits(random.nextLong(400, 1_200), random.nextLong(10, 120), 5, 100, 12, 8_192);
+    this.timeout = Duration.ofMillis(limits.deadlineMillis());
+    this.faults = new CallFaults(world.simulation(), timeout);
+    this.client =
+        new StorageClient(
+            this::map,
+            node -> exchanges.computeIfAbsent(node, Link::new),
+            limits,
+            false,
+            new RoutingMetrics(new CollectorRegistry()),
+            scheduler);
+    world.simulation().later(0, this::refreshMap);
+  }
+
+  /** The retry loop reads the map between its steps, so this is where its thread is preempted. */
+  private ClusterImage map() {
+    var write = WRITE_OF_THREAD.get();
+    if (write != null && random.nextInt(PREEMPTED_ONE_IN) == 0 && !isUpdatingLocations()) {
+      try {
+        write.preempt();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    return map;
+  }
+
+  /** The location cache holds its monitor while it follows a new map, and must not wait there. */
+  private static boolean isUpdatingLocations() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("follow")));
+  }
+
+  private void refreshMap() {
+    map = world.controlPlane().map();
+    world.simulation().later(random.nextLong(MAP_DELAY_NANOS_MAX), this::refreshMap);
+  }
+
+  /** Starts a write. The future tells whether a partition has answered it. */
+  public CompletableFuture<Boolean> write(ModelOperation.Write operation, Bytes requestId) {
+    return start(() -> {
+      var write = new RoutedWrite(world.cluster(), world.violations(), scheduler, timeout);
+      WRITE_OF_THREAD.set(write);
+      LongFunction<Bytes> encoder =
+          notAfterMillis -> {
+            var command = Invocation.of(operation, requestId, notAfterMillis);
+            write.encoded(command);
+            writesByCommand.put(command.bytes(), write);
+            return command.bytes();
+          };
+      try {
+        var outcome =
+            anyView()
+                .write(
+                    SimulatedTables.schema(operation.tableId(), 1),
+                    Invocation.rowKey(operation),
+                    encoder,
+                    RequestMemory.unlimited());
+        write.answered(outcome);
+        return outcome;
+      } catch (RequestException e) {
+        write.failed(e.code());
+        throw e;
+      }
+    });
+  }
+
+  /** Starts a read. The future tells whether a partition has answered it. */
+  public CompletableFuture<Boolean> read(int tableId, Bytes key, boolean strong) {
+    return start(() -> {
+      long floor = world.cluster().floor(key);
+      var found = anyView().read(tableId, key, strong, RequestMemory.unlimited());
+      if (strong) {
+        world.cluster().read("the router", key, found.version(), floor);
+      } else {
+        world.cluster().readEventually("the router", key, found.version());
+      }
+      return found;
+    });
+  }
+
+  private StorageClient anyView() {
+    return random.nextInt(4) > 0
+        ? client
+        : client.limited(
+            _ -> new RequestException(ErrorCode.PROVISIONED_THROUGHPUT_EXCEEDED, "Over the limit"));
+  }
+
+  private CompletableFuture<Boolean> start(Supplier<Object> request) {
+    var answered = new CompletableFuture<Boolean>();
+    running++;
+    scheduler.start(
+        "request",
+        () -> {
+          try {
+            var response = request.get();
+            responses.merge(response.getClass().getSimpleName(), 1L, Long::sum);
+            answered.complete(!(response instanceof Outcome.Expired));
+          } catch (RequestException e) {
+            responses.merge(e.code().name(), 1L, Long::sum);
+            answered.complete(false);
+          }
+          running--;
+        });
+    return answered;
+  }
+
+  /** Whether every request has ended. */
+  public boolean isIdle() {
+    return running == 0;
+  }
+
+  /** Returns the number of responses, by outcome or error. */
+  public Map<String, Long> responses() {
+    return responses;
+  }
+
+  /** Compares the responses to all writes with the logs. */
+  public void checkEffects() {
+    var writes = writesByCommand.values().stream().distinct().toList();
+    writes.forEach(RoutedWrite::checkEffects);
+    responses.put("known defects", writes.stream().filter(RoutedWrite::isUnreportedChange).count());
+  }
+
+  private Optional<RoutedWrite> writeOf(StorageCall call) {
+    return CallFaults.withoutLimit(call) instanceof StorageCall.Write(_, var command)
+        ? Optional.ofNullable(writesByCommand.get(command))
+        : Optional.empty();
+  }
+
+  /** Shows the calls to one node, and their replies, to the checks. */
+  private final class Link implements ItemExchange {
+    private final String node;
+    private final ItemExchange stream;
+
+    Link(String node) {
+      this.node = node;
+      var member = Objects.requireNonNull(world.members().get(node));
+      Consumer<StorageCall> onLost = call -> writeOf(call).ifPresent(RoutedWrite::replyLost);
+      var channel =
+          new ItemChannel(
+              node, () -> new ItemStream(world.simulation(), scheduler, member, faults, onLost));
+      var counters = new ItemExchangeClient.ByteCounters(new Counter.Child(), new Counter.Child());
+      this.stream =
+          new ItemExchangeClient(
+              node, channel, limits, new MemoryAccount(64 << 20), counters, scheduler);
+    }
+
+    @Override
+    public CompletableFuture<StorageReply> call(StorageCall call) {
+      return call(call, CallContext.NONE);
+    }
+
+    @Override
+    public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
+      var listener = writeOf(call).map(write -> write.sending(node, call.partitionId()));
+      var reply = stream.call(call, context);
+      return listener.map(reply::whenComplete).orElse(reply);
+    }
+
+    @Override
+    public boolean isInProcess() {
+      return false;
+    }
+  }
+}
