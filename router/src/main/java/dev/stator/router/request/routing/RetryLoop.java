@@ -743,6 +743,7 @@ final class RetryLoop {
   }
 
   private RequestException deadlineExceeded() {
+    cancelAttempts(); // This rejects a copy that has not been sent yet.
     if (mayHaveBeenApplied()) {
       return new RequestException(
           ErrorCode.INTERNAL_SERVER_ERROR, "Whether the write took effect is unknown.");
