@@ -67,7 +67,7 @@ final class DataJobList {
     loops.add(new ClusterBackupCatalog());
     loops.add(new ClusterScheduler());
     loops.add(new MetadataArchiver(security));
-    loops.add(new HeartbeatWriter());
+    loops.add(new HeartbeatWriter(System::nanoTime));
   }
 
   Map<DataJob.Kind, DataJobHandler> handlers() {

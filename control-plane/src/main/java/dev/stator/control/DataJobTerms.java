@@ -11,21 +11,26 @@ import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.MapChanges;
 import dev.stator.control.data.datajob.NodeTasks;
 import dev.stator.model.cluster.RestorePoint;
+import dev.stator.control.data.replacement.ReplacementFence;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the services that data jobs use during one term of this member's leadership. */
+/**
+ * Creates the services that data jobs use during one term of this member's leadership. A replaced
+ * cluster runs no data jobs.
+ */
 record DataJobTerms(
     MemberContext member,
     MapChanges map,
     NodeReports reports,
     ReconcileLoop.Confirmation confirmation,
-    ObjectStores stores)
+    ObjectStores stores,
+    ReplacementFence replacement)
     implements DataJobSupervisor.Terms {
 
   @Override
   public long current() {
     var status = member.leadership().status();
-    return status.serving() ? status.term() : -1;
+    return status.serving() && !replacement.isReplaced() ? status.term() : -1;
   }
 
   @Override

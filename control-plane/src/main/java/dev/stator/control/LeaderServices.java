@@ -19,6 +19,7 @@ import dev.stator.control.data.BackupAgeRules;
 import dev.stator.control.data.datajob.DataJobSupervisor;
 import dev.stator.control.data.datajob.MapChanges;
 import dev.stator.control.data.datajob.ObjectStoreProbe;
+import dev.stator.control.data.replacement.ReplacementFence;
 import dev.stator.control.placement.balance.Balancer;
 import dev.stator.control.placement.balance.ClusterHealthMetrics;
 import dev.stator.control.placement.balance.LeaderZoneFindings;
@@ -103,6 +104,8 @@ final class LeaderServices {
   private final MemberComparison comparison;
   private final ScrubReconciler scrub;
   private final ReconcileLoop reconcilers;
+  private final ObjectStores stores;
+  private final ReplacementFence replacement;
   private final ControlPlaneEndpoint endpoint;
 
   LeaderServices(MemberContext member, Closing closing) {
@@ -137,6 +140,9 @@ final class LeaderServices {
     this.comparison = new MemberComparison(leadership, compared, peers);
     this.scrub = new ScrubReconciler(reports, member::image, comparison, member.clock()::millis);
     this.reconcilers = closing.add(reconcileLoop());
+    this.stores = closing.add(new ObjectStores(config.objectStore()));
+    this.replacement =
+        ReplacementFence.install(stores, member::image, this::reconcileContext, System::nanoTime);
     this.endpoint =
         closing.add(
             new ControlPlaneEndpoint(
@@ -149,7 +155,11 @@ final class LeaderServices {
                 builds,
                 reconcilers::wake,
                 new TriggerAssignor(
-                    leadership, member::metadata, System::nanoTime, config.isExposedByBind()),
+                    leadership,
+                    member::metadata,
+                    System::nanoTime,
+                    config.isExposedByBind(),
+                    replacement::allowsTriggers),
                 new VersionSurvey(member.self(), member::members, member.channels()::to),
                 config.security(),
                 config.splitNewTables()));
@@ -225,8 +235,10 @@ final class LeaderServices {
     addLeaderFindings(
         Finding.Check.CONSUMERS,
         _ ->
-            UnassignedTriggers.check(
-                member.metadata().triggers().values(), member.clock().millis()));
+            !replacement.allowsTriggers()
+                ? List.of()
+                : UnassignedTriggers.check(
+                    member.metadata().triggers().values(), member.clock().millis()));
     var responder = endpoint.responder();
     startHistory();
     return List.of(
@@ -346,7 +358,8 @@ final class LeaderServices {
   }
 
   private void startDataJobs() {
-    var stores = closing.add(new ObjectStores(config.objectStore()));
+    closing.add(BackgroundLoop.virtual("replacement-check", replacement::runRound)).start();
+    addLeaderFindings(Finding.Check.BACKUPS, _ -> replacement.findings());
     var probe = new ObjectStoreProbe(stores, leadership::serving, System::nanoTime);
     closing.add(new BackgroundLoop("object-store-probe", probe::runRound)).start();
     addLeaderFindings(Finding.Check.OBJECT_STORE, _ -> probe.findings());
@@ -359,7 +372,7 @@ final class LeaderServices {
             new LeaderRestoreActions(endpoint, keys),
             member.state()::writeTo);
     list.loops().forEach(loop -> loop.metrics().forEach(this::register));
-    var terms = new DataJobTerms(member, map, reports, this::reconcileContext, stores);
+    var terms = new DataJobTerms(member, map, reports, this::reconcileContext, stores, replacement);
     // A single node is for tests, which seldom use backups. Other clusters export their metrics.
     boolean lazy = config.initialNodes() == 1 && config.initialPartitions() == 1;
     var supervisor =

@@ -1,6 +1,7 @@
 package dev.stator.router;
 
 import dev.stator.admin.AdminClient;
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.fault.LabMode;
 import dev.stator.model.fault.StrictMode;
 import dev.stator.router.RouterConfig.LocalTriggers;
@@ -212,6 +213,9 @@ public final class Router implements AutoCloseable {
                   registry));
       boundPort.set(http.port());
       http.reportTo(health);
+      health.requireToBeReady(
+          "region " + config.region(),
+          () -> ReplacedProperty.isSet(map.image()) ? "a restore has replaced this cluster" : null);
       reporter.setRouter(Hosts.authority(config.host(), http.port()));
       var dax =
           parts.add(

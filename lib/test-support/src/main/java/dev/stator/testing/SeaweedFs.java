@@ -105,6 +105,41 @@ public final class SeaweedFs implements AutoCloseable {
         () -> status("POST", filerPort, "/buckets/" + name + "/", "") / 100 == 2);
   }
 
+  /** Creates a versioned bucket that locks every version for a day. It needs the AWS CLI. */
+  public void createLockedBucket(String name) {
+    s3api("create-bucket", "--bucket=" + name, "--object-lock-enabled-for-bucket");
+    s3api(
+        "put-object-lock-configuration",
+        "--bucket=" + name,
+        "--object-lock-configuration=ObjectLockEnabled=Enabled,Rule={DefaultRetention={Mode=COMPLIANCE,Days=1}}");
+  }
+
+  /** Runs {@code aws s3api} against this server, and returns its output. */
+  public String s3api(String... arguments) {
+    var line =
+        new ArrayList<>(
+            List.of(
+                Prerequisites.program("aws").toString(),
+                "--endpoint-url=" + endpoint(),
+                "--region=us-east-1",
+                "s3api"));
+    line.addAll(List.of(arguments));
+    try (var cli = TestProcess.start(withCredentials(TestProcess.command(line)))) {
+      var result = cli.awaitExit(Duration.ofMinutes(1));
+      if (result.exitCode() != 0) {
+        throw new AssertionError(result.output());
+      }
+      return result.output();
+    }
+  }
+
+  private static ProcessBuilder withCredentials(ProcessBuilder builder) {
+    builder.environment().put("AWS_ACCESS_KEY_ID", ACCESS_KEY);
+    builder.environment().put("AWS_SECRET_ACCESS_KEY", SECRET_KEY);
+    builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
+    return builder;
+  }
+
   /** Stops the server, so that connections are refused. */
   public void stop() {
     if (process != null) {
@@ -117,10 +152,7 @@ public final class SeaweedFs implements AutoCloseable {
   public void restart() {
     stop();
     var builder = TestProcess.command(command).directory(directory.toFile());
-    builder.environment().put("AWS_ACCESS_KEY_ID", ACCESS_KEY);
-    builder.environment().put("AWS_SECRET_ACCESS_KEY", SECRET_KEY);
-    builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
-    process = TestProcess.start(builder);
+    process = TestProcess.start(withCredentials(builder));
     process.awaitOutput("Start Seaweed S3 API Server");
     awaitWrite();
     awaitWrite(); // The first write of a new server creates the volume that starts the delay.

@@ -2,12 +2,10 @@ package dev.stator.storage.export;
 
 import dev.stator.archive.cut.ChangedItemReader;
 import dev.stator.archive.cut.SnapshotReader;
+import dev.stator.archive.export.DataFileWriter;
 import dev.stator.archive.export.ExportTask;
 import dev.stator.archive.export.ExportTask.DataFile;
 import dev.stator.archive.task.TaskType;
-import dev.stator.archive.text.Compression;
-import dev.stator.archive.text.ExportSink;
-import dev.stator.archive.text.format.AwsFormats;
 import dev.stator.model.Bytes;
 import dev.stator.model.export.ExportSpec;
 import dev.stator.model.item.ItemEdits;
@@ -16,13 +14,12 @@ import dev.stator.model.stream.ItemChange;
 import dev.stator.storage.datatask.DataTaskHandler;
 import dev.stator.storage.datatask.TaskContext;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Streams one part of a snapshot from the archive to a gzip file in the user's bucket. */
+/** Streams one part of a snapshot from the archive to gzip files in the user's bucket. */
 public final class ExportTaskHandler implements DataTaskHandler<ExportTask, DataFile> {
   @Override
   public TaskType<ExportTask, DataFile> type() {
@@ -34,28 +31,18 @@ public final class ExportTaskHandler implements DataTaskHandler<ExportTask, Data
       throws IOException, InterruptedException {
     var spec = task.spec();
     var bucket = ExportTask.bucket(context.stores(), spec);
-    try (var upload = bucket.create(task.objectName(), ExportTask.putOptions(spec))) {
-      try (var sink = sink(spec.format(), upload.stream())) {
-        var period = spec.period();
-        if (period == null) {
-          writeItems(task, sink, context);
-        } else {
-          writeChanges(task, period.view(), sink, context);
-        }
-        sink.finish();
+    try (var files = new DataFileWriter(bucket, task)) {
+      var period = spec.period();
+      if (period == null) {
+        writeItems(task, files, context);
+      } else {
+        writeChanges(task, period.view(), files, context);
       }
-      return new DataFile(upload.commit(), context.items(), context.bytes());
+      return files.finish();
     }
   }
 
-  private static ExportSink sink(ExportSpec.Format format, OutputStream out) throws IOException {
-    return switch (format) {
-      case DYNAMODB_JSON -> AwsFormats.writeDynamoDbJson(out, Compression.GZIP);
-      case ION -> AwsFormats.writeIon(out, Compression.GZIP);
-    };
-  }
-
-  private static void writeItems(ExportTask task, ExportSink sink, TaskContext context)
+  private static void writeItems(ExportTask task, DataFileWriter files, TaskContext context)
       throws IOException, InterruptedException {
     var selection = ItemSelection.of(task.filter());
     try (var rows =
@@ -64,8 +51,9 @@ public final class ExportTaskHandler implements DataTaskHandler<ExportTask, Data
       for (var row = rows.next(); row != null; row = rows.next()) {
         if (selection.includes(row.item())) {
           var item = selection.project(row.item());
-          sink.write(item);
-          context.advance(1, Items.size(item));
+          long bytes = Items.size(item);
+          files.nextRecord(bytes).write(item);
+          context.advance(1, bytes);
         } else {
           context.advance(0, 0);
         }
@@ -74,7 +62,7 @@ public final class ExportTaskHandler implements DataTaskHandler<ExportTask, Data
   }
 
   private static void writeChanges(
-      ExportTask task, ExportSpec.View view, ExportSink sink, TaskContext context)
+      ExportTask task, ExportSpec.View view, DataFileWriter files, TaskContext context)
       throws IOException, InterruptedException {
     var selection = ItemSelection.of(task.filter());
     try (var items =
@@ -97,12 +85,15 @@ public final class ExportTaskHandler implements DataTaskHandler<ExportTask, Data
             view == ExportSpec.View.NEW_AND_OLD_IMAGES
                 ? selection.projectImage(item.oldImage())
                 : null;
-        sink.writeChange(
-            TimeUnit.MILLISECONDS.toMicros(ItemChange.millisOf(item.commitVersion())),
-            keys,
-            oldImage,
-            newImage);
-        context.advance(1, size(oldImage) + size(newImage));
+        long bytes = size(oldImage) + size(newImage);
+        files
+            .nextRecord(bytes)
+            .writeChange(
+                TimeUnit.MILLISECONDS.toMicros(ItemChange.millisOf(item.commitVersion())),
+                keys,
+                oldImage,
+                newImage);
+        context.advance(1, bytes);
       }
     }
   }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Has the leaders of a table's partitions upload a consumer's changes. Thread-safe; calls block.
@@ -30,6 +31,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * is durable where the next leader will look. A round that is not acknowledged is read again.
  */
 public final class FeedRounds {
+  /**
+   * Bounds a round's list after a long outage. The first file of each partition does not count, so
+   * that a round without a backlog is always complete.
+   */
+  private static final int BACKLOG_FILES_MAX = 10_000;
+
   private final DataServices services;
   private final FeedConsumers consumers;
 
@@ -90,20 +97,28 @@ public final class FeedRounds {
       Capture capture, List<PartitionRecord> partitions, Map<Long, Exception> failures)
       throws IOException, InterruptedException {
     var results = new ConcurrentLinkedQueue<UploadChanges.Uploaded>();
+    var backlogFiles = new AtomicInteger();
+    var deferred = new IOException("The backlog of changes is too large for one round");
     Parallel.run(
         partitions.size(),
         services.tasks().parallelism(),
         index -> {
           var partition = partitions.get(index);
+          if (backlogFiles.get() >= BACKLOG_FILES_MAX) {
+            failures.put(partition.partitionId(), deferred);
+            return;
+          }
           var request =
               new UploadChanges(
                   partition.partitionId(), capture.subscription(), capture.key(), capture.prefix());
           try {
-            results.add(
+            var uploaded =
                 services
                     .tasks()
                     .runOnLeader(
-                        partition, UploadChanges.TASK, request, DataTaskClient.Listener.NONE));
+                        partition, UploadChanges.TASK, request, DataTaskClient.Listener.NONE);
+            results.add(uploaded);
+            backlogFiles.addAndGet(Math.max(0, uploaded.files().size() - 1));
           } catch (IOException | DataJobException e) {
             failures.put(partition.partitionId(), e);
           }

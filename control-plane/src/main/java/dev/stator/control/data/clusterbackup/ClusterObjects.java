@@ -15,6 +15,8 @@ import dev.stator.model.error.ErrorCode;
 import dev.stator.model.tablebackup.BackupArn;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * cluster-backups/data/CLUSTER/ID/state-X/          {@link StatePages}
  * cluster-backups/data/CLUSTER/ID/tables-X.json     the {@link StoredTable}s
  * cluster-backups/data/CLUSTER/ID/tables/UUID/      the files of one table
- * cluster-backups/clusters/CLUSTER/heartbeat.json   the {@link Heartbeat}
+ * cluster-backups/clusters/CLUSTER/heartbeats/      the {@link Heartbeat}; heartbeat.json before version 4
  * cluster-backups/clusters/CLUSTER/history/         the {@link MetadataHistory}
  * </pre>
  */
@@ -167,7 +169,14 @@ public record ClusterObjects(ObjectStore store) {
   /** Returns the IDs of a cluster's finished backups, oldest first. */
   public List<String> ids(String clusterId) throws IOException {
     var finished = Set.copyOf(ids());
-    return dataIds(clusterId).stream().filter(finished::contains).toList();
+    var ids = new ArrayList<String>();
+    for (String id : dataIds(clusterId)) {
+      // A listing that ends early must not make a restore choose an older backup.
+      if (finished.contains(id) || exists(id)) {
+        ids.add(id);
+      }
+    }
+    return ids;
   }
 
   /** Returns the clusters that have a finished backup or a history of their metadata. */
@@ -183,16 +192,33 @@ public record ClusterObjects(ObjectStore store) {
     return found;
   }
 
-  /** Returns null if there is none. A damaged one counts as missing, because nothing needs it. */
+  /** Returns a cluster's latest heartbeat, or null if there is none. */
   public @Nullable Heartbeat heartbeat(String clusterId) throws IOException {
-    try {
-      return ManifestFiles.find(store, CLUSTERS + clusterId + "/heartbeat.json", Heartbeat.class);
-    } catch (CorruptObjectException e) {
-      return null;
-    }
+    return heartbeats(clusterId).stream()
+        .max(Comparator.comparingLong(Heartbeat::millis))
+        .orElse(null);
   }
 
-  void write(String clusterId, Heartbeat heartbeat) throws IOException {
-    ManifestFiles.write(store, CLUSTERS + clusterId + "/heartbeat.json", heartbeat);
+  /** Returns all stored heartbeats of a cluster. The result changes for as long as it runs. */
+  public Set<Heartbeat> heartbeats(String clusterId) throws IOException {
+    var names = new ArrayList<>(List.of(fixedHeartbeat(clusterId)));
+    store.forEach(heartbeatPrefix(clusterId), object -> names.add(object.name()));
+    var heartbeats = new HashSet<Heartbeat>();
+    for (String name : names) {
+      try {
+        heartbeats.add(ManifestFiles.read(store, name, Heartbeat.class));
+      } catch (MissingObjectException | CorruptObjectException e) {
+        // A running cluster writes another one.
+      }
+    }
+    return heartbeats;
+  }
+
+  static String heartbeatPrefix(String clusterId) {
+    return CLUSTERS + clusterId + "/heartbeats/";
+  }
+
+  static String fixedHeartbeat(String clusterId) {
+    return CLUSTERS + clusterId + "/heartbeat.json";
   }
 }

@@ -7,6 +7,7 @@ import dev.stator.control.data.clusterbackup.SavedMetadata;
 import dev.stator.control.data.datajob.DataJobHandler;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.JobContext;
+import dev.stator.control.data.replacement.ReplacementMarker;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.clusterbackup.ClusterRestore;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restores an empty cluster from the object store. It writes nothing that belongs to the source,
- * except that a replacement marks the damaged backups that it finds.
+ * except that a replacement marks the damaged backups that it finds, and leaves a {@link
+ * ReplacementMarker}.
  *
  * <ol>
  *   <li>{@link SourcePlanner} finds the metadata and each table's items. A dry run ends here.
@@ -84,7 +87,7 @@ public final class ClusterRestoreJob implements DataJobHandler {
               .formatted(earlier == null ? "" : " with --start-over"));
     }
     if (!request.dryRun()) {
-      var heartbeat = requireStopped(context, request, plan.source().clusterId());
+      var heartbeats = requireStopped(context, request, plan.source().clusterId());
       if (earlier == null) {
         TableRestores.discard(context, discardedJobs(services.image(), request));
         update(
@@ -93,7 +96,7 @@ public final class ClusterRestoreJob implements DataJobHandler {
                 ClusterRestore.of(request, context.job().id())
                     .with(ClusterRestore.Phase.LOADING, plan.source()));
       }
-      restore(context, request, plan, heartbeat);
+      restore(context, request, plan, heartbeats);
     }
   }
 
@@ -101,7 +104,7 @@ public final class ClusterRestoreJob implements DataJobHandler {
       JobContext context,
       RestoreRequest request,
       SourcePlan plan,
-      ClusterObjects.@Nullable Heartbeat heartbeat)
+      Set<ClusterObjects.Heartbeat> heartbeats)
       throws IOException, InterruptedException {
     var services = context.services();
     var metadata =
@@ -127,7 +130,11 @@ public final class ClusterRestoreJob implements DataJobHandler {
               .toList();
       accept(context, request, plan, new TableRestores.Outcome(absent, List.of()));
     }
-    requireUnchanged(services, plan.source().clusterId(), heartbeat);
+    if (replacesAnother(services, request, plan.source().clusterId())) {
+      requireUnchanged(services, plan.source().clusterId(), heartbeats);
+      new ReplacementMarker(services.image().clusterId(), services.clock().millis())
+          .write(services.stores().archive(), plan.source().clusterId());
+    }
     var loaded = context.progress();
     var image = services.image();
     var tableKeys =
@@ -261,16 +268,14 @@ public final class ClusterRestoreJob implements DataJobHandler {
   /**
    * Two clusters must not both run the triggers, so a replacement waits until the source is silent.
    */
-  private static ClusterObjects.@Nullable Heartbeat requireStopped(
+  private static Set<ClusterObjects.Heartbeat> requireStopped(
       JobContext context, RestoreRequest request, String clusterId)
       throws IOException, InterruptedException {
     var services = context.services();
     var objects = new ClusterObjects(services.stores().archive());
-    var first =
-        request.drill() || clusterId.equals(services.image().clusterId())
-            ? null
-            : objects.heartbeat(clusterId);
-    if (first != null) {
+    Set<ClusterObjects.Heartbeat> first =
+        replacesAnother(services, request, clusterId) ? objects.heartbeats(clusterId) : Set.of();
+    if (!first.isEmpty()) {
       context.progress(
           new JobProgress("checking that the old cluster has stopped", 0, 0, 0, 0, ""));
       // The heartbeat's own time is of another cluster's clock, so only a change counts.
@@ -282,11 +287,15 @@ public final class ClusterRestoreJob implements DataJobHandler {
     return first;
   }
 
+  private static boolean replacesAnother(
+      DataServices services, RestoreRequest request, String clusterId) {
+    return !request.drill() && !clusterId.equals(services.image().clusterId());
+  }
+
   private static void requireUnchanged(
-      DataServices services, String clusterId, ClusterObjects.@Nullable Heartbeat first)
+      DataServices services, String clusterId, Set<ClusterObjects.Heartbeat> first)
       throws IOException {
-    if (first != null
-        && !first.equals(new ClusterObjects(services.stores().archive()).heartbeat(clusterId))) {
+    if (!first.equals(new ClusterObjects(services.stores().archive()).heartbeats(clusterId))) {
       throw SourceChoice.refused(
           "The cluster "
               + clusterId

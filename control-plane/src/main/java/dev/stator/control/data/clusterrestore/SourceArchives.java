@@ -91,13 +91,15 @@ final class SourceArchives {
         Stream.concat(stateDamage.stream(), later).findFirst().orElse(""));
   }
 
-  Snapshot snapshot(ArchiveLayout layout, long millis) throws IOException, InterruptedException {
+  Snapshot snapshot(ArchiveLayout layout, long millis, String workPrefix)
+      throws IOException, InterruptedException {
     var tip = tip(layout, new ArrayList<>());
     var clock = new StoreClock(store, services.image().clusterId(), services.clock()::time);
     var snapshot =
         tip == null
             ? null
-            : new ChainReader(store, layout, services.keys(), clock).snapshot(tip, millis, millis);
+            : new ChainReader(store, layout, services.keys(), clock)
+                .snapshot(tip, millis, millis, workPrefix);
     if (snapshot == null) {
       throw new DataJobException(
           ErrorCode.POINT_IN_TIME_RECOVERY_UNAVAILABLE.wireName(),

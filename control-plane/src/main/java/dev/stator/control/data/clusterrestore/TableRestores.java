@@ -262,7 +262,9 @@ final class TableRestores {
       var snapshot =
           copy != null
               ? new ClusterObjects(store).snapshot(copy, services.keys())
-              : archive != null ? archives.snapshot(archive, source.millis()) : null;
+              : archive != null
+                  ? archives.snapshot(archive, source.millis(), ofTable.workPrefix())
+                  : null;
       if (archive != null
           && snapshot != null
           && snapshot.cut() != PitrResolver.cut(source.millis())) {

@@ -11,18 +11,35 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads from the object store regularly, so that an outage is reported before a backup fails. */
+/**
+ * Tests the object store regularly, so that an outage or a defect is reported before a backup
+ * fails.
+ */
 public final class ObjectStoreProbe {
+  private static final Logger LOG = LoggerFactory.getLogger(ObjectStoreProbe.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** The S3 client can retry for longer than this before it fails. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(35);
 
+  /** Versioning can be turned on at any time, and can change how a service lists. */
+  private static final Duration LISTING_INTERVAL = Duration.ofHours(6);
+
+  private static final Finding INCOMPLETE_LISTINGS =
+      OBJECT_STORE.warning(
+          List.of(),
+          "The object store omits objects from long listings that include delete markers. Retention can leave objects behind, and another cluster may not list every backup.",
+          "Upgrade the service, or copy the archive to a bucket without versioning.");
+
   private final ObjectStores stores;
   private final BooleanSupplier leads;
   private final LongSupplier nanoTime;
   private volatile @Nullable Result latest;
+  private volatile boolean incompleteListings;
+  private long listingDueNanos;
 
   /**
    * @param error empty if the store answered
@@ -33,6 +50,7 @@ public final class ObjectStoreProbe {
     this.stores = stores;
     this.leads = leads;
     this.nanoTime = nanoTime;
+    this.listingDueNanos = nanoTime.getAsLong();
   }
 
   /** Probes once if this member leads, and returns the delay until the next round. */
@@ -47,6 +65,7 @@ public final class ObjectStoreProbe {
     String error = "";
     try {
       stores.probe();
+      probeListings();
     } catch (IOException e) {
       error = TaskFailures.describe(e);
     }
@@ -54,12 +73,23 @@ public final class ObjectStoreProbe {
     return INTERVAL;
   }
 
+  private void probeListings() {
+    if (stores.isInUse() && nanoTime.getAsLong() - listingDueNanos >= 0) {
+      try {
+        incompleteListings = !stores.hasCompleteListings();
+      } catch (IOException e) {
+        LOG.info("The object store's listings were not tested: {}", TaskFailures.describe(e));
+      }
+      listingDueNanos = nanoTime.getAsLong() + LISTING_INTERVAL.toNanos();
+    }
+  }
+
   public List<Finding> findings() {
     var result = latest;
     if (result == null
         || (result.error().isEmpty()
             && nanoTime.getAsLong() - result.nanos() <= SILENCE_MAX.toNanos())) {
-      return List.of();
+      return incompleteListings ? List.of(INCOMPLETE_LISTINGS) : List.of();
     }
     return List.of(
         OBJECT_STORE.failure(

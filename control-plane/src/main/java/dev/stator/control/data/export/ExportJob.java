@@ -1,5 +1,6 @@
 package dev.stator.control.data.export;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.stator.archive.cut.SnapshotPart;
 import dev.stator.archive.export.ExportManifests;
 import dev.stator.archive.export.ExportTask;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an export: plans its parts once, has storage nodes write one data file for each, and writes
+ * Runs an export: plans its parts once, has storage nodes write the data files of each, and writes
  * the manifests.
  *
  * <p>The plan is stored before any file is written, and file names depend only on the plan. A run
@@ -36,15 +37,25 @@ import org.slf4j.LoggerFactory;
 public final class ExportJob implements DataJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ExportJob.class);
 
-  /** The attribute that tells {@link #abort} how many data files can exist. */
+  /** The attribute that tells {@link #abort} how many parts can have files. */
   private static final String FILE_COUNT = "fileCount";
+
+  /** Well below the 52 GB that one upload to S3 can have. */
+  private static final long FILE_BYTES = 4L << 30;
+
+  private static final int FURTHER_FILES_SINCE_VERSION = 4;
 
   /**
    * The parts to export, and the names of the table's key attributes.
    *
    * @param fromCut the cut at the start of an incremental export; 0 in a plan of an earlier release
+   * @param fileBytes see {@link ExportTask#fileBytes}
    */
-  public record ExportPlan(List<SnapshotPart> parts, List<String> keyNames, long fromCut) {}
+  public record ExportPlan(
+      List<SnapshotPart> parts,
+      List<String> keyNames,
+      long fromCut,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long fileBytes) {}
 
   /** The end time in the summary. */
   public record EndTime(long millis) {}
@@ -64,8 +75,12 @@ public final class ExportJob implements DataJobHandler {
     var spec = ExportSpec.of(job);
     context.record(Map.of(FILE_COUNT, Integer.toString(plan.parts().size())));
     var files =
-        context.runTasks(
-            "exporting", ExportTask.TYPE, tasks(new ExportLayout(job.id(), spec), plan, filter));
+        context
+            .runTasks(
+                "exporting", ExportTask.TYPE, tasks(new ExportLayout(job.id(), spec), plan, filter))
+            .stream()
+            .flatMap(DataFile::all)
+            .toList();
 
     var end =
         context.remember(
@@ -112,7 +127,10 @@ public final class ExportJob implements DataJobHandler {
       parts = changed.isEmpty() ? List.of(parts.getFirst()) : changed;
     }
     return new ExportPlan(
-        parts, snapshot.table().keys().stream().map(KeyAttribute::name).toList(), fromCut);
+        parts,
+        snapshot.table().keys().stream().map(KeyAttribute::name).toList(),
+        fromCut,
+        services.image().clusterVersion() >= FURTHER_FILES_SINCE_VERSION ? FILE_BYTES : 0);
   }
 
   private static List<ExportTask> tasks(
@@ -126,11 +144,12 @@ public final class ExportJob implements DataJobHandler {
                 plan.parts().get(index),
                 fromCut,
                 plan.keyNames(),
-                filter))
+                filter,
+                plan.fileBytes()))
         .toList();
   }
 
-  /** Deletes by name, because the servers may not be allowed to list the bucket. */
+  /** Deletes by name first, because the servers may not be allowed to list the bucket. */
   @Override
   public void abort(JobContext context) throws IOException, InterruptedException {
     var job = context.job();
@@ -144,6 +163,10 @@ public final class ExportJob implements DataJobHandler {
           files,
           context.services().tasks().parallelism(),
           index -> bucket.delete(layout.dataFile(index)));
+      Parallel.run(
+          files,
+          context.services().tasks().parallelism(),
+          index -> bucket.deleteAll(ExportLayout.furtherFilesPrefix(layout.dataFile(index))));
     } catch (ObjectStoreException e) {
       LOG.warn(
           "Cannot delete the objects of the failed export {}: {}",

@@ -51,7 +51,8 @@ public final class RestoreJob implements DataJobHandler {
     var services = context.services();
     var snapshot =
         switch (Objects.requireNonNull(SnapshotSource.of(context.job()))) {
-          case SnapshotSource.Backup(var id) -> new BackupResolver(services).resolve(id);
+          case SnapshotSource.Backup(var id) ->
+              new BackupResolver(services, context.workPrefix()).resolve(id);
           case SnapshotSource.PointInTime(var tableUuid, var millis) ->
               PitrResolver.of(context).resolve(tableUuid, millis);
         };

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>The steps.</b> {@link ArchiveWriter} first registers a feed consumer, and only then copies
  * a base from the live table, so the feed has every change that the base lacks. The restorable
- * window opens after the base's last chunk was read. A round runs every five seconds, and has five
- * stages:
+ * window opens after the base's last chunk was read. A round runs every five seconds, or less often
+ * after one with thousands of files, and has five stages:
  *
  * <ol>
  *   <li>The partitions' leaders upload change files, and report their closed versions.
@@ -272,6 +272,9 @@ final class ArchiveLoop {
       var worker =
           workers.computeIfAbsent(
               archive.id(), _ -> new ArchiveWorker(cluster, index, slots, failures));
+      if (worker.isPaced() && !isUrgent(archive)) {
+        continue;
+      }
       var table = ArchiveRecords.tableOf(image, archive);
       if (worker.start(
           table, archive, inUse.test(archive), () -> copies.incrementAndGet() <= COPIES_MAX)) {

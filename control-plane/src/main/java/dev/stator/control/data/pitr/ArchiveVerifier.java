@@ -11,11 +11,10 @@ import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.pitr.chain.ArchiveLayout;
 import dev.stator.control.data.pitr.chain.BasePeriod;
 import dev.stator.control.data.pitr.chain.ChainHead;
-import dev.stator.control.data.pitr.chain.ChainReader;
 import dev.stator.control.data.pitr.chain.HeadIndex;
 import dev.stator.control.data.pitr.chain.Locator;
 import dev.stator.control.data.pitr.chain.ManifestChain;
-import dev.stator.control.data.pitr.chain.StoreClock;
+import dev.stator.control.data.pitr.chain.PeriodCursor;
 import dev.stator.control.data.pitr.chain.StoredDamage;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.pitr.Damage;
@@ -143,7 +142,7 @@ public final class ArchiveVerifier {
     private final FileVerifier files;
     private final ArchiveLayout layout;
     private final ObjectStore store;
-    private final ChainReader reader;
+
     private final List<Damage> found = new ArrayList<>();
     private long endMillis = Damage.OPEN;
     private boolean hasStoredHead;
@@ -159,12 +158,6 @@ public final class ArchiveVerifier {
       this.files = files;
       this.layout = ArchiveLayout.of(archive);
       this.store = cluster.store();
-      this.reader =
-          new ChainReader(
-              store,
-              layout,
-              cluster.keys(),
-              new StoreClock(store, cluster.image().clusterId(), cluster::time));
     }
 
     List<Damage> run() throws IOException, InterruptedException {
@@ -261,18 +254,25 @@ public final class ArchiveVerifier {
     }
 
     private void check(BasePeriod first) throws IOException, InterruptedException {
-      var contents = reader.contents(first, head);
+      var period = first;
       for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        var batches =
-            new FileBatches(
-                first.key(), contents.base(), contents.changeFiles(), store, cluster.keys());
-        var damaged = files.firstDamaged(first.base(), batches);
-        String problem = contents.problem();
+        var pages = new PeriodCursor(store, layout, cluster.keys(), period, head);
+        FileVerifier.Damaged damaged = null;
+        String problem = null;
+        long earlierBatches = 0;
+        while (damaged == null && pages.hasNext()) {
+          var page = pages.next();
+          var batches =
+              new FileBatches(first.key(), page.base(), page.changeFiles(), store, cluster.keys());
+          damaged = files.firstDamaged(first.base(), earlierBatches, batches);
+          problem = page.problem();
+          earlierBatches += batches.count();
+        }
         if (damaged == null && problem == null) {
           return;
         }
         readTip(/* fresh= */ true);
-        var period =
+        period =
             periods.stream()
                 .filter(each -> !each.isAfter(first) && !first.isAfter(each))
                 .findAny()
@@ -280,7 +280,7 @@ public final class ArchiveVerifier {
         if (period == null) {
           return;
         }
-        contents = reader.contents(period, head);
+        var contents = pageWith(period, damaged);
         var window = period.window();
         if (damaged != null && contents.needs(damaged)) {
           var file = damaged.changeFile();
@@ -297,6 +297,17 @@ public final class ArchiveVerifier {
         }
       }
       throw new IOException("The archive keeps changing while it is verified");
+    }
+
+    /** Reads a period again, and returns the page that needs the object, or else the last one. */
+    private BasePeriod.Contents pageWith(BasePeriod period, FileVerifier.@Nullable Damaged damaged)
+        throws IOException, InterruptedException {
+      var pages = new PeriodCursor(store, layout, cluster.keys(), period, head);
+      var page = pages.next();
+      while (pages.hasNext() && (damaged == null || !page.needs(damaged))) {
+        page = pages.next();
+      }
+      return page;
     }
 
     private void record(Window period, String problem) throws IOException, InterruptedException {

@@ -35,6 +35,7 @@ final class ArchiveWorker {
   private volatile int incompleteRounds;
 
   private volatile boolean drained;
+  private volatile long dueMillis;
 
   /**
    * @param slots limits the rounds of all archives
@@ -63,6 +64,11 @@ final class ArchiveWorker {
   /** Whether the table is gone, and no later round can add to its archive. */
   boolean isDrained() {
     return drained;
+  }
+
+  /** Whether the last round had so many files that the next one should wait. */
+  boolean isPaced() {
+    return cluster.monotonicMillis() < dueMillis;
   }
 
   boolean wantsEarlyRetry() {
@@ -133,7 +139,14 @@ final class ArchiveWorker {
     if (capture == null) {
       drained = table == null;
     } else {
+      long startedMillis = cluster.monotonicMillis();
       var round = current.capture(capture);
+      long intervalMillis = round.intervalMillis(cluster.image());
+      // Rounds start at fixed times, so this chooses the nearest one.
+      dueMillis =
+          intervalMillis > ArchiveLoop.ROUND_INTERVAL_MILLIS
+              ? startedMillis + intervalMillis - ArchiveLoop.ROUND_INTERVAL_MILLIS / 2
+              : 0;
       recorded = round.lost() ? null : round;
       var failure = round.failure();
       drained = table == null && (round.lost() || failure == null);

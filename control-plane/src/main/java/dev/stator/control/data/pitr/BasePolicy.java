@@ -12,8 +12,10 @@ final class BasePolicy {
   private static final long LOG_BYTES_MIN = 16 << 20;
   private static final long LOG_FILES_MIN = 10_000;
 
-  /** A restore holds the list of change files in memory. */
   private static final long LOG_FILES_MAX = 50_000;
+
+  /** The typical size of a full merged file. A large base allows as many files as would fill it. */
+  private static final long MERGED_FILE_BYTES = 32 << 20;
 
   /** Opening a file takes about as long as reading this much of a base. */
   private static final long BYTES_PER_FILE = 256 << 10;
@@ -34,11 +36,12 @@ final class BasePolicy {
    */
   static boolean isDue(
       StoredBase latest, ChainHead head, long files, long recoveryMillis, long nowMillis) {
+    long filesMax = Math.max(LOG_FILES_MAX, latest.bytes() / MERGED_FILE_BYTES);
     if (nowMillis - latest.fromMillis() < INTERVAL_MILLIS_MIN) {
-      return files > LOG_FILES_MAX;
+      return files > filesMax;
     }
     return head.logBytes() > Math.max(LOG_BYTES_MIN, latest.bytes())
-        || files > Math.clamp(latest.bytes() / BYTES_PER_FILE, LOG_FILES_MIN, LOG_FILES_MAX)
+        || files > Math.clamp(latest.bytes() / BYTES_PER_FILE, LOG_FILES_MIN, filesMax)
         // Otherwise, a table with few changes would keep deleted items in its archive for ever.
         || (head.logFiles() > 0 && nowMillis - latest.fromMillis() > recoveryMillis);
   }

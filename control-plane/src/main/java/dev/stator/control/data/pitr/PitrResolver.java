@@ -46,22 +46,30 @@ public final class PitrResolver {
   private final ObjectStore store;
   private final ArchiveKeys keys;
   private final Supplier<ClusterTime> time;
+  private final String workPrefix;
   private final @Nullable String clusterId;
 
-  public PitrResolver(DataServices services) throws IOException {
-    this(services.map(), services.stores().archive(), services.keys(), services.clock()::time);
+  /**
+   * @param workPrefix where a long list of change files is stored. The caller deletes it.
+   */
+  public PitrResolver(DataServices services, String workPrefix) throws IOException {
+    this(
+        services.map(),
+        services.stores().archive(),
+        services.keys(),
+        services.clock()::time,
+        workPrefix,
+        null);
   }
 
-  PitrResolver(MapChanges map, ObjectStore store, ArchiveKeys keys, Supplier<ClusterTime> time) {
-    this(map, store, keys, time, null);
-  }
-
-  private PitrResolver(
+  PitrResolver(
       MapChanges map,
       ObjectStore store,
       ArchiveKeys keys,
       Supplier<ClusterTime> time,
+      String workPrefix,
       @Nullable String clusterId) {
+    this.workPrefix = workPrefix;
     this.clusterId = clusterId;
     this.time = time;
     this.map = map;
@@ -75,12 +83,12 @@ public final class PitrResolver {
    * @param id null to prefer this cluster's archives, and accept any other
    */
   public PitrResolver inCluster(@Nullable String id) {
-    return new PitrResolver(map, store, keys, time, id);
+    return new PitrResolver(map, store, keys, time, workPrefix, id);
   }
 
   /** Returns a resolver for the cluster that a job names as its source. */
   public static PitrResolver of(JobContext context) throws IOException {
-    return new PitrResolver(context.services())
+    return new PitrResolver(context.services(), context.workPrefix())
         .inCluster(context.job().attributes().get(SnapshotSource.CLUSTER));
   }
 
@@ -194,7 +202,8 @@ public final class PitrResolver {
                     ? tip.closedAt(publishedMillis)
                     : tip,
                 period.fromMillis(),
-                period.toMillis());
+                period.toMillis(),
+                workPrefix);
     if (snapshot == null) {
       throw unavailable(
           period,

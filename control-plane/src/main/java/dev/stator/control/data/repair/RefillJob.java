@@ -149,8 +149,10 @@ public final class RefillJob implements DataJobHandler {
     var snapshot =
         switch (source.kind()) {
           case PITR ->
-              new PitrResolver(services).resolve(source.table().tableUuid(), source.millis());
-          case BACKUP -> new BackupResolver(services).resolve(source.backupId());
+              new PitrResolver(services, context.workPrefix())
+                  .resolve(source.table().tableUuid(), source.millis());
+          case BACKUP ->
+              new BackupResolver(services, context.workPrefix()).resolve(source.backupId());
           case CLUSTER_BACKUP -> fromClusterBackup(services, source);
           case OTHER_REGIONS, SKIPPED, NONE ->
               throw new IllegalArgumentException("No archive: " + source);

@@ -1,6 +1,7 @@
 package dev.stator.control.data.tablebackup;
 
 import dev.stator.archive.cut.Base;
+import dev.stator.archive.cut.ChangeListBuilder;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.FileKey;
@@ -27,7 +28,6 @@ import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.runtime.retry.Backoff;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -91,13 +91,17 @@ public final class BackupCapture {
   public Snapshot run(long cut) throws IOException, InterruptedException {
     var fileKey = key();
     var base = copyBase();
-    var changes = new ArrayList<>(readUntil(Math.max(cut, base.latestAsOf())).files());
+    boolean paged = services.image().clusterVersion() >= Base.PAGES_SINCE_VERSION;
+    var changes =
+        new ChangeListBuilder(
+            store, fileKey, prefix, paged ? ChangeListBuilder.BUFFER_BYTES : Long.MAX_VALUE);
+    changes.addAll(readUntil(Math.max(cut, base.latestAsOf())).files());
     store.forEach(
         roundsPrefix,
         object ->
             changes.addAll(
                 ManifestFiles.read(store, object.name(), RoundFiles.class, fileKey).files()));
-    return new Snapshot(source, capture.key(), base, changes, cut);
+    return changes.finish(source, capture.key(), base, cut);
   }
 
   /** Returns the size of the base that {@link #run} has copied. */
@@ -134,8 +138,12 @@ public final class BackupCapture {
                     .copy(table, capture.key(), prefix + "base/", this::report));
             done.countDown();
           } else {
-            while (!done.await(ROUND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-              save(round());
+            long pauseMillis = ROUND_INTERVAL.toMillis();
+            while (!done.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+              var round = round();
+              save(round);
+              pauseMillis =
+                  Math.max(ROUND_INTERVAL.toMillis(), round.intervalMillis(services.image()));
             }
           }
         });

@@ -14,9 +14,14 @@ import java.io.IOException;
 /** Finds the files of a backup. The caller's job must name it as its {@link SnapshotSource}. */
 public final class BackupResolver {
   private final DataServices services;
+  private final String workPrefix;
 
-  public BackupResolver(DataServices services) {
+  /**
+   * @param workPrefix see {@link PitrResolver#PitrResolver(DataServices, String)}
+   */
+  public BackupResolver(DataServices services, String workPrefix) {
     this.services = services;
+    this.workPrefix = workPrefix;
   }
 
   /**
@@ -30,7 +35,7 @@ public final class BackupResolver {
           ErrorCode.BACKUP_NOT_FOUND.wireName(), "Backup not found: " + backup.arn());
     }
     if (backup != null && backup.type() == BackupRecord.Type.SYSTEM) {
-      return new PitrResolver(services)
+      return new PitrResolver(services, workPrefix)
           .inCluster(backup.clusterId())
           .resolve(backup.table().tableUuid(), backup.createdMillis());
     }

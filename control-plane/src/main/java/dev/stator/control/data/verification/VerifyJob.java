@@ -65,7 +65,7 @@ public final class VerifyJob implements DataJobHandler {
     var verifier = new BackupVerifier(context.services());
     try {
       var services = context.services();
-      var snapshot = new BackupResolver(services).resolve(backup.id());
+      var snapshot = new BackupResolver(services, context.workPrefix()).resolve(backup.id());
       var batches = FileBatches.of(snapshot, services.stores().archive(), services.keys());
       context.runBatches(
           "verify", VerifyFiles.TASK, batches.count(), () -> batches.next().divide());

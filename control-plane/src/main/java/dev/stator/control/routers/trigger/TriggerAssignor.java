@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -42,6 +43,7 @@ public final class TriggerAssignor {
   private final ReentrantLock lock = new ReentrantLock();
   private final TriggerLeaseClock leases;
   private final boolean exposed;
+  private final BooleanSupplier allowed;
 
   /** The control plane leader's operations that this class needs. */
   public interface TriggerLog {
@@ -55,9 +57,15 @@ public final class TriggerAssignor {
   /**
    * @param exposed whether anyone on the network can add triggers; commands and files then need a
    *     router whose operator has allowed them
+   * @param allowed whether the cluster may run triggers now
    */
   public TriggerAssignor(
-      TriggerLog log, Supplier<Metadata> metadata, LongSupplier nanoTime, boolean exposed) {
+      TriggerLog log,
+      Supplier<Metadata> metadata,
+      LongSupplier nanoTime,
+      boolean exposed,
+      BooleanSupplier allowed) {
+    this.allowed = allowed;
     this.exposed = exposed;
     this.log = log;
     this.metadata = metadata;
@@ -96,6 +104,9 @@ public final class TriggerAssignor {
       }
       long term = confirm();
       saveProgress(term, held);
+      if (!allowed.getAsBoolean()) {
+        return new TriggerLeases(TriggerLeaseClock.LEASE, Set.of(), List.of());
+      }
       var kept = renewLeases(held);
       var taken = held.leaves() ? List.<TriggerRecord>of() : assign(term, held, kept.size());
       return new TriggerLeases(TriggerLeaseClock.LEASE, kept, taken);

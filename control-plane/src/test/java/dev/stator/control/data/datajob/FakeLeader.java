@@ -52,7 +52,7 @@ public final class FakeLeader implements ReconcileContext {
   }
 
   /** Replaces everything in the map except its properties. */
-  synchronized void setMap(ClusterImage map) {
+  public synchronized void setMap(ClusterImage map) {
     image = map.withProperties(image.propertySet());
   }
 

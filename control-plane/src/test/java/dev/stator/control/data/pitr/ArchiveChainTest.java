@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.archive.file.ArchiveKeys;
+import dev.stator.archive.file.RotatingDocument;
 import dev.stator.archive.store.ObjectStoreException;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.control.data.pitr.chain.ArchiveLayout;
@@ -29,8 +30,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +112,33 @@ class ArchiveChainTest {
       assertTrue(store.reads.get() < 25, store.reads::toString);
       pitr.assertRestores(table, millis);
     }
+  }
+
+  @Test
+  void theHeadIndexChangesItsNameAndTheLatestNameSortsFirst() throws Exception {
+    var table = pitr.archivedTable("orders", 35);
+    var writes = new TreeMap<String, Integer>();
+    for (int round = 0; round < 2 * RotatingDocument.WRITES_PER_NAME + 10; round++) {
+      pitr.writeAndRound(table);
+      writes.merge(store.names("/heads/").getFirst(), 1, Integer::sum);
+    }
+    assertEquals(RotatingDocument.WRITES_PER_NAME, Collections.max(writes.values()));
+    assertEquals(List.of(writes.firstKey()), store.names("/heads/"));
+
+    pitr.failOver();
+    pitr.writeAndRound(table);
+    pitr.assertRestores(table, pitr.writeAndRound(table));
+    assertTrue(store.names("/heads/").getLast().compareTo(writes.firstKey()) < 0);
+    assertEquals(1, pitr.windows(table).size());
+  }
+
+  @Test
+  void aLargeBaseAllowsChangesOfItsOwnSize() {
+    var base = new Span.StoredBase(1, 0, 1, 100L << 40);
+    long day = Duration.ofDays(1).toMillis();
+    var head = new ChainHead(9, "", 1, 0, 90L << 40, 0);
+    assertFalse(BasePolicy.isDue(base, head, 3_000_000, 35 * day, day));
+    assertTrue(BasePolicy.isDue(base, head, 4_000_000, 35 * day, day));
   }
 
   @Test

@@ -77,7 +77,8 @@ class ArchiveWindowTest {
           changes.get().changed();
           return images.isEmpty() ? cluster.image() : images.remove();
         }));
-    var resolver = new PitrResolver(changes.get(), store, cluster.keys, cluster::time);
+    var resolver =
+        new PitrResolver(changes.get(), store, cluster.keys, cluster::time, "work/", null);
 
     assertTrue(first > requested);
     assertEquals(first, resolver.awaitTimeFrom(table.tableUuid(), requested));

@@ -52,6 +52,33 @@ class ChangeMergerTest {
     }
   }
 
+  @Test
+  void aTableThatIsWrittenInThousandsOfPartitionsHasFewerRoundsAndPagedLists() throws Exception {
+    var table = pitr.archivedTable("orders", 35);
+    cluster.changesPerFile = 1;
+    cluster.mergesFail = true;
+    for (int round = 0; round < 2; round++) {
+      for (int partition = 0; partition < 10_000; partition++) {
+        cluster.write(table, "partition " + partition, "round " + round);
+      }
+      pitr.advance(Duration.ofSeconds(20));
+    }
+    long lastRound = pitr.latest(table);
+    long written = pitr.writeAndRound(table);
+    pitr.rounds(2);
+    assertEquals(lastRound, pitr.latest(table));
+    pitr.rounds(1);
+    assertEquals(cluster.nowMillis, pitr.latest(table));
+    pitr.rounds(1);
+    assertEquals(cluster.nowMillis, pitr.latest(table));
+
+    assertEquals(List.of(), pitr.resolver().resolve(table.tableUuid(), written).changes());
+    pitr.assertRestores(table, written);
+    store.objects.remove(store.names("/changes/").getLast());
+    pitr.verify(table);
+    assertEquals(lastRound, pitr.latest(table), "The damage is in the second page");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void filesThatCannotBeMergedCauseANewBase(boolean hang) throws Exception {

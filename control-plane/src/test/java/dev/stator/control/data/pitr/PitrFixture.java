@@ -171,7 +171,8 @@ final class PitrFixture {
   }
 
   PitrResolver resolver() {
-    return new PitrResolver(new MapChanges(cluster::image), store, cluster.keys, cluster::time);
+    return new PitrResolver(
+        new MapChanges(cluster::image), store, cluster.keys, cluster::time, "work/", null);
   }
 
   Map<Bytes, Bytes> restore(TableRecord table, long millis)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.archive.cut.Base;
 import dev.stator.archive.cut.BaseBuilder;
+import dev.stator.archive.cut.ChangeListBuilder;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ArchiveKeys;
@@ -149,7 +150,10 @@ class BackupDiscoveryTest {
           new Base.Chunk(range, 1, new FileRef(prefix + i, 1, "", 0, Bytes.EMPTY, Bytes.EMPTY)), 0);
       builder.writePages();
     }
-    var snapshot = new Snapshot(backup.table(), ArchiveKey.NONE, builder.base(), List.of(), 1);
+    var changes = new ChangeListBuilder(store, FileKey.NONE, prefix, 1);
+    store.put(prefix + "changes", new byte[1]);
+    changes.addAll(List.of(new FileRef(prefix + "changes", 1, "", 0, Bytes.EMPTY, Bytes.EMPTY)));
+    var snapshot = changes.finish(backup.table(), ArchiveKey.NONE, builder.base(), 1);
     assertEquals(2, snapshot.format());
     objects.commit(objects.prepare(backup, snapshot, FileKey.NONE));
     var needed = store.list("backups/");

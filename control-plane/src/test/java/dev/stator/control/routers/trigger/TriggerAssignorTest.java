@@ -59,6 +59,7 @@ class TriggerAssignorTest {
   private long term = 1;
   private long nanos = 1;
   private boolean exposed;
+  private boolean allowed = true;
   private TriggerAssignor desk;
 
   @BeforeEach
@@ -100,7 +101,7 @@ class TriggerAssignorTest {
             return apply(command);
           }
         };
-    return new TriggerAssignor(log, state::metadata, () -> nanos, exposed);
+    return new TriggerAssignor(log, state::metadata, () -> nanos, exposed, () -> allowed);
   }
 
   private MetadataResult apply(MetadataCommand command) {
@@ -159,6 +160,18 @@ class TriggerAssignorTest {
       assertTrue(refused.why().contains(table.equals("None") ? "no table" : "no stream"));
     }
     assertEquals("label", trigger(add()).spec().streamLabel());
+  }
+
+  @Test
+  void noLeaseIsGrantedOrRenewedWhileTriggersAreNotAllowed() throws Exception {
+    add();
+    var taken = run("a").taken().getFirst();
+    allowed = false;
+    assertEquals(Set.of(), run("a", progress(taken, 0)).kept());
+    pass(TriggerLeaseClock.LEASE);
+    assertEquals(List.of(), run("b").taken());
+    allowed = true;
+    assertEquals(1, run("b").taken().size());
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.stator.archive.store.ObjectStore;
 import dev.stator.model.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,21 +28,6 @@ public record FileList<T>(List<T> inline, @Nullable FileRef stored) {
     inline = List.copyOf(inline);
   }
 
-  static <T> FileList<T> of(List<T> entries, ObjectStore store, FileKey key, String prefix)
-      throws IOException {
-    if (entries.size() <= INLINE_ENTRIES_MAX
-        && ArchiveJson.write(entries).length <= INLINE_BYTES_MAX) {
-      return new FileList<>(entries, null);
-    }
-    try (var writer = new RowFileWriter(store, prefix + "list-", key)) {
-      for (T entry : entries) {
-        var position = ByteBuffer.allocate(Long.BYTES).putLong(writer.count()).array();
-        writer.add(Bytes.wrap(position), 0, Bytes.wrap(ArchiveJson.write(entry)));
-      }
-      return new FileList<>(List.of(), writer.finish());
-    }
-  }
-
   public boolean isEmpty() {
     return inline.isEmpty() && stored == null;
   }
@@ -49,6 +35,59 @@ public record FileList<T>(List<T> inline, @Nullable FileRef stored) {
   Cursor<T> open(Class<T> type, ObjectStore store, FileKey key) throws IOException {
     return new Cursor<>(
         type, inline.iterator(), stored == null ? null : new RowFileReader(store, stored, key));
+  }
+
+  /** Writes lists one after another. Not thread-safe. */
+  static final class Writer<T> implements AutoCloseable {
+    private final ObjectStore store;
+    private final FileKey key;
+    private final String prefix;
+    private final List<T> pending = new ArrayList<>();
+    private @Nullable RowFileWriter file;
+
+    Writer(ObjectStore store, FileKey key, String prefix) {
+      this.store = store;
+      this.key = key;
+      this.prefix = prefix;
+    }
+
+    void add(T entry) throws IOException {
+      pending.add(entry);
+      if (pending.size() > INLINE_ENTRIES_MAX) {
+        var _ = storePending();
+      }
+    }
+
+    /** Returns the list, and starts an empty one. */
+    FileList<T> finish() throws IOException {
+      FileList<T> list =
+          file == null && ArchiveJson.write(pending).length <= INLINE_BYTES_MAX
+              ? new FileList<>(pending, null)
+              : new FileList<>(List.of(), storePending().finish());
+      close();
+      return list;
+    }
+
+    private RowFileWriter storePending() throws IOException {
+      if (file == null) {
+        file = new RowFileWriter(store, prefix + "list-", key);
+      }
+      for (T entry : pending) {
+        var position = ByteBuffer.allocate(Long.BYTES).putLong(file.count()).array();
+        file.add(Bytes.wrap(position), 0, Bytes.wrap(ArchiveJson.write(entry)));
+      }
+      pending.clear();
+      return file;
+    }
+
+    @Override
+    public void close() {
+      pending.clear();
+      if (file != null) {
+        file.close();
+        file = null;
+      }
+    }
   }
 
   /** Streams the entries of a list. Not thread-safe. */

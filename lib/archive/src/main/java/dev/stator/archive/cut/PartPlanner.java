@@ -4,13 +4,8 @@ import dev.stator.archive.file.FileRef;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.List;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -29,103 +24,117 @@ final class PartPlanner {
 
   private static final int SHARED_COST_RATIO_MAX = 2;
 
-  private PartPlanner() {}
+  /** No boundary is placed where the entries of the files that span it exceed this much memory. */
+  private static final long OPEN_HEAP_BYTES_MAX = 24 << 20;
 
-  /** A range and the files that can have keys in it. */
-  record Group(KeyRange range, List<Base.Chunk> chunks, List<FileRef> changes) {}
+  private static final Comparator<Input> BY_END =
+      Comparator.comparing(
+          (Input input) -> input.range().end(), Comparator.nullsLast(Comparator.naturalOrder()));
+
+  private PartPlanner() {}
 
   /**
    * @param chunk null for a change file
    */
-  private record Input(KeyRange range, FileRef file, Base.@Nullable Chunk chunk) {}
+  private record Input(KeyRange range, FileRef file, Base.@Nullable Chunk chunk) {
+    void addTo(PartWriter parts) throws IOException {
+      if (chunk == null) {
+        parts.add(file);
+      } else {
+        parts.add(chunk);
+      }
+    }
+  }
 
   static long cost(Snapshot snapshot) {
-    return snapshot.bytes()
-        + OPEN_COST * (snapshot.base().chunkCount() + snapshot.changes().size());
+    return snapshot.bytes() + OPEN_COST * snapshot.fileCount();
   }
 
   private static long cost(Input input) {
     return input.file().bytes() + OPEN_COST;
   }
 
-  /** Receives the groups in key order. */
-  interface GroupSink {
-    void accept(Group group) throws IOException;
-  }
-
-  /** Holds the chunks of only one group at a time. */
+  /** Holds only the files that span the current key. */
   static void divide(
-      ChunkCursor chunks, List<FileRef> changes, KeyRange range, long partCost, GroupSink groups)
+      ChunkCursor chunks, ChangeListCursor changes, KeyRange range, long partCost, PartWriter parts)
       throws IOException {
     var inputs = new Inputs(chunks, changes, range);
-    var members = new ArrayList<Input>();
-    var open =
-        new PriorityQueue<Input>(
-            Comparator.comparing(
-                (Input input) -> input.range().end(),
-                Comparator.nullsLast(Comparator.naturalOrder())));
-    var groupStart = range.start();
+    var open = new PriorityQueue<>(BY_END);
+    var partStart = range.start();
     var previousStart = Bytes.EMPTY;
+    // Of the files that have left the queue, the one that ends last. A boundary must be after it.
+    Input removed = null;
     long openCost = 0;
+    long openHeapBytes = 0;
     long endedCost = 0;
     for (var input = inputs.next(); input != null; input = inputs.next()) {
       var start = input.range().start();
-      while (!open.isEmpty() && !open.element().range().contains(start)) {
-        long cost = cost(open.remove());
-        openCost -= cost;
-        endedCost += cost;
+      while (!open.isEmpty()
+          && (!open.element().range().contains(start) || openHeapBytes > OPEN_HEAP_BYTES_MAX)) {
+        var first = open.remove();
+        openCost -= cost(first);
+        openHeapBytes -= first.file().heapBytes();
+        endedCost += cost(first);
+        removed = removed == null || BY_END.compare(first, removed) > 0 ? first : removed;
       }
       if (!start.equals(previousStart)
+          && (removed == null || !removed.range().contains(start))
           && endedCost >= partCost
           && openCost <= SHARED_COST_RATIO_MAX * endedCost) {
-        groups.accept(group(new KeyRange(groupStart, start), members));
-        members = new ArrayList<>(open);
-        groupStart = start;
+        parts.endPart(new KeyRange(partStart, start));
+        for (var shared : open) {
+          shared.addTo(parts);
+        }
+        partStart = start;
         endedCost = 0;
       }
-      members.add(input);
+      input.addTo(parts);
       open.add(input);
       openCost += cost(input);
+      openHeapBytes += input.file().heapBytes();
       previousStart = start;
     }
-    groups.accept(group(new KeyRange(groupStart, range.end()), members));
+    parts.endPart(new KeyRange(partStart, range.end()));
   }
 
   /** Merges the chunks and the change files by their first keys. */
   private static final class Inputs {
     private final ChunkCursor chunks;
-    private final Deque<Input> changes = new ArrayDeque<>();
+    private final ChangeListCursor changes;
+    private final KeyRange range;
     private Base.@Nullable Chunk nextChunk;
+    private @Nullable Input nextChange;
 
-    Inputs(ChunkCursor chunks, List<FileRef> files, KeyRange range) throws IOException {
+    Inputs(ChunkCursor chunks, ChangeListCursor changes, KeyRange range) throws IOException {
       this.chunks = chunks;
+      this.changes = changes;
+      this.range = range;
       this.nextChunk = chunks.next();
-      for (var file : files.stream().sorted(Comparator.comparing(FileRef::firstKey)).toList()) {
-        var afterLast =
-            Bytes.wrap(Arrays.copyOf(file.lastKey().toArray(), file.lastKey().length() + 1));
-        var keys = new KeyRange(file.firstKey(), afterLast);
-        if (keys.overlaps(range)) {
-          changes.add(new Input(keys, file, null));
-        }
-      }
+      this.nextChange = readChange();
     }
 
     @Nullable Input next() throws IOException {
       var chunk = nextChunk;
-      var change = changes.peek();
+      var change = nextChange;
       if (chunk == null
           || (change != null && change.range().start().compareTo(chunk.range().start()) < 0)) {
-        return changes.poll();
+        nextChange = readChange();
+        return change;
       }
       nextChunk = chunks.next();
       return new Input(chunk.range(), chunk.file(), chunk);
     }
-  }
 
-  private static Group group(KeyRange range, List<Input> members) {
-    return new Group(
-        range,
-        members.stream().map(Input::chunk).filter(Objects::nonNull).toList(),
-        members.stream().filter(input -> input.chunk() == null).map(Input::file).toList());
+    private @Nullable Input readChange() throws IOException {
+      for (var file = changes.next(); file != null; file = changes.next()) {
+        var afterLast =
+            Bytes.wrap(Arrays.copyOf(file.lastKey().toArray(), file.lastKey().length() + 1));
+        var keys = new KeyRange(file.firstKey(), afterLast);
+        if (keys.overlaps(range)) {
+          return new Input(keys, file, null);
+        }
+      }
+      return null;
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.archive.cut;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.stator.archive.file.ArchiveKey;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.FileKey;
@@ -9,7 +10,6 @@ import dev.stator.archive.store.ObjectStore;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.key.KeyRange;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,26 +21,48 @@ import java.util.List;
  *
  * @param key encrypts all the files
  * @param changes in any order. They may repeat changes and hold changes that are not needed.
+ * @param changeLists further change files, if there are too many for {@code changes}
  * @param cut the snapshot holds exactly the changes whose commit version is not higher
  */
 public record Snapshot(
-    TableDescriptor table, ArchiveKey key, Base base, List<FileRef> changes, long cut)
+    TableDescriptor table,
+    ArchiveKey key,
+    Base base,
+    List<FileRef> changes,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ChangeList> changeLists,
+    long cut)
     implements ManifestFiles.Versioned {
   private static final long PART_BYTES_MIN = 4 << 20;
   private static final int PARTS_MAX = 2048;
 
   public Snapshot {
     changes = List.copyOf(changes);
+    changeLists =
+        changeLists == null ? List.of() : List.copyOf(changeLists); // format 1 lacks the field
+  }
+
+  public Snapshot(
+      TableDescriptor table, ArchiveKey key, Base base, List<FileRef> changes, long cut) {
+    this(table, key, base, changes, List.of(), cut);
   }
 
   @Override
   public int format() {
-    return base.format();
+    return changeLists.isEmpty() ? base.format() : 2;
   }
 
   /** Returns the size of all objects. */
   public long bytes() {
-    return base.bytes() + changes.stream().mapToLong(FileRef::bytes).sum();
+    return base.bytes()
+        + changes.stream().mapToLong(FileRef::bytes).sum()
+        + changeLists.stream().mapToLong(ChangeList::bytes).sum();
+  }
+
+  /** Returns the number of row files and change files. */
+  public long fileCount() {
+    return base.chunkCount()
+        + changes.size()
+        + changeLists.stream().mapToLong(ChangeList::files).sum();
   }
 
   /**
@@ -66,24 +88,14 @@ public record Snapshot(
       KeyRange range, ObjectStore store, FileKey fileKey, String workPrefix, long partBytes)
       throws IOException {
     base.requireComplete();
-    var parts = new ArrayList<SnapshotPart>();
-    PartPlanner.divide(
-        new ChunkCursor(base, range, store, fileKey),
-        changes,
-        range,
-        partBytes,
-        group -> {
-          var chunks = new Base(group.chunks());
-          parts.add(
-              new SnapshotPart(
-                  group.range(),
-                  cut,
-                  key,
-                  chunks.latestAsOf(),
-                  chunks.bytes() + group.changes().stream().mapToLong(FileRef::bytes).sum(),
-                  FileList.of(chunks.chunks(), store, fileKey, workPrefix),
-                  FileList.of(group.changes(), store, fileKey, workPrefix)));
-        });
-    return parts;
+    try (var parts = new PartWriter(this, store, fileKey, workPrefix)) {
+      PartPlanner.divide(
+          new ChunkCursor(base, range, store, fileKey),
+          new ChangeListCursor(changes, changeLists, store, fileKey),
+          range,
+          partBytes,
+          parts);
+      return parts.parts();
+    }
   }
 }

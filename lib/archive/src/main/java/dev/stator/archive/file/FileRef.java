@@ -24,6 +24,8 @@ public record FileRef(
     Bytes firstKey,
     Bytes lastKey,
     @JsonInclude(Include.NON_DEFAULT) long versionMax) {
+  private static final int OVERHEAD_BYTES = 300;
+
   public FileRef(
       String name, long bytes, String sha256, long count, Bytes firstKey, Bytes lastKey) {
     this(name, bytes, sha256, count, firstKey, lastKey, 0);
@@ -31,5 +33,10 @@ public record FileRef(
 
   public FileRef withVersionMax(long version) {
     return new FileRef(name, bytes, sha256, count, firstKey, lastKey, version);
+  }
+
+  /** Estimates the memory that this record takes. */
+  public long heapBytes() {
+    return (long) OVERHEAD_BYTES + name.length() + firstKey.length() + lastKey.length();
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class ObjectStores implements AutoCloseable {
   private final S3Connection s3;
   private final MountCheck mount;
   private volatile boolean markerSeen;
+  private volatile UnaryOperator<ObjectStore> archiveWrapper = UnaryOperator.identity();
 
   public ObjectStores(ObjectStoreConfig config) {
     this(config, InstantSource.system());
@@ -51,9 +53,16 @@ public final class ObjectStores implements AutoCloseable {
   /** Returns the store for backups and job state, which users cannot name. */
   public ObjectStore archive() throws ObjectStoreException {
     requireConfigured();
-    return config.usesS3()
-        ? new S3Store(s3, config.archiveBucket(), config.archivePrefix(), null)
-        : new DirectoryStore(tree());
+    return archiveWrapper.apply(config.usesS3() ? s3Archive() : new DirectoryStore(tree()));
+  }
+
+  private S3Store s3Archive() {
+    return new S3Store(s3, config.archiveBucket(), config.archivePrefix(), null);
+  }
+
+  /** Applies a wrapper to every later result of {@link #archive}. */
+  public void wrapArchive(UnaryOperator<ObjectStore> wrapper) {
+    archiveWrapper = wrapper;
   }
 
   /** Returns a bucket for a user's export or import. */
@@ -164,6 +173,18 @@ public final class ObjectStores implements AutoCloseable {
             e);
       }
     }
+  }
+
+  /** Whether this process has read the archive's ID, which an unused archive lacks. */
+  public boolean isInUse() {
+    return markerSeen;
+  }
+
+  /**
+   * Tests whether deleted objects can end a listing early. In S3, it writes a few empty objects.
+   */
+  public boolean hasCompleteListings() throws IOException {
+    return !config.usesS3() || s3Archive().listsPastDeletedObjects();
   }
 
   private String readMarker() throws IOException {

@@ -14,6 +14,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /** An object store below a prefix of an S3 bucket. */
 final class S3Store implements ObjectStore {
+  private static final String LISTING_PROBE = "listing-probe/";
+  private static final int LISTING_PROBE_DELETIONS = 4;
+
   private final S3Connection connection;
   private final String bucket;
   private final String base;
@@ -60,24 +63,48 @@ final class S3Store implements ObjectStore {
   @Override
   public @Nullable ListedObject stat(String name) throws IOException {
     NameChecks.name(name);
-    var first = list(name, "", 1);
-    return !first.isEmpty() && first.getFirst().name().equals(name) ? first.getFirst() : null;
+    // SeaweedFS 4.18 can list longer names first in a versioned bucket.
+    return list(name, "", PAGE_SIZE).stream()
+        .filter(object -> object.name().equals(name))
+        .findAny()
+        .orElse(null);
   }
 
+  /**
+   * Always asks for full pages, which makes the defect of {@link #listsPastDeletedObjects} rare.
+   */
   @Override
   public List<ListedObject> list(String prefix, String after, int limit) throws IOException {
+    return list(prefix, after, limit, PAGE_SIZE);
+  }
+
+  /**
+   * Tests for a defect of SeaweedFS 4.18: it counts delete markers towards the size of a page, and
+   * then reports the short page as the last one.
+   */
+  boolean listsPastDeletedObjects() throws IOException {
+    for (int i = 0; i < LISTING_PROBE_DELETIONS; i++) {
+      put(LISTING_PROBE + i, new byte[0]);
+      delete(LISTING_PROBE + i);
+    }
+    put(LISTING_PROBE + "last", new byte[0]);
+    return !list(LISTING_PROBE, "", 1, 1).isEmpty();
+  }
+
+  private List<ListedObject> list(String prefix, String after, int limit, int pageSize)
+      throws IOException {
     NameChecks.prefix(prefix);
     var objects = new ArrayList<ListedObject>();
     listPages(
         prefix,
-        request ->
-            request
-                .startAfter(after.isEmpty() ? null : base + after)
-                .maxKeys(Math.clamp(limit, 1, PAGE_SIZE)),
+        request -> request.startAfter(after.isEmpty() ? null : base + after).maxKeys(pageSize),
         page -> {
           for (var object : page.contents()) {
             // Consoles create empty objects that end with a slash to show folders.
-            if (!object.key().endsWith("/") && objects.size() < limit) {
+            // SeaweedFS 4.18 repeats the start key in a versioned bucket.
+            if (!object.key().endsWith("/")
+                && !object.key().equals(base + after)
+                && objects.size() < limit) {
               objects.add(
                   new ListedObject(
                       object.key().substring(base.length()),

@@ -1,8 +1,6 @@
 package dev.stator.archive.tablebackup;
 
-import dev.stator.archive.cut.Base;
 import dev.stator.archive.cut.BaseBuilder;
-import dev.stator.archive.cut.ChunkCursor;
 import dev.stator.archive.cut.Snapshot;
 import dev.stator.archive.file.ArchiveKeys;
 import dev.stator.archive.file.CorruptObjectException;
@@ -12,13 +10,11 @@ import dev.stator.archive.store.ListedObject;
 import dev.stator.archive.store.MissingObjectException;
 import dev.stator.archive.store.ObjectStore;
 import dev.stator.archive.store.ObjectStoreException;
-import dev.stator.model.key.KeyRange;
 import dev.stator.model.tablebackup.BackupArn;
 import dev.stator.model.tablebackup.BackupRecord;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.UUID;
@@ -38,6 +34,9 @@ public final class BackupObjects {
   private static final String MANIFESTS = "backups/manifests/";
   private static final String DATA = "backups/data/";
   private static final String JSON = ".json";
+  private static final int HASH_BITS_PER_FILE = 1 << 10;
+  private static final int HASH_BITS_MIN = 1 << 23;
+  private static final int HASH_BITS_MAX = 1 << 27;
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9_-]+");
 
   private final ObjectStore store;
@@ -136,37 +135,34 @@ public final class BackupObjects {
 
   /**
    * Deletes the checkpoints of a complete backup, and the files of tasks that were repeated. Unused
-   * pages, and objects whose names have the hash of a chunk's name, stay until the backup is
+   * pages, and objects whose names have the hash of a needed file's name, stay until the backup is
    * deleted.
    */
   public void deleteUnreferenced(BackupRecord backup, ArchiveKeys keys) throws IOException {
     var manifest = manifest(backup.id());
-    var key = keys.open(manifest.key());
-    var snapshot = contents(manifest, key);
-    var referenced = new HashSet<>(List.of(manifest.contents()));
-    int[] chunks = sortedNameHashes(snapshot.base(), key);
-    snapshot.changes().forEach(file -> referenced.add(file.name()));
+    var snapshot = contents(manifest, keys.open(manifest.key()));
+    // The names themselves would not fit in memory.
+    int bits = Math.clamp(snapshot.fileCount() * HASH_BITS_PER_FILE, HASH_BITS_MIN, HASH_BITS_MAX);
+    var needed = new BitSet(bits);
+    var batches = new FileBatches(snapshot, store, keys);
+    for (long batch = 0; batch < batches.count(); batch++) {
+      batches
+          .next()
+          .files()
+          .forEach(file -> needed.set(Math.floorMod(file.name().hashCode(), bits)));
+    }
     store.forEach(
         dataPrefix(backup),
         object -> {
-          if (!referenced.contains(object.name())
-              && !BaseBuilder.isPage(object.name())
-              && Arrays.binarySearch(chunks, object.name().hashCode()) < 0) {
-            store.delete(object.name());
+          String name = object.name();
+          if (!needed.get(Math.floorMod(name.hashCode(), bits))
+              && !name.equals(manifest.contents())
+              && !BaseBuilder.isPage(name)
+              && snapshot.changeLists().stream()
+                  .noneMatch(list -> name.startsWith(list.prefix()))) {
+            store.delete(name);
           }
         });
-  }
-
-  /** The names themselves would not fit in memory. */
-  private int[] sortedNameHashes(Base base, FileKey key) throws IOException {
-    var hashes = new int[Math.toIntExact(base.chunkCount())];
-    var chunks = new ChunkCursor(base, KeyRange.ALL, store, key);
-    int count = 0;
-    for (var chunk = chunks.next(); chunk != null; chunk = chunks.next()) {
-      hashes[count++] = chunk.name().hashCode();
-    }
-    Arrays.sort(hashes);
-    return hashes;
   }
 
   /** Deletes the manifest first, so that no cluster finds a partial backup. Can be repeated. */

@@ -37,7 +37,7 @@ public record FileVerifier(Selection selection, Reader reader, int parallelism) 
   /**
    * A damaged object.
    *
-   * @param changeFile null if the object is a chunk or a page of the base
+   * @param changeFile null if the object is a chunk or a page
    * @param problem a sentence that names the object and its defect
    */
   public record Damaged(@Nullable FileRef changeFile, String problem) {}
@@ -67,6 +67,12 @@ public record FileVerifier(Selection selection, Reader reader, int parallelism) 
   /** Returns null if all selected files are intact. Failures other than damage are thrown. */
   public @Nullable Damaged firstDamaged(long part, FileBatches batches)
       throws IOException, InterruptedException {
+    return firstDamaged(part, 0, batches);
+  }
+
+  /** The same for batches that follow {@code earlierBatches} others of their part. */
+  public @Nullable Damaged firstDamaged(long part, long earlierBatches, FileBatches batches)
+      throws IOException, InterruptedException {
     Damaged damaged = null;
     for (long batch = 0; batch < batches.count() && damaged == null; batch++) {
       VerifyFiles files;
@@ -75,7 +81,7 @@ public record FileVerifier(Selection selection, Reader reader, int parallelism) 
       } catch (MissingObjectException | CorruptObjectException e) {
         return new Damaged(null, String.valueOf(e.getMessage()));
       }
-      damaged = searchAll(part, selection.select(part, batch, files).divide());
+      damaged = searchAll(part, selection.select(part, earlierBatches + batch, files).divide());
     }
     return damaged;
   }

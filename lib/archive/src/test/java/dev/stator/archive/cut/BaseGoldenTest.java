@@ -29,6 +29,17 @@ class BaseGoldenTest {
     golden.check("base without pages", FLAT, this::encode, bytes -> decode(bytes, Base.class));
     golden.check("base with pages", PAGED, this::encode, bytes -> decode(bytes, Base.class));
     golden.check("page", PAGE, this::encode, bytes -> decode(bytes, StoredPage.class));
+    var changes = new ChangeList.Page(List.of(FLAT.chunks().getFirst().file()));
+    golden.check(
+        "page of change files",
+        changes,
+        this::encode,
+        bytes -> decode(bytes, ChangeList.Page.class));
+    golden.check(
+        "list of change files",
+        new ChangeList("list/", 1, 2, 3),
+        this::encode,
+        bytes -> decode(bytes, ChangeList.class));
     golden.verify();
   }
 

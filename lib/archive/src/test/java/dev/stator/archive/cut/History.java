@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /** A random history of writes to a table, which it archives as chunks and change files. */
 final class History {
-  private static final TableDescriptor TABLE =
+  static final TableDescriptor TABLE =
       new TableDescriptor(
           "orders",
           "000000000000",

@@ -13,8 +13,17 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** An object store without fsyncs, for tests that write thousands of objects. */
-final class MemoryStore implements ObjectStore {
+class MemoryStore implements ObjectStore {
   private final ConcurrentSkipListMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+
+  /** Returns what is kept in the heap for an object. */
+  byte[] pack(byte[] content) {
+    return content;
+  }
+
+  byte[] unpack(byte[] packed) {
+    return packed;
+  }
 
   @Override
   public ObjectUpload create(String name, PutOptions options) {
@@ -27,7 +36,7 @@ final class MemoryStore implements ObjectStore {
 
       @Override
       protected String complete(byte[] md5) {
-        objects.put(name, content.toByteArray());
+        objects.put(name, pack(content.toByteArray()));
         return "";
       }
 
@@ -38,7 +47,7 @@ final class MemoryStore implements ObjectStore {
 
   @Override
   public boolean putIfAbsent(String name, byte[] content) {
-    return objects.putIfAbsent(name, content) == null;
+    return objects.putIfAbsent(name, pack(content)) == null;
   }
 
   @Override
@@ -47,7 +56,7 @@ final class MemoryStore implements ObjectStore {
     if (content == null) {
       throw new MissingObjectException(name);
     }
-    return new ByteArrayInputStream(content);
+    return new ByteArrayInputStream(unpack(content));
   }
 
   @Override

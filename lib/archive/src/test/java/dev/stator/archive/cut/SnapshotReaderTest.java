@@ -178,7 +178,11 @@ class SnapshotReaderTest {
       builder.add(chunk, 0);
       builder.writePages();
     }
-    return History.snapshot(builder.base(), snapshot.changes(), snapshot.cut())
+    var changes =
+        new ChangeListBuilder(store, key, "work/", random.nextBoolean() ? 1_100 : Long.MAX_VALUE);
+    changes.addAll(snapshot.changes());
+    return changes
+        .finish(snapshot.table(), snapshot.key(), builder.base(), snapshot.cut())
         .parts(range, store, key, "work/", partCost)
         .stream()
         .map(part -> ArchiveJson.read(ArchiveJson.write(part), SnapshotPart.class))

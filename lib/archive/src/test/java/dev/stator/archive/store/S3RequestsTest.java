@@ -203,6 +203,29 @@ class S3RequestsTest {
   }
 
   @Test
+  void listingOmitsARepeatedStartKey() throws IOException {
+    serve(
+        exchange -> reply(exchange, 200, requests.size() == 1 ? page("a", "more") : page("b", "")));
+    assertEquals(List.of("b"), ObjectStoreContract.names(stores.archive().list("", "a", 1)));
+  }
+
+  @Test
+  void uploadsHaveTheChecksumThatObjectLockRequires() throws IOException {
+    var checksums = new CopyOnWriteArrayList<Boolean>();
+    serve(exchange -> {
+      if (exchange.getRequestMethod().equals("PUT")) {
+        checksums.add(exchange.getRequestHeaders().containsKey("Content-MD5"));
+        reply(exchange, 200, "");
+      } else {
+        reply(exchange, 200, "<Result><UploadId>1</UploadId><Key>a</Key></Result>");
+      }
+    });
+    stores.archive().put("a", new byte[1]);
+    stores.archive().put("a", new byte[S3Upload.PART_BYTES + 1]);
+    assertEquals(List.of(true, true, true), checksums);
+  }
+
+  @Test
   void listingContinuesAfterEmptyAndShortPages() throws IOException {
     var pages =
         new ConcurrentLinkedQueue<>(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.SeaweedFs;
 import dev.stator.testing.Slow;
@@ -76,6 +77,11 @@ class S3StoreTest extends ObjectStoreContract {
       Files.writeString(file, variables.formatted(SeaweedFs.SECRET_KEY));
       store.put("a", CONTENT);
     }
+  }
+
+  @Test
+  void aBucketWithoutVersioningHasCompleteListings() throws IOException {
+    assertTrue(stores.hasCompleteListings());
   }
 
   @Test

@@ -176,6 +176,7 @@ public enum PropertyFamily {
       key("partition-recovery/", ADMIN, "PartitionRecovery").custom(),
       key("copy-back/", ROUTER, "CopyBack"),
       key("cluster-restore", ADMIN, "ClusterBackupRecords"),
+      key("cluster-replaced", CONTROL_PLANE, "ReplacedProperty"),
       key("control-plane/restore", CONTROL_PLANE, "RestorePoint").custom(),
       key("control-plane/last-backup", ADMIN, "LastMetadataBackup").custom()),
 

@@ -39,6 +39,19 @@ public record ExportLayout(String exportId, ExportSpec spec) {
         + (spec.format() == ExportSpec.Format.ION ? ".ion.gz" : ".json.gz");
   }
 
+  /** Returns the name of a later file of the part whose first file is {@code dataFile}. */
+  public static String furtherFile(String dataFile, int number) {
+    return furtherFilesPrefix(dataFile) + number + dataFile.substring(extensionStart(dataFile));
+  }
+
+  public static String furtherFilesPrefix(String dataFile) {
+    return dataFile.substring(0, extensionStart(dataFile)) + "-";
+  }
+
+  private static int extensionStart(String dataFile) {
+    return dataFile.indexOf('.', dataFile.lastIndexOf('/'));
+  }
+
   private String directory() {
     return root() + exportId + "/";
   }

@@ -1,6 +1,7 @@
 package dev.stator.router.delivery.kinesis;
 
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.feed.FeedReport;
 import dev.stator.model.feed.FeedSubscription;
 import dev.stator.model.key.Keyspace;
@@ -88,6 +89,11 @@ final class DestinationRun implements Runnable {
       return false;
     }
     destination = current;
+    if (ReplacedProperty.isSet(parts.map().image())) {
+      stopFollowing();
+      awaitChange(current);
+      return true;
+    }
     boolean owner = parts.assignment().owns(current.consumer());
     if (!owner) {
       parts.metrics().backlog(table.name(), null);

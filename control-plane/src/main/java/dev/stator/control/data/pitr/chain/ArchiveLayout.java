@@ -13,7 +13,7 @@ import java.util.Locale;
  *
  * <pre>
  * pitr/tables/HASH/CLUSTER/ARCHIVE.json             the {@link Locator}; HASH is of the table's ARN
- * pitr/clusters/CLUSTER/heads/WRITER.json           the {@link HeadIndex}
+ * pitr/clusters/CLUSTER/heads/N-WRITER.json         the {@link HeadIndex}
  * pitr/clusters/CLUSTER/clock/ID                    a temporary object of the {@link StoreClock}
  * pitr/clusters/CLUSTER/ARCHIVE/damage.json         the damaged periods, if there are any
  * pitr/clusters/CLUSTER/ARCHIVE/log/N.json          {@link Manifest} number N

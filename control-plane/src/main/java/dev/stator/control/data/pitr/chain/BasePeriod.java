@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record BasePeriod(ArchiveKey key, long base, Window window) {
   /**
-   * The files that a period needs.
+   * One page of the files that a period needs.
    *
-   * @param base empty if it cannot be read
+   * @param base empty if it cannot be read, and after the first page
    * @param fromMillis the first instant that needs each change file, by name
    * @param problem names the first manifest that is missing or corrupt, or is null. The files are
    *     those before it.

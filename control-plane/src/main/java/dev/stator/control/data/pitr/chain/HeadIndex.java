@@ -2,13 +2,11 @@ package dev.stator.control.data.pitr.chain;
 
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.file.ManifestFiles;
+import dev.stator.archive.file.RotatingDocument;
 import dev.stator.archive.store.ObjectStore;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,10 +26,9 @@ public final class HeadIndex {
   /** A manifest can have changes that are a little later than its closed time. */
   private static final long ROUND_SPREAD_MILLIS = 1_000;
 
-  private final ObjectStore store;
-  private final String name;
+  private final RotatingDocument object;
   private final Map<String, ChainHead> heads = new ConcurrentHashMap<>();
-  private final List<String> merged = new ArrayList<>();
+
   private Map<String, ChainHead> stored = Map.of();
 
   /**
@@ -43,9 +40,8 @@ public final class HeadIndex {
   /** The heads by archive ID. */
   record Document(Map<String, ChainHead> heads) {}
 
-  private HeadIndex(ObjectStore store, String name) {
-    this.store = store;
-    this.name = name;
+  private HeadIndex(RotatingDocument object) {
+    this.object = object;
   }
 
   /**
@@ -53,19 +49,17 @@ public final class HeadIndex {
    * replace it.
    */
   public static HeadIndex load(ObjectStore store, String clusterId) throws IOException {
-    String prefix = ArchiveLayout.heads(clusterId);
-    var index = new HeadIndex(store, prefix + UUID.randomUUID() + ".json");
-    for (var object : store.list(prefix)) {
+    var index = new HeadIndex(RotatingDocument.open(store, ArchiveLayout.heads(clusterId)));
+    for (String name : index.object.earlierNames()) {
       try {
-        var document = ManifestFiles.find(store, object.name(), Document.class);
+        var document = ManifestFiles.find(store, name, Document.class);
         if (document == null) {
-          throw new IOException("A new leader has just replaced " + store.describe(object.name()));
+          throw new IOException("The control plane has just replaced " + store.describe(name));
         }
         document.heads().forEach(index::put);
       } catch (CorruptObjectException e) {
         LOG.error("Ignoring an index of PITR archives: {}", e.getMessage());
       }
-      index.merged.add(object.name());
     }
     return index;
   }
@@ -92,7 +86,7 @@ public final class HeadIndex {
     if (isStored(current)) {
       return;
     }
-    ManifestFiles.write(store, name, new Document(current));
+    object.write(new Document(current));
     settledMillis =
         current.entrySet().stream()
             .filter(each ->
@@ -109,10 +103,7 @@ public final class HeadIndex {
    * been the leader since it loaded them; otherwise one of them may have newer heads.
    */
   public synchronized void deleteMerged() throws IOException {
-    while (!merged.isEmpty()) {
-      store.delete(merged.getLast());
-      merged.removeLast();
-    }
+    object.deleteEarlier();
   }
 
   private boolean isStored(Map<String, ChainHead> current) {

@@ -1,0 +1,19 @@
+package dev.stator.model.clusterbackup;
+
+import dev.stator.model.cluster.ClusterImage;
+
+/**
+ * The cluster property by which the control plane tells routers that a restore has replaced this
+ * cluster.
+ */
+public final class ReplacedProperty {
+  public static final int SINCE_VERSION = 4;
+  public static final String KEY = "cluster-replaced";
+  public static final String VALUE = "{}";
+
+  private ReplacedProperty() {}
+
+  public static boolean isSet(ClusterImage image) {
+    return image.properties().containsKey(KEY);
+  }
+}
