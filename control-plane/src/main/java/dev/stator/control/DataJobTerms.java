@@ -10,8 +10,8 @@ import dev.stator.control.data.datajob.DataJobSupervisor;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.MapChanges;
 import dev.stator.control.data.datajob.NodeTasks;
-import dev.stator.model.cluster.RestorePoint;
 import dev.stator.control.data.replacement.ReplacementFence;
+import dev.stator.model.cluster.RestorePoint;
 import org.jspecify.annotations.Nullable;
 
 /**

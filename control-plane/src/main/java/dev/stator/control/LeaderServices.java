@@ -359,7 +359,7 @@ final class LeaderServices {
 
   private void startDataJobs() {
     closing.add(BackgroundLoop.virtual("replacement-check", replacement::runRound)).start();
-    addLeaderFindings(Finding.Check.BACKUPS, _ -> replacement.findings());
+    addLeaderFindings(Finding.Check.MEMBERS, _ -> replacement.findings());
     var probe = new ObjectStoreProbe(stores, leadership::serving, System::nanoTime);
     closing.add(new BackgroundLoop("object-store-probe", probe::runRound)).start();
     addLeaderFindings(Finding.Check.OBJECT_STORE, _ -> probe.findings());

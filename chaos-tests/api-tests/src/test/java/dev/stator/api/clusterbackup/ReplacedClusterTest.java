@@ -63,8 +63,7 @@ class ReplacedClusterTest {
       try (var old = start("old", s3)) {
         assertEquals(503, status(old, "/ready"));
         assertEquals(200, status(old, "/health"));
-        System.out.println(
-            TestClient.expect(old.client().stator("cluster", "status"), 1, "has replaced"));
+        TestClient.expect(old.client().stator("cluster", "status"), 1, "has replaced");
         TestClient.expect(old.client().stator("doctor"), 1, "has replaced");
         Await.until(
             "the trigger's lease has expired",

@@ -161,10 +161,11 @@ public final class ReplacementFence {
     }
   }
 
-  public List<Finding> findings() {
+  /** Reports under a check of the servers, because only those fail the cluster's status. */
+public List<Finding> findings() {
     return isReplaced()
         ? List.of(
-            Finding.Check.BACKUPS.failure(
+            Finding.Check.MEMBERS.failure(
                 List.of(),
                 "A restore has replaced this cluster, so its triggers, backups and retention have stopped.",
                 "Stop this cluster. To use it again instead, stop its replacement and delete %s from the object store's archive."

@@ -40,8 +40,7 @@ class LargeBackupTest {
   private static final int CHUNKS_PER_PARTITION = 780;
   private static final int CHUNKS = PARTITIONS * CHUNKS_PER_PARTITION;
   private static final int ROUNDS = 100;
-  private static final String ID = new UUID(1, 1).toString();
-  private static final String PREFIX = "backups/data/" + ID + "/01800000000000-0a1b2c3d/";
+  private static final String PREFIX = "backup/";
   private static final String SHA256 = "0".repeat(64);
 
   @Test
@@ -50,7 +49,7 @@ class LargeBackupTest {
     var command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin/java").toString(),
-            "-Xmx192m",
+            "-Xms192m", "-Xmx192m",
             "-XX:+UseSerialGC",
             "--enable-native-access=ALL-UNNAMED",
             "-cp",
@@ -105,12 +104,12 @@ class LargeBackupTest {
   }
 
   private static FileRef file(String name, long bytes, int first, int last) {
-    return new FileRef(PREFIX + name + ID, bytes, SHA256, 10_000, key(first), key(last));
+    return new FileRef(PREFIX + name, bytes, SHA256, 10_000, key(first), key(last));
   }
 
-  /** As long as a token and a UUID. */
+  /** As long as a token and a number. */
   private static Bytes key(int number) {
-    return Bytes.wrap(ByteBuffer.allocate(46).putLong(number).array());
+    return Bytes.wrap(ByteBuffer.allocate(16).putLong(number).array());
   }
 
   /** Keeps the objects compressed in one file, and samples the live heap while it is used. */
