@@ -161,8 +161,20 @@ public final class ReplacementFence {
     }
   }
 
-  /** Reports under a check of the servers, because only those fail the cluster's status. */
-public List<Finding> findings() {
+  /**
+   * Only the leader may call it. A replacement uses a server check, because only those fail the
+   * status.
+   */
+  public List<Finding> findings() {
+    if (!allowsTriggers()
+        && !isReplaced()
+        && nanoTime.getAsLong() - startedNanos >= READING_LIFETIME.toNanos()) {
+      return List.of(
+          Finding.Check.OBJECT_STORE.warning(
+              List.of(),
+              "Triggers wait, because the leader cannot check whether this cluster was replaced.",
+              "Check the object store. Without it, triggers resume 5 minutes after the leader's start."));
+    }
     return isReplaced()
         ? List.of(
             Finding.Check.MEMBERS.failure(

@@ -77,7 +77,9 @@ public final class SystemBackupCounter implements ControlService {
     var bytes = new LongAdder();
     try {
       var parts =
-          new BackupResolver(services, workPrefix).resolve(id).parts(store, services.keys(), workPrefix);
+          new BackupResolver(services, workPrefix)
+              .resolve(id)
+              .parts(store, services.keys(), workPrefix);
       Parallel.<IOException>run(
           parts.size(),
           PARALLEL_TASKS,

@@ -90,6 +90,8 @@ class ReplacementFenceTest {
     restart();
     fence.runRound();
     assertFalse(fence.allowsTriggers());
+    nanos.addAndGet(ReplacementFence.READING_LIFETIME.toNanos());
+    assertEquals(!replaced, fence.findings().getFirst().message().startsWith("Triggers wait"));
     nanos.addAndGet(ReplacementFence.FIRST_READING_TIMEOUT.toNanos());
     assertEquals(!replaced, fence.allowsTriggers());
   }

@@ -24,7 +24,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +48,8 @@ class LargeBackupTest {
     var command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin/java").toString(),
-            "-Xms192m", "-Xmx192m",
+            "-Xms192m",
+            "-Xmx192m",
             "-XX:+UseSerialGC",
             "--enable-native-access=ALL-UNNAMED",
             "-cp",

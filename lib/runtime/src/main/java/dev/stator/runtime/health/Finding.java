@@ -20,7 +20,10 @@ public record Finding(
   public enum Check {
     /** Processes that do not respond, and blocked ports. */
     REACHABILITY,
-    /** Control plane members that run but do not take part in the group, or whose cluster was replaced. */
+    /**
+     * Control plane members that run but do not take part in the group, or whose cluster was
+     * replaced.
+     */
     MEMBERS,
     /** Partitions without a leader, and replicas that are stopped, missing or behind. */
     REPLICAS,
