@@ -77,8 +77,17 @@ def check(database: Database, expected: Json) -> None:
     expect_equal("Stock", expected["items"]["Stock"], database.items("Stock"))
     put_stock(database, "upgraded")
     database.admin("cluster backup verify latest")
+    check_table_restore(database, recorded)
     if not database.api.admin:
         check_cluster_restore(database, recorded)
+
+
+def check_table_restore(database: Database, recorded: Json) -> None:
+    options = " ".join(f"--table {table}={table}.old" for table in recorded["backupItems"])
+    database.admin(f"cluster restore --backup latest {options}")
+    for table, items in recorded["backupItems"].items():
+        database.api.wait_until_active(f"{table}.old")
+        expect_equal(f"copy of {table}", items, database.items(f"{table}.old"))
 
 
 def check_cluster_restore(source: Database, recorded: Json) -> None:

@@ -6,6 +6,7 @@ import static dev.stator.api.console.security.SecureConsole.review;
 import static dev.stator.api.console.security.SecureConsole.signIn;
 import static dev.stator.api.console.security.SecureConsole.submit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.microsoft.playwright.options.AriaRole;
@@ -88,6 +89,34 @@ class BackupSchedulesConsoleTest {
     } finally {
       schedule(server, "remove", "whole");
     }
+  }
+
+  @Test
+  void listsAManualClusterBackupAndTheItemsOfTableBackups(
+      ConsolePage console, SecureServer server) {
+    var table = server.newTable();
+    var user = server.newUser();
+    var name = "{'TableName':'" + table + "'";
+    user.admin().dynamo("PutItem", name + ",'Item':{'p':{'S':'a'},'s':{'N':'1'}}}").ok();
+    user.admin().dynamo("CreateBackup", name + ",'BackupName':'one-item'}").ok();
+    var created =
+        TestProcess.run(
+            server.stator().asAdministrator(TestProcess.stator("cluster", "backup", "create")));
+    assertEquals(0, created.exitCode(), created.output());
+    String id = created.output().replaceAll("(?s).* as ([\\w-]+)\\..*", "$1");
+
+    user.setPolicy(VIEW);
+    signIn(console, server, user, "#/backups");
+    assertThat(console.row(id)).containsText("Available");
+    assertThat(console.row("Cluster backup")).containsText("Succeeded");
+    review(console, "cluster-backups");
+    assertEquals("{\"items\":{}}", call(console, "backups/counts", "{}"));
+
+    user.setPolicy(User.allow("dynamodb:*", "*"));
+    console.open("#/backups/tables?filter=" + table).reload();
+    assertThat(console.row("one-item").locator("th, td").nth(4)).hasText("1");
+    assertFalse(call(console, "tables/jobs", "{}").contains("CLUSTER_BACKUP"));
+    review(console, "backup-counts");
   }
 
   private static void schedule(SecureServer server, String... arguments) {
