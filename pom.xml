@@ -26,7 +26,7 @@
     <module>client</module>
     <module>client/sdk</module>
     <module>client/testcontainers</module>
-    <module>lib/test-cluster</module>
+    <module>chaos-tests/test-cluster</module>
     <module>deploy</module>
     <module>deploy/jmh</module>
     <module>chaos-tests/api-tests</module>
