@@ -14,6 +14,7 @@
     <module>proto</module>
     <module>lib/coordination</module>
     <module>lib/runtime</module>
+    <module>lib/expression</module>
     <module>lib/rpc</module>
     <module>lib/admin</module>
     <module>lib/archive</module>
@@ -115,6 +116,7 @@
       <dependency><groupId>dev.stator</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>coordination</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>expression</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
@@ -211,7 +213,19 @@
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>${dependency-plugin.version}</version></plugin>
-        <plugin><groupId>org.antlr</groupId><artifactId>antlr4-maven-plugin</artifactId><version>${antlr.version}</version></plugin>
+        <plugin>
+          <groupId>org.antlr</groupId>
+          <artifactId>antlr4-maven-plugin</artifactId>
+          <version>${antlr.version}</version>
+          <configuration>
+            <visitor>false</visitor>
+            <listener>false</listener>
+            <treatWarningsAsErrors>true</treatWarningsAsErrors>
+          </configuration>
+          <executions>
+            <execution><id>grammars</id><goals><goal>antlr4</goal></goals></execution>
+          </executions>
+        </plugin>
         <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>0.6.1</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -289,7 +303,7 @@
       <id>lint</id>
       <properties>
         <errorprone.flags>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InlineMeSuggester:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:AnnotateFormatMethod:OFF -Xep:EffectivelyPrivate:OFF</errorprone.flags>
-        <nullaway.flags>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.stator -XepOpt:NullAway:UnannotatedSubPackages=dev.stator.proto.wire,dev.stator.router.request.expression.grammar,dev.stator.router.request.partiql.grammar -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.Spec</nullaway.flags>
+        <nullaway.flags>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.stator -XepOpt:NullAway:UnannotatedSubPackages=dev.stator.proto.wire,dev.stator.expression.grammar,dev.stator.router.request.partiql.grammar -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.Spec</nullaway.flags>
       </properties>
       <build>
         <plugins>

@@ -8,9 +8,10 @@
   </parent>
   <artifactId>router</artifactId>
   <name>Stator router</name>
-  <description>HTTP front end, authentication, expression parsers, one class per API operation, routing</description>
+  <description>HTTP front end, authentication, PartiQL, one class per API operation, routing</description>
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>coordination</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>expression</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>archive</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>rpc</artifactId></dependency>
@@ -38,18 +39,7 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.antlr</groupId>
-        <artifactId>antlr4-maven-plugin</artifactId>
-        <configuration>
-          <visitor>false</visitor>
-          <listener>false</listener>
-          <treatWarningsAsErrors>true</treatWarningsAsErrors>
-        </configuration>
-        <executions>
-          <execution><id>expression-grammars</id><goals><goal>antlr4</goal></goals></execution>
-        </executions>
-      </plugin>
+      <plugin><groupId>org.antlr</groupId><artifactId>antlr4-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

@@ -11,6 +11,7 @@
   <description>Partitions: the state machine over RocksDB, reads, change log, log consumers</description>
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>coordination</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>expression</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>archive</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>replication</artifactId></dependency>

@@ -55,6 +55,7 @@ class ArchitectureTest {
           Map.entry("proto", List.of("model")),
           Map.entry("coordination", List.of("model", "proto")),
           Map.entry("runtime", List.of()),
+          Map.entry("expression", List.of("model", "runtime")),
           Map.entry("rpc", List.of("model", "proto", "runtime")),
           Map.entry("admin", List.of("model", "proto", "coordination", "runtime", "rpc")),
           Map.entry("archive", List.of("model", "proto", "runtime", "rpc")),
@@ -62,14 +63,29 @@ class ArchitectureTest {
           Map.entry(
               "storage",
               List.of(
-                  "model", "proto", "coordination", "runtime", "rpc", "archive", "replication")),
+                  "model",
+                  "proto",
+                  "coordination",
+                  "runtime",
+                  "expression",
+                  "rpc",
+                  "archive",
+                  "replication")),
           Map.entry(
               "control",
               List.of(
                   "model", "proto", "coordination", "runtime", "rpc", "archive", "replication")),
           Map.entry(
               "router",
-              List.of("model", "proto", "coordination", "runtime", "rpc", "admin", "archive")),
+              List.of(
+                  "model",
+                  "proto",
+                  "coordination",
+                  "runtime",
+                  "expression",
+                  "rpc",
+                  "admin",
+                  "archive")),
           Map.entry(
               "client",
               List.of("model", "proto", "coordination", "runtime", "rpc", "archive", "admin")),
@@ -80,6 +96,7 @@ class ArchitectureTest {
                   "proto",
                   "coordination",
                   "runtime",
+                  "expression",
                   "rpc",
                   "admin",
                   "archive",
@@ -110,7 +127,11 @@ class ArchitectureTest {
   void theModelAndTheCodecsUseNoFilesOrNetwork() {
     noClasses()
         .that()
-        .resideInAnyPackage("dev.stator.model..", "dev.stator.proto..", "dev.stator.coordination..")
+        .resideInAnyPackage(
+            "dev.stator.model..",
+            "dev.stator.proto..",
+            "dev.stator.coordination..",
+            "dev.stator.expression..")
         .and()
         .resideOutsideOfPackage(GENERATED)
         .should()
@@ -214,7 +235,7 @@ class ArchitectureTest {
   void onlyTheParsersImportAntlr() {
     assertImportedOnlyBy(
         "org.antlr..",
-        "dev.stator.router.request.expression..",
+        "dev.stator.expression..",
         "dev.stator.router.request.partiql.grammar",
         "dev.stator.router.request.partiql.syntax");
   }
@@ -260,7 +281,12 @@ class ArchitectureTest {
   @Test
   void packagesFormNoCyclesWithinAModule() {
     for (var module : MODULES.keySet()) {
-      slices().assignedFrom(new PackageSlices(module)).should().beFreeOfCycles().check(STATOR);
+      slices()
+          .assignedFrom(new PackageSlices(module))
+          .should()
+          .beFreeOfCycles()
+          .allowEmptyShould(module.equals("expression")) // it has one handwritten package
+          .check(STATOR);
     }
   }
 

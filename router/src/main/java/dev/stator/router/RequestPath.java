@@ -1,5 +1,6 @@
 package dev.stator.router;
 
+import dev.stator.expression.Expressions;
 import dev.stator.router.delivery.global.change.GlobalTableServices;
 import dev.stator.router.delivery.global.verify.RegionVerifier;
 import dev.stator.router.delivery.region.wiring.RegionWiring;
@@ -7,7 +8,6 @@ import dev.stator.router.request.cache.ReadCache;
 import dev.stator.router.request.cache.subscription.Subscriptions;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.capacity.RouterShares;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.history.TrafficRecorder;
 import dev.stator.router.request.history.TrafficReporter;
 import dev.stator.router.request.operation.Services;

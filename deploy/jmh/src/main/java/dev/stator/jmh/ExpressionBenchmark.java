@@ -1,13 +1,13 @@
 package dev.stator.jmh;
 
+import dev.stator.expression.Expressions;
+import dev.stator.expression.Placeholders;
 import dev.stator.model.Bytes;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.ConditionEvaluator;
 import dev.stator.model.expression.UpdateEvaluator;
 import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.item.ItemWriter;
-import dev.stator.router.request.expression.Expressions;
-import dev.stator.router.request.expression.Placeholders;
 import dev.stator.runtime.memory.MemoryAccount;
 import java.util.Map;
 import org.openjdk.jmh.annotations.Benchmark;

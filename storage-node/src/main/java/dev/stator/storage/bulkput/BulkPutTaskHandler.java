@@ -9,9 +9,9 @@ import dev.stator.archive.task.TaskFailures;
 import dev.stator.archive.task.TaskType;
 import dev.stator.archive.text.Compression;
 import dev.stator.archive.text.format.AwsFormats;
+import dev.stator.expression.BulkConditionParser;
 import dev.stator.model.bulkput.BulkPutCounts;
 import dev.stator.model.bulkput.BulkPutSpec;
-import dev.stator.model.bulkput.ConditionParser;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.table.TableSchema;
@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,29 +51,22 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
   private final Supplier<ClusterImage> map;
   private final ControlPlaneContact contact;
   private final Throttle.Clock clock;
-  private final Supplier<ConditionParser> newParser;
-  private @Nullable ConditionParser conditions;
+  private @Nullable BulkConditionParser conditions;
 
   public BulkPutTaskHandler(NodeContext node) {
     this(
-        () -> LeaderCaller.of(node),
-        () -> node.replicas().map(),
-        node.contact(),
-        System::nanoTime,
-        () -> ServiceLoader.load(ConditionParser.class).findFirst().orElseThrow());
+        () -> LeaderCaller.of(node), () -> node.replicas().map(), node.contact(), System::nanoTime);
   }
 
   BulkPutTaskHandler(
       Supplier<LeaderCaller> newCaller,
       Supplier<ClusterImage> map,
       ControlPlaneContact contact,
-      Throttle.Clock clock,
-      Supplier<ConditionParser> newParser) {
+      Throttle.Clock clock) {
     this.newCaller = newCaller;
     this.map = map;
     this.contact = contact;
     this.clock = clock;
-    this.newParser = newParser;
   }
 
   @Override
@@ -111,9 +103,9 @@ public final class BulkPutTaskHandler implements DataTaskHandler<BulkPutTask, Ch
   }
 
   /** Loads the parser on first use, because most nodes never need it. */
-  private synchronized ConditionParser conditions() {
+  private synchronized BulkConditionParser conditions() {
     if (conditions == null) {
-      conditions = newParser.get();
+      conditions = new BulkConditionParser();
     }
     return conditions;
   }

@@ -4,8 +4,8 @@ import dev.stator.archive.bulkput.Checkpoint;
 import dev.stator.archive.task.DataJobException;
 import dev.stator.archive.text.PutSource;
 import dev.stator.archive.text.Row;
+import dev.stator.expression.BulkConditionParser;
 import dev.stator.model.Bytes;
-import dev.stator.model.bulkput.ConditionParser;
 import dev.stator.model.bulkput.ConditionText;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.key.IndexKeys;
@@ -28,7 +28,7 @@ final class ObjectLoader {
   private final PutSource source;
   private final int object;
   private final TableSchema table;
-  private final Supplier<ConditionParser> conditions;
+  private final Supplier<BulkConditionParser> conditions;
   private final PutResults results;
   private final List<PendingPut> buffer = new ArrayList<>();
   private long bufferedBytes;
@@ -43,7 +43,7 @@ final class ObjectLoader {
       PutSource source,
       int object,
       TableSchema table,
-      Supplier<ConditionParser> conditions,
+      Supplier<BulkConditionParser> conditions,
       PutResults results) {
     this.source = source;
     this.object = object;

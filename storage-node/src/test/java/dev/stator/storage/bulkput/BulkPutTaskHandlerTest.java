@@ -171,12 +171,7 @@ class BulkPutTaskHandlerTest {
                 return partition.apply(((StorageCall.Write) call).command());
               }
             });
-    return new BulkPutTaskHandler(
-            () -> leaders,
-            () -> MAP,
-            contact,
-            clock,
-            () -> (_, _) -> Commands.putIfAbsent("any", 1).condition())
+    return new BulkPutTaskHandler(() -> leaders, () -> MAP, contact, clock)
         .run(
             new BulkPutTask(
                 "job", spec, List.of(input), from, ++attempts, unitsPerSecond, jobNumber, 0),

@@ -4,9 +4,9 @@ import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.AttributePath;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.router.dax.cbor.CborReader;
 import dev.stator.router.dax.cbor.CborTags;
-import dev.stator.router.request.validation.Members.Invalid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -190,11 +190,11 @@ public final class ExpressionDecoder {
 
   private void insertValues() {
     var values = new ArrayList<Object>();
-    Invalid invalid = null;
+    InvalidValue invalid = null;
     in.beginArray();
     while (invalid == null && in.hasNext() && values.size() < references.size()) {
       values.add(items.value(in));
-      invalid = values.getLast() instanceof Invalid found ? found : null;
+      invalid = values.getLast() instanceof InvalidValue found ? found : null;
     }
     var byPosition = new HashMap<Long, String>();
     int inserted = 0;

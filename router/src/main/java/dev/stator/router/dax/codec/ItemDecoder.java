@@ -3,6 +3,8 @@ package dev.stator.router.dax.codec;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.AttributeNames;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.ValueType;
 import dev.stator.model.table.KeyType;
@@ -11,8 +13,6 @@ import dev.stator.router.dax.attributes.AttributeLists;
 import dev.stator.router.dax.cbor.CborReader;
 import dev.stator.router.dax.cbor.CborTags;
 import dev.stator.router.request.json.LegacyErrorMessages;
-import dev.stator.router.request.validation.AttributeNames;
-import dev.stator.router.request.validation.Members.Invalid;
 import dev.stator.router.support.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -20,9 +20,9 @@ import java.util.Base64;
 /**
  * Decodes the keys, items and values of one call, and charges them to its memory.
  *
- * <p>As in a JSON request, a well-formed value that DynamoDB rejects becomes an {@link Invalid}, so
- * that the operation reports it in the right order. Otherwise the result is an encoded {@link
- * Bytes}.
+ * <p>As in a JSON request, a well-formed value that DynamoDB rejects becomes an {@link
+ * InvalidValue}, so that the operation reports it in the right order. Otherwise the result is an
+ * encoded {@link Bytes}.
  *
  * <p>A key without a sort key is its string or binary, or its number in CBOR. Any other key is the
  * partition key in CBOR, followed by the bare sort key. The rest of an item is the ID of an
@@ -90,7 +90,7 @@ public final class ItemDecoder {
     });
   }
 
-  /** Decodes the next value. After an {@link Invalid} one, the reader is unusable. */
+  /** Decodes the next value. After an {@link InvalidValue} one, the reader is unusable. */
   Object value(CborReader in) {
     return decode(() -> transcode(in));
   }
@@ -104,7 +104,7 @@ public final class ItemDecoder {
       if (e.code() != ErrorCode.VALIDATION) {
         throw e;
       }
-      return new Invalid(e.text());
+      return new InvalidValue(e.text());
     }
   }
 

@@ -3,13 +3,13 @@ package dev.stator.router.dax.method;
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.AttributeNames;
 import dev.stator.model.item.Items;
 import dev.stator.router.dax.attributes.AttributeList;
 import dev.stator.router.dax.cbor.CborWriter;
 import dev.stator.router.dax.discovery.DaxNode;
 import dev.stator.router.request.table.TableArn;
 import dev.stator.router.request.table.Tables;
-import dev.stator.router.request.validation.AttributeNames;
 import dev.stator.router.security.access.PlanAuthorizer;
 
 /** The methods with which clients find routers, key schemas and attribute lists. */

@@ -1,5 +1,6 @@
 package dev.stator.router.request.compile;
 
+import dev.stator.expression.KeyPathRules;
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.cluster.TableDescriptor;

@@ -1,5 +1,6 @@
 package dev.stator.router.request.compile;
 
+import dev.stator.expression.KeyPathRules;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.AttributePath;
 import dev.stator.model.expression.UpdateExpression;

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.AttributeNames;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.ValueType;
-import dev.stator.router.request.validation.AttributeNames;
-import dev.stator.router.request.validation.Members.Invalid;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -61,11 +61,12 @@ final class AttributeValueReader {
   /** Returns the substitute for a null where an attribute value is required. */
   Object nothingAtAll() {
     rules.requireOlder();
-    return new Invalid(NULL);
+    return new InvalidValue(NULL);
   }
 
   /**
-   * Reads a map of attributes by name; returns {@link dev.stator.model.Bytes} or {@link Invalid}.
+   * Reads a map of attributes by name; returns {@link dev.stator.model.Bytes} or {@link
+   * InvalidValue}.
    */
   Object readItem(JsonParser parser, boolean nested) throws IOException {
     begin();
@@ -78,7 +79,7 @@ final class AttributeValueReader {
     return result();
   }
 
-  /** Reads one attribute value; returns {@link dev.stator.model.Bytes} or {@link Invalid}. */
+  /** Reads one attribute value; returns {@link dev.stator.model.Bytes} or {@link InvalidValue}. */
   Object readValue(JsonParser parser, boolean element) throws IOException {
     begin();
     value(parser, element);
@@ -108,7 +109,7 @@ final class AttributeValueReader {
     if (tooDeep) {
       note(ItemWriter.TOO_DEEP);
     }
-    return invalid == null ? writer.take() : new Invalid(invalid);
+    return invalid == null ? writer.take() : new InvalidValue(invalid);
   }
 
   private void attributes(JsonParser parser) throws IOException {

@@ -1,6 +1,7 @@
 package dev.stator.router.request.json;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.router.request.validation.Members;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ public final class MemberText {
       case Double number -> out.number(number);
       case Boolean flag -> out.bool(flag);
       case Bytes item -> out.item(item);
-      case Members.Invalid _ -> out.beginObject().endObject();
+      case InvalidValue _ -> out.beginObject().endObject();
       case Members members -> structure(out, members);
       case List<?> list -> {
         out.beginArray();

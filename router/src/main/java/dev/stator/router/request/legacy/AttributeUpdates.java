@@ -7,11 +7,11 @@ import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.expression.UpdateExpression.Action;
 import dev.stator.model.expression.UpdateExpression.Form;
 import dev.stator.model.expression.UpdateExpression.Value;
+import dev.stator.model.item.AttributeNames;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.Items;
 import dev.stator.model.item.ValueType;
-import dev.stator.router.request.validation.AttributeNames;
 import dev.stator.router.request.validation.Members;
-import dev.stator.router.request.validation.Members.Invalid;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class AttributeUpdates {
 
   private static @Nullable Bytes value(Members update) {
     var value = update.value("Value");
-    if (value instanceof Invalid(var message)) {
+    if (value instanceof InvalidValue(var message)) {
       throw RequestException.validation(message);
     }
     return (Bytes) value;

@@ -2,7 +2,7 @@ package dev.stator.router.request.legacy;
 
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.Condition;
-import dev.stator.router.request.validation.AttributeNames;
+import dev.stator.model.item.AttributeNames;
 import dev.stator.router.request.validation.Members;
 import java.util.ArrayList;
 import java.util.List;

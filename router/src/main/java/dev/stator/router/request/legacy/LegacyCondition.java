@@ -6,9 +6,9 @@ import dev.stator.model.expression.AttributePath;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.Condition.Comparator;
 import dev.stator.model.expression.Operand;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemReader;
 import dev.stator.model.item.Items;
-import dev.stator.router.request.validation.Members.Invalid;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,13 +28,13 @@ public record LegacyCondition(String attribute, ComparisonOperator operator, Lis
    * Checks the values in DynamoDB's order: each for itself, how many they are, that the operator
    * takes the type of the first, that the others are of this type, and the order of bounds.
    *
-   * @param given encoded attribute values, or {@link Invalid} in the place of one
+   * @param given encoded attribute values, or {@link InvalidValue} in the place of one
    * @throws RequestException with DynamoDB's message if the values do not fit
    */
   public static LegacyCondition of(String attribute, ComparisonOperator operator, List<?> given) {
     var values = new ArrayList<Bytes>(given.size());
     for (var value : given) {
-      if (value instanceof Invalid(var message)) {
+      if (value instanceof InvalidValue(var message)) {
         throw RequestException.validation(message);
       }
       values.add((Bytes) value);

@@ -1,7 +1,7 @@
 package dev.stator.router.request.operation;
 
+import dev.stator.expression.Expressions;
 import dev.stator.model.cluster.TableRecord;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.pipeline.RequestContext;
 import dev.stator.router.request.plan.Plan;
 import dev.stator.router.request.table.TableArn;

@@ -1,11 +1,11 @@
 package dev.stator.router.request.operation;
 
+import dev.stator.expression.Expressions;
+import dev.stator.expression.Placeholders;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.Projection;
 import dev.stator.model.expression.UpdateExpression;
-import dev.stator.router.request.expression.Expressions;
-import dev.stator.router.request.expression.Placeholders;
 import dev.stator.router.request.legacy.Expected;
 import dev.stator.router.request.validation.Members;
 import java.util.ArrayList;

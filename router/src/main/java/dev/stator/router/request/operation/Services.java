@@ -1,9 +1,9 @@
 package dev.stator.router.request.operation;
 
+import dev.stator.expression.Expressions;
 import dev.stator.router.delivery.global.change.GlobalTableServices;
 import dev.stator.router.delivery.global.verify.RegionVerifier;
 import dev.stator.router.delivery.region.wiring.RegionWiring;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.partiql.syntax.StatementParser;
 import dev.stator.router.request.pipeline.Pipeline;
 import dev.stator.router.request.table.TableChanges;

@@ -1,6 +1,7 @@
 package dev.stator.router.request.validation;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemReader;
 import dev.stator.model.item.ValueType;
 import java.util.List;
@@ -25,7 +26,7 @@ record ErrorValueFormatter(Shape shape, @Nullable Object value) {
       case Members members -> structure(members);
       case Bytes item when shape instanceof Shape.Item -> item(item);
       case Bytes content -> attributeValue(new ItemReader(content));
-      case Members.Invalid _ -> NO_VALUE;
+      case InvalidValue _ -> NO_VALUE;
       case Object other -> other.toString();
     };
   }

@@ -2,6 +2,7 @@ package dev.stator.router.request.validation;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.InvalidValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,13 +17,6 @@ public class Members {
   private final Shape.Structure shape;
   private final @Nullable Object[] values;
   private boolean underOlderRules;
-
-  /**
-   * Stands in for an invalid item or attribute value. DynamoDB reports it only after all member
-   * constraints, in an order that depends on the operation, so the error is deferred until the
-   * operation reads the value.
-   */
-  public record Invalid(String message) {}
 
   public Members(Shape.Structure shape) {
     this.shape = shape;
@@ -121,7 +115,7 @@ public class Members {
     return (Map<String, Object>) read(name);
   }
 
-  /** An attribute value, encoded, or {@link Invalid}; null when not given. */
+  /** An attribute value, encoded, or {@link InvalidValue}; null when not given. */
   public @Nullable Object value(String name) {
     return read(name);
   }
@@ -130,7 +124,7 @@ public class Members {
   public Bytes item(String name) {
     return switch (present(name)) {
       case Bytes bytes -> bytes;
-      case Invalid(var message) -> throw RequestException.validation(message);
+      case InvalidValue(var message) -> throw RequestException.validation(message);
       case Object other -> throw new IllegalStateException(name + " is a " + other.getClass());
     };
   }

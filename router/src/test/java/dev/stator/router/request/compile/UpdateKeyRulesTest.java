@@ -3,6 +3,9 @@ package dev.stator.router.request.compile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.stator.expression.Expressions;
+import dev.stator.expression.KeyPathRules;
+import dev.stator.expression.Placeholders;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.Condition;
@@ -14,8 +17,6 @@ import dev.stator.model.table.IndexSchema;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
-import dev.stator.router.request.expression.Expressions;
-import dev.stator.router.request.expression.Placeholders;
 import dev.stator.runtime.memory.MemoryAccount;
 import java.util.List;
 import java.util.Map;

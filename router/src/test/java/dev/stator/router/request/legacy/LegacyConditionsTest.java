@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.ConditionEvaluator;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.ValueType;
-import dev.stator.router.request.validation.Members.Invalid;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -131,7 +131,7 @@ class LegacyConditionsTest {
     var senseless =
         assertThrows(
             RequestException.class,
-            () -> LegacyCondition.of("a", ComparisonOperator.EQ, List.of(new Invalid("no"))));
+            () -> LegacyCondition.of("a", ComparisonOperator.EQ, List.of(new InvalidValue("no"))));
     assertEquals("no", senseless.text());
   }
 

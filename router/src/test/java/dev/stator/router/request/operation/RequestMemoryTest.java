@@ -3,8 +3,8 @@ package dev.stator.router.request.operation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.router.request.expression.Expressions;
-import dev.stator.router.request.expression.Placeholders;
+import dev.stator.expression.Expressions;
+import dev.stator.expression.Placeholders;
 import dev.stator.runtime.memory.MemoryAccount;
 import java.util.Collections;
 import java.util.stream.Collectors;

@@ -1,5 +1,6 @@
 package dev.stator.router.request.operation;
 
+import dev.stator.expression.Expressions;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
@@ -15,7 +16,6 @@ import dev.stator.router.request.capacity.RouterShares;
 import dev.stator.router.request.dispatch.Api;
 import dev.stator.router.request.dispatch.ApiRequest;
 import dev.stator.router.request.dispatch.OperationRunner;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.history.TrafficRecorder;
 import dev.stator.router.request.partiql.syntax.StatementParser;
 import dev.stator.router.request.pipeline.Pipeline;

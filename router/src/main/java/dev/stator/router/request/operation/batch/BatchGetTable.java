@@ -1,18 +1,18 @@
 package dev.stator.router.request.operation.batch;
 
+import dev.stator.expression.Expressions;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.Projection;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.model.item.ItemReader;
 import dev.stator.router.request.compile.ItemCompiler;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.json.MemberText;
 import dev.stator.router.request.operation.RequestExpressions;
 import dev.stator.router.request.plan.GetPlan;
 import dev.stator.router.request.validation.Members;
-import dev.stator.router.request.validation.Members.Invalid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,7 +39,7 @@ record BatchGetTable(
     var keys = new ArrayList<Bytes>();
     var seen = new HashSet<Map<Bytes, Bytes>>();
     for (var element : members.elements("Keys")) {
-      if (element instanceof Invalid(var message)) {
+      if (element instanceof InvalidValue(var message)) {
         throw RequestException.validation(message);
       }
       var key = (Bytes) element;

@@ -1,11 +1,11 @@
 package dev.stator.router.request.operation.export;
 
+import dev.stator.expression.Expressions;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.export.ExportSpec;
 import dev.stator.model.settings.ExportSettings;
 import dev.stator.model.settings.Quantity;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.pitr.ArchiveSource;
 import dev.stator.router.request.table.TableArn;

@@ -2,6 +2,7 @@ package dev.stator.router.request.operation.export;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.expression.Expressions;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.TableDescriptor;
 import dev.stator.model.error.RequestException;
@@ -14,7 +15,6 @@ import dev.stator.proto.item.MessageSizes;
 import dev.stator.proto.item.RangeCodec;
 import dev.stator.router.request.compile.KeyConditionExtractor;
 import dev.stator.router.request.compile.RangeCompiler;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.RequestExpressions;
 import dev.stator.router.request.validation.Members;

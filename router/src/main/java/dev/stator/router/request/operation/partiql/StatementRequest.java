@@ -3,6 +3,7 @@ package dev.stator.router.request.operation.partiql;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.InvalidValue;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.partiql.bind.BoundStatement;
 import dev.stator.router.request.partiql.bind.StatementBinder;
@@ -31,7 +32,7 @@ record StatementRequest(
     var given = members.elements("Parameters");
     var parameters = new ArrayList<Bytes>(given.size());
     for (var parameter : given) {
-      if (parameter instanceof Members.Invalid(var message)) {
+      if (parameter instanceof InvalidValue(var message)) {
         throw RequestException.validation(message);
       }
       parameters.add((Bytes) parameter);

@@ -1,9 +1,9 @@
 package dev.stator.router.request.operation.transaction;
 
+import dev.stator.expression.Expressions;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.request.compile.ItemCompiler;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.operation.RequestExpressions;
 import dev.stator.router.request.plan.ReturnValues;
 import dev.stator.router.request.plan.WriteOptions;

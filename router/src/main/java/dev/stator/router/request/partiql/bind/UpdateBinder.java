@@ -1,5 +1,6 @@
 package dev.stator.router.request.partiql.bind;
 
+import dev.stator.expression.Expressions;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.AttributePath;
@@ -8,7 +9,6 @@ import dev.stator.model.expression.UpdateExpression.Action;
 import dev.stator.model.expression.UpdateExpression.Value;
 import dev.stator.model.item.Items;
 import dev.stator.model.item.ValueType;
-import dev.stator.router.request.expression.Expressions;
 import dev.stator.router.request.partiql.syntax.Statement;
 import dev.stator.router.request.partiql.syntax.Term;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.stator.router.request.partiql.bind;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.item.AttributeNames;
 import dev.stator.model.item.DecimalNumber;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.item.Items;
 import dev.stator.model.item.ValueType;
 import dev.stator.router.request.partiql.syntax.Term;
-import dev.stator.router.request.validation.AttributeNames;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

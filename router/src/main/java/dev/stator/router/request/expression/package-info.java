@@ -1,8 +1,0 @@
-/**
- * Expressions as clients write them: parsed once per text, then names and values resolved into the
- * model's trees. {@link dev.stator.router.request.expression.Expressions} is the entry point.
- */
-@NullMarked
-package dev.stator.router.request.expression;
-
-import org.jspecify.annotations.NullMarked;
