@@ -71,6 +71,7 @@ public final class GsiFeature implements PartitionFeature {
     indexes = new IndexCache(SecondaryIndex::global);
     backfills = new GsiBackfills(core.store(), core.tables(), indexes, this);
     sources = new GsiSources(core.store());
+    core.prefetchKeys().registerForCommands(GsiSources::addPrefetchKeys);
     queued = 0;
     progress.load(queue.lastStamp(), backfills.all());
     var rows = new GsiRowsApplier(core.tables(), core.counters(), sources);

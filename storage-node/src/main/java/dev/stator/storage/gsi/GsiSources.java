@@ -2,6 +2,7 @@ package dev.stator.storage.gsi;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
+import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.LogCommand.IndexSource;
 import dev.stator.storage.row.RowFamily;
 import dev.stator.storage.store.PartitionStore;
@@ -9,6 +10,7 @@ import dev.stator.storage.store.StoreBatch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -36,6 +38,12 @@ final class GsiSources {
 
   GsiSources(PartitionStore store) {
     this.store = store;
+  }
+
+  static void addPrefetchKeys(LogCommand command, Set<Bytes> keys) {
+    if (command.body() instanceof LogCommand.IndexRows(var source, _)) {
+      keys.add(Bytes.wrap(GsiRows.SOURCE.key(source.range().start())));
+    }
   }
 
   /** Empties the cache if it is over its limit. Call it after an entry's last command. */

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.stator.model.Bytes;
 import dev.stator.model.write.Outcome;
 import dev.stator.model.write.SdkAttempt;
+import dev.stator.proto.log.LogCommand;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.partition.Refusals;
