@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Two SDK calls can share an ID. The ID then leads to the newest outcome. An outcome that it
  * replaces is stored again under an ID derived from its nonce, where its router's retries find it.
  *
- * <p>Only writes that took effect are remembered, so a failed condition is evaluated again.
- * Outcomes are stored as one row per log entry, and only an {@link OutcomeIndex} is in memory.
- * Apply removes the oldest row when all its outcomes have expired, so replicas hold the same rows.
+ * <p>Only successful writes are remembered, so a failed condition is evaluated again. Outcomes are
+ * stored as one row per log entry, and only an {@link OutcomeIndex} is in memory. Apply removes the
+ * oldest row when all its outcomes have expired, so replicas hold the same rows.
  *
  * <p>An expired outcome can stay in the store because of other tables' outcomes. From {@link
  * KeylessReplay#SINCE_VERSION}, lookups therefore ignore it.

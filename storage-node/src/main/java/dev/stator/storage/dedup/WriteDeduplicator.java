@@ -13,6 +13,12 @@ import dev.stator.storage.partition.Refusals;
  */
 record WriteDeduplicator(DedupTable outcomes)
     implements CommandTable.Interceptor<LogCommand.WriteItem> {
+  /**
+   * From this version, a write that changes nothing is recorded too. Otherwise a delayed copy of it
+   * could undo a later write.
+   */
+  private static final int UNCHANGED_SINCE_VERSION = 4;
+
   @Override
   public Outcome apply(
       LogCommand command, LogCommand.WriteItem body, ApplyContext entry, CommandTable.Chain next) {
@@ -35,8 +41,9 @@ record WriteDeduplicator(DedupTable outcomes)
     }
     long clockBefore = entry.clock();
     var outcome = next.apply(command, entry);
-    boolean effective = entry.clock() != clockBefore;
-    if (effective && outcome instanceof Outcome.Applied applied) {
+    boolean recordsSuccess =
+        entry.clock() != clockBefore || entry.semanticsVersion() >= UNCHANGED_SINCE_VERSION;
+    if (recordsSuccess && outcome instanceof Outcome.Applied applied) {
       long imageBytesBefore = outcomes.freshImageBytes();
       outcomes.remember(command, rowKey, applied, entry);
       // The write is charged for the sizes of its items. Their encoded images can be larger.

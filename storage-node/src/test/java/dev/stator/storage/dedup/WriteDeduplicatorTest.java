@@ -1,5 +1,6 @@
 package dev.stator.storage.dedup;
 
+import dev.stator.proto.log.LogCommand;
 import static dev.stator.storage.fixture.Commands.add;
 import static dev.stator.storage.fixture.Commands.command;
 import static dev.stator.storage.fixture.Commands.item;
@@ -99,6 +100,28 @@ class WriteDeduplicatorTest {
     replica.nowMillis = NOT_AFTER + DedupTable.CLIENT_RETRIES_MILLIS + 1;
     replica.apply(command(add("x", 1)));
     assertNull(replica.store().get(Bytes.wrap(DedupFeature.OUTCOMES.key(1))));
+  }
+
+  @Test
+  void aLateCopyOfAWriteThatChangedNothingKeepsALaterWrite() throws Exception {
+    replica.apply(command(new LogCommand.RaiseSemanticsVersion(4)));
+    var samePut = command(put("x", 10), 1, NOT_AFTER);
+    var absentDelete = command(Commands.delete("y"), 2, NOT_AFTER);
+    var first = replica.apply(samePut, absentDelete);
+    replica.apply(command(put("x", 11)), command(put("y", 12)));
+    replica.reopen();
+
+    assertEquals(first, replica.apply(samePut, absentDelete));
+    assertEquals(item("x", 11), replica.item("x"));
+    assertEquals(item("y", 12), replica.item("y"));
+  }
+
+  @Test
+  void aLogOfVersion3StillAppliesSuchACopy() {
+    replica.apply(command(new LogCommand.RaiseSemanticsVersion(3)));
+    var samePut = command(put("x", 10), 1, NOT_AFTER);
+    replica.apply(samePut, command(put("x", 11)), samePut);
+    assertEquals(item("x", 10), replica.item("x"));
   }
 
   @Test

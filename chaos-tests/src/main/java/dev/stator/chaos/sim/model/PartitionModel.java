@@ -430,7 +430,8 @@ public final class PartitionModel {
     }
     long before = clock;
     var outcome = write(write, rowKey, physicalMillis);
-    if (clock != before && !invocation.requestId().isEmpty()) {
+    boolean recorded = semanticsVersion >= 4 ? outcome instanceof Outcome.Applied : clock != before;
+    if (recorded && !invocation.requestId().isEmpty()) {
       long until =
           invocation.notAfterMillis() == 0
               ? (clock >> 18) + REMEMBERED_WITHOUT_LIMIT_MILLIS

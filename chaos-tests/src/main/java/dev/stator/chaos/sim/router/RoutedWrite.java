@@ -194,8 +194,8 @@ final class RoutedWrite {
   }
 
   /**
-   * A known defect: partitions do not record a write that changes nothing, so another copy can
-   * still change the item.
+   * A known defect below version 4: partitions do not record a write that changes nothing, so
+   * another copy can still change the item.
    */
   boolean isUnreportedChange() {
     return answeredAsUnchanged && effects() > 0;

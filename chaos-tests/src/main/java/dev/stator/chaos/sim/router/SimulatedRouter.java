@@ -185,7 +185,13 @@ public final class SimulatedRouter {
   public void checkEffects() {
     var writes = writesByCommand.values().stream().distinct().toList();
     writes.forEach(RoutedWrite::checkEffects);
-    responses.put("known defects", writes.stream().filter(RoutedWrite::isUnreportedChange).count());
+    long repeated = writes.stream().filter(RoutedWrite::isUnreportedChange).count();
+    world
+        .violations()
+        .check(
+            repeated == 0 || world.semanticsVersion() < 4,
+            "a write was answered as unchanged, and another copy of it changed the item");
+    responses.put("known defects", repeated);
   }
 
   private Optional<RoutedWrite> writeOf(StorageCall call) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The copies of one write whose result the router has not seen. Belongs to the request's thread.
  *
- * <p>A partition records only writes that took effect. So after one copy has failed its condition,
- * a delayed copy is evaluated again and can succeed. A failure is therefore final only when every
+ * <p>A partition records only writes that succeeded. So after one copy has failed its condition, a
+ * delayed copy is evaluated again and can succeed. A failure is therefore final only when every
  * other copy has been answered, or its node has exited. A copy that ended without a result may be
  * in the log. It precedes the failed copy there only if it ended before that copy was sent.
  */
