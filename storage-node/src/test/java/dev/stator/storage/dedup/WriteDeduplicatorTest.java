@@ -1,6 +1,5 @@
 package dev.stator.storage.dedup;
 
-import dev.stator.proto.log.LogCommand;
 import static dev.stator.storage.fixture.Commands.add;
 import static dev.stator.storage.fixture.Commands.command;
 import static dev.stator.storage.fixture.Commands.item;
