@@ -187,11 +187,16 @@ final class DamageCluster implements AutoCloseable {
                         && each.voters().size() == MEMBERS.size()
                         && each.image().equals(member("member-a").image())));
     // Verification reads all SST files now. The scrub would find their damage only later.
-    Await.until(
-        "all replicas vote and are equal",
-        () ->
-            replicasVote()
-                && PartitionVerdict.allEqual(new Verification(admin, Duration.ofSeconds(5)).run()));
+    var verification = new Verification(admin, Duration.ofSeconds(5));
+    try {
+      Await.until(
+          "all replicas vote and are equal",
+          () -> replicasVote() && PartitionVerdict.allEqual(verification.run()));
+    } catch (RuntimeException e) {
+      var readiness = NODES.stream().map(name -> node(name).notReadyBecause()).toList();
+      var reports = admin.snapshot().reports();
+      throw new AssertionError(readiness + "\n" + reports + "\n" + verification.run(), e);
+    }
     Await.until(
         "the router is ready", () -> ((Router) running.get(ROUTER)).notReadyBecause() == null);
   }
