@@ -344,7 +344,7 @@ final class PeerAnswers implements PeerServer.Service {
       own.log().peers().contactedByLeader();
       own.holds().announced(request.getLeaderTerm(), HoldFields.recoveryIndex(request));
     }
-    var reply = appendInOrder(division, request);
+    var reply = appendInOrder(division, withVerifiedCommit(request));
     requireRunning(division); // another request may have brought a term that could not be written
     VoteBridge.letNoLeaverCampaign(division);
     if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
@@ -367,6 +367,17 @@ final class PeerAnswers implements PeerServer.Service {
       replyWhenFsynced(division, request.getLeaderTerm(), answer, flushed, 0);
       return flushed;
     });
+  }
+
+  /**
+   * Limits the commit index to the entries that the request proves equal to the leader's. Without a
+   * previous entry, Ratis would commit one more, which can be a deposed leader's.
+   */
+  private static AppendEntriesRequestProto withVerifiedCommit(AppendEntriesRequestProto request) {
+    long last = request.getEntriesCount() - 1L;
+    return request.hasPreviousLog() || request.getLeaderCommit() <= last
+        ? request
+        : request.toBuilder().setLeaderCommit(last).build();
   }
 
   /** Ratis caps {@code leaderCommit} at the request's last entry, but not the commit infos. */

@@ -20,6 +20,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A follower says that it holds an entry only when that is on its disk, also when the leader sends
@@ -70,6 +72,25 @@ class AppendAnswerTest extends FollowerFixture {
       flushing.complete(null);
       assertEquals(AppendResult.SUCCESS, Futures.get(later).getResult());
       assertNotNull(Futures.get(earlier.handle((_, failure) -> failure)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aRequestWithoutPreviousEntryCommitsOnlyItsOwnEntries(int shared) throws Exception {
+    try (var follower = follower()) {
+      var log = follower.getDivision(group).getRaftLog();
+      var port = new PeerAnswers(follower);
+      Futures.get(send(port, -1, shared + 1));
+
+      Futures.get(
+          port.append(request(-1, shared).setLeaderTerm(TERM + 1).setLeaderCommit(shared).build()));
+      assertEquals(shared - 1, log.getLastCommittedIndex());
+
+      var replacing = request(shared - 1, 1).setLeaderTerm(TERM + 1).setLeaderCommit(shared);
+      replacing.getEntriesBuilder(0).setTerm(TERM + 1);
+      assertEquals(AppendResult.SUCCESS, Futures.get(port.append(replacing.build())).getResult());
+      assertEquals(TERM + 1, log.getTermIndex(shared).getTerm());
     }
   }
 

@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -69,7 +70,8 @@ abstract class FollowerFixture {
     return LogEntryProto.newBuilder()
         .setTerm(TERM)
         .setIndex(index)
-        .setStateMachineLogEntry(StateMachineLogEntryProto.getDefaultInstance())
+        .setStateMachineLogEntry(
+            StateMachineLogEntryProto.newBuilder().setClientId(ClientId.randomId().toByteString()))
         .build();
   }
 
