@@ -213,10 +213,28 @@ final class DedupTable implements AutoCloseable {
     boolean mayReplace =
         outcome.attempt() instanceof SdkAttempt.First
             || entry.semanticsVersion() >= KeylessReplay.SINCE_VERSION;
-    if (known == null || (mayReplace && outcome.outcome().version() > known.outcome().version())) {
+    if (known == null || (mayReplace && isNewer(outcome, known, entry))) {
       // The other partition's clock can be behind, so the outcome must not count as expired here.
       addFresh(outcome.lastingUntil(expiredBeforeMillis(entry)));
     }
+  }
+
+  /**
+   * Orders two outcomes of one ID. Item versions cannot order a write that changed nothing: it has
+   * the version of an earlier write, or 0 for an absent item.
+   */
+  private boolean isNewer(Remembered outcome, Remembered known, ApplyContext entry) {
+    long version = outcome.outcome().version();
+    long knownVersion = known.outcome().version();
+    if (entry.semanticsVersion() < WriteDeduplicator.UNCHANGED_SINCE_VERSION
+        || (version != knownVersion && version != 0 && knownVersion != 0)) {
+      return version > knownVersion;
+    }
+    if (outcome.attempt() instanceof SdkAttempt.First first && !first.equals(known.attempt())) {
+      return outcome.untilMillis() >= known.untilMillis()
+          && stored(Id.of(outcome).replaced(first), entry) == null;
+    }
+    return outcome.untilMillis() > known.untilMillis();
   }
 
   /** Returns the size of the item images that the current entry will store with its outcomes. */

@@ -17,7 +17,7 @@ record WriteDeduplicator(DedupTable outcomes)
    * From this version, a write that changes nothing is recorded too. Otherwise a delayed copy of it
    * could undo a later write.
    */
-  private static final int UNCHANGED_SINCE_VERSION = 4;
+  static final int UNCHANGED_SINCE_VERSION = 4;
 
   @Override
   public Outcome apply(

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The optimizations that shorten splits and merges of a busy partition do not change results. */
 @NullMarked
@@ -141,6 +143,34 @@ class DedupHandoffTest {
         OutcomeRow.decode(
             parent.store().get(Bytes.wrap(DedupFeature.OUTCOMES.key(parent.nextIndex() - 1))));
     assertEquals(List.of(first, second), adopted.stream().map(each -> each.outcome()).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void aMergeKeepsTheLaterCallOfAnIdIfItChangedNothing(boolean deletes, boolean onRight)
+      throws Exception {
+    parent.apply(command(new LogCommand.RaiseSemanticsVersion(4)));
+    String key =
+        IntStream.range(0, KEYS)
+            .mapToObj(i -> "k" + i)
+            .filter(each -> Commands.row(Commands.TABLE, each).equals(ROWS.get(onRight ? 1 : 0)))
+            .findAny()
+            .orElseThrow();
+    parent.apply(command(Commands.put(key, 1)));
+    var write = deletes ? Commands.delete(key) : Commands.put(key, 2);
+    long notAfter = parent.nowMillis + 10_000;
+    parent.apply(command(write, 1, notAfter, new SdkAttempt.First(1)));
+    var child = parent.split(ROWS.get(1), 11);
+    var right = keep(TestReplica.found(nextFolder(), resources, parent, child));
+    (onRight ? right : parent).apply(command(write, 1, notAfter, new SdkAttempt.First(2)));
+
+    parent.apply(command(new LogCommand.SplitDone(11)));
+    parent.apply(Commands.ranged(new LogCommand.MergeBegin(12, child.record("n1"), List.of()), 2));
+    parent.apply(
+        command(new LogCommand.MergeOutcomes(12, 0, new MergeSource(right.current()).page(0))));
+
+    var kept = OutcomeRow.decode(new MergeSource(parent.current()).page(0).toArray());
+    assertEquals(new SdkAttempt.First(2), kept.getLast().attempt());
   }
 
   @Test

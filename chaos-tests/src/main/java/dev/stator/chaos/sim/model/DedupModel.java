@@ -62,21 +62,28 @@ public final class DedupModel {
   }
 
   /** Adds a record of a merged neighbour, unless it is known and not newer. */
-  void importResult(Result theirs, long index) {
+  void importResult(Result theirs, long index, int semanticsVersion) {
     var own =
         all().reversed().stream()
             .filter(each -> each.requestId.equals(theirs.requestId))
             .findFirst()
             .orElse(null);
-    if (own == null || own.untilMillis < expiredBeforeMillis || isNewer(theirs, own)) {
+    if (own == null
+        || own.untilMillis < expiredBeforeMillis
+        || isNewer(theirs, own, semanticsVersion)) {
       long untilMillis = Math.max(theirs.untilMillis, expiredBeforeMillis);
       add(new Result(theirs.requestId, index, untilMillis, theirs.rowKey, theirs.outcome));
     }
   }
 
-  private boolean isNewer(Result theirs, Result own) {
-    return expiredBeforeMillis != Long.MIN_VALUE
-        && ((Outcome.Applied) theirs.outcome).version() > ((Outcome.Applied) own.outcome).version();
+  private boolean isNewer(Result theirs, Result own, int semanticsVersion) {
+    long theirVersion = ((Outcome.Applied) theirs.outcome).version();
+    long ownVersion = ((Outcome.Applied) own.outcome).version();
+    if (semanticsVersion >= 4
+        && (theirVersion == ownVersion || theirVersion == 0 || ownVersion == 0)) {
+      return theirs.untilMillis > own.untilMillis;
+    }
+    return expiredBeforeMillis != Long.MIN_VALUE && theirVersion > ownVersion;
   }
 
   void add(Result result) {

@@ -355,7 +355,7 @@ public final class PartitionModel {
   }
 
   void importRequest(DedupModel.Result theirs) {
-    dedup.importResult(theirs, index);
+    dedup.importResult(theirs, index, semanticsVersion);
   }
 
   /** From version 3, records that another clock has dated delay all expiry. */
