@@ -19,6 +19,7 @@ final class CallFaults {
   private static final long LATENCY_NANOS_MAX = 500_000;
   private static final List<Integer> PERCENTS = List.of(0, 10, 50, 90);
   private static final int THROTTLED_ONE_IN = 10;
+  private static final int REPLIES_HELD_ONE_IN = 5;
 
   private final Simulation simulation;
   private final Random random;
@@ -29,6 +30,9 @@ final class CallFaults {
   private int overloadedPercent;
   private int unknownPercent;
   private int resetPercent;
+
+  /** No node replies before the period ends, so a request returns to a node that it has asked. */
+  private boolean repliesHeld;
 
   /**
    * @param deadline of a request, which scales the periods and delays
@@ -47,6 +51,7 @@ final class CallFaults {
       overloadedPercent = anyPercent();
       unknownPercent = anyPercent() / 3;
       resetPercent = anyPercent() / 30;
+      repliesHeld = random.nextInt(REPLIES_HELD_ONE_IN) == 0;
     }
   }
 
@@ -71,9 +76,9 @@ final class CallFaults {
   CompletableFuture<StorageReply> call(
       ItemExchange replicas, Scheduler node, StorageCall call, CallContext context) {
     advance();
-    return delayed(node, call)
+    return delayed(node, call, delayNanos())
         .thenCompose(_ -> admit(replicas, call, context))
-        .thenCompose(reply -> delayed(node, reply));
+        .thenCompose(reply -> delayed(node, reply, replyDelayNanos()));
   }
 
   private CompletableFuture<StorageReply> admit(
@@ -97,12 +102,22 @@ final class CallFaults {
     return call instanceof StorageCall.Limited(var inner) ? inner : call;
   }
 
-  private <T> CompletableFuture<T> delayed(Scheduler node, T value) {
-    if (!happens(slowPercent / 2)) {
+  private long delayNanos() {
+    return happens(slowPercent / 2) ? random.nextLong(delayNanosMax) : 0;
+  }
+
+  private long replyDelayNanos() {
+    return repliesHeld && simulation.rough()
+        ? periodEndNanos - simulation.nowNanos()
+        : delayNanos();
+  }
+
+  private static <T> CompletableFuture<T> delayed(Scheduler node, T value, long nanos) {
+    if (nanos <= 0) {
       return CompletableFuture.completedFuture(value);
     }
     var result = new CompletableFuture<T>();
-    node.schedule(Duration.ofNanos(random.nextLong(delayNanosMax)), () -> result.complete(value));
+    node.schedule(Duration.ofNanos(nanos), () -> result.complete(value));
     return result;
   }
 }
