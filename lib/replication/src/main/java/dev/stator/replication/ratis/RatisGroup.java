@@ -58,6 +58,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   private final Predicate<String> peerExited;
   private final long electionTimeoutMillis;
   private volatile @Nullable Throwable failure;
+  private volatile boolean closing;
 
   RatisGroup(
       UUID groupId,
@@ -507,12 +508,22 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     });
   }
 
+  /**
+   * Set before the process closes the division, which a concurrent {@link #check} would report as a
+   * failure.
+   */
+  void setClosing(boolean closing) {
+    this.closing = closing;
+  }
+
   /** Detects role changes and closures that Ratis did not report. Called once a second. */
   void check() {
     replica.roleChanged();
     replica.expireReads();
     if (!alive()) {
-      stop(new Faults.ClosedByRatisException());
+      if (!closing) {
+        stop(new Faults.ClosedByRatisException());
+      }
     } else if (!log.notices().isStopping()) {
       try {
         DivisionBridge.campaignAfterLostMajority(log.division());

@@ -242,9 +242,11 @@ public final class RatisProcess implements AutoCloseable {
     var id = RatisCalls.id(groupId);
     var group = groups.remove(groupId);
     if (group != null) {
+      group.setClosing(true);
       try {
         server.groupManagement(calls.close(id));
       } catch (IOException | RuntimeException failed) {
+        group.setClosing(false);
         groups.put(groupId, group);
         throw failed;
       }
@@ -424,6 +426,7 @@ public final class RatisProcess implements AutoCloseable {
     progress.close();
     purger.close();
     closeStoppedGroups();
+    groups.values().forEach(group -> group.setClosing(true));
     try {
       server.close();
       stateMachines.values().forEach(each -> each.storage().close());

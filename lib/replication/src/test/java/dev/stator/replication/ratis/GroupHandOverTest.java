@@ -3,6 +3,7 @@ package dev.stator.replication.ratis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.Futures;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The leadership transfer that precedes a shutdown. */
+/** A shutdown, and the leadership transfer that precedes it. */
 @Execution(ExecutionMode.CONCURRENT)
 class GroupHandOverTest {
   @TempDir Path dir;
@@ -57,6 +58,22 @@ class GroupHandOverTest {
       cluster.put("without both");
       cluster.await("n2 reports", () -> !leader.isFitToLead("n2"));
       assertTrue(Futures.get(leader.handOver(_ -> false, Await.TIMEOUT.toMillis())));
+    }
+  }
+
+  @Test
+  void aCheckThatOverlapsAShutdownOrRemovalReportsNoFailure() throws Exception {
+    try (var cluster = new LoopbackCluster(dir, 3, false).startWithStableLeader()) {
+      var stopped = (RatisGroup<String>) cluster.log("n2");
+      var removed = (RatisGroup<String>) cluster.log("n3");
+      cluster.stop("n2");
+      cluster.server("n3").remove(cluster.groupId());
+
+      stopped.check();
+      removed.check();
+
+      assertNull(stopped.failure());
+      assertNull(removed.failure());
     }
   }
 }
