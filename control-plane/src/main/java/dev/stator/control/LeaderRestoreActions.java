@@ -16,16 +16,17 @@ import org.jspecify.annotations.Nullable;
 record LeaderRestoreActions(ControlPlaneEndpoint endpoint, @Nullable KeyCoordinator keys)
     implements RestoreActions {
   @Override
-  public void createTable(NewTable table) throws InterruptedException {
-    endpoint.createOwnTable(table);
+  public void createTable(long term, NewTable table) throws InterruptedException {
+    endpoint.createOwnTable(term, table);
   }
 
   @Override
-  public void addCustomerKey(String name, KeySource source) throws InterruptedException {
+  public void addCustomerKey(long term, String name, KeySource source) throws InterruptedException {
     if (keys == null) {
       throw new IllegalArgumentException("This cluster is not secure.");
     }
     var _ =
-        keys.administer(Bytes.EMPTY, administration -> administration.putCustomerKey(name, source));
+        keys.administer(
+            term, Bytes.EMPTY, administration -> administration.putCustomerKey(name, source));
   }
 }

@@ -252,7 +252,7 @@ final class LeaderServices {
             new NodeRemover(leadership, member::metadata, reports, reconcilers::wake)),
         new RecoveryEndpoint(responder, recoveries),
         new ScrubEndpoint(responder, comparison, compared),
-        new KeyEndpoint(responder, member::image, keys),
+        new KeyEndpoint(responder, leadership, member::image, keys),
         new HeatEndpoint(responder, heat, member::image),
         new HistoryEndpoint(responder, history),
         new DaxEndpoint(responder, new DaxRouterRegistry(System::nanoTime)),
@@ -267,12 +267,13 @@ final class LeaderServices {
   private void startLeaderPlacement() {
     var placement =
         new LeaderPlacement(
-            config.memberId(),
-            this::describeMembers,
-            member::image,
-            leadership::transferTo,
-            System::nanoTime);
-    closing.add(BackgroundLoop.virtual("leader-placement", placement::runRound)).start();
+            config.memberId(), this::describeMembers, member::image, System::nanoTime);
+    BackgroundLoop.Task round =
+        () -> {
+          long term = leadership.servingTerm();
+          return placement.runRound(target -> leadership.transferTo(term, target));
+        };
+    closing.add(BackgroundLoop.virtual("leader-placement", round)).start();
     var slowness =
         new SlownessFindings(
             leadership::serving, List.of(reports.slowness(), placement.slowness()));

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC service for key management. Only the leader answers. */
 public final class KeyEndpoint extends KeyServiceGrpc.KeyServiceImplBase {
   private final Responder responder;
+  private final Leadership leadership;
   private final Supplier<ClusterImage> map;
   private final @Nullable KeyCoordinator keys;
 
@@ -31,8 +32,12 @@ public final class KeyEndpoint extends KeyServiceGrpc.KeyServiceImplBase {
    * @param keys null on an open cluster
    */
   public KeyEndpoint(
-      Responder responder, Supplier<ClusterImage> map, @Nullable KeyCoordinator keys) {
+      Responder responder,
+      Leadership leadership,
+      Supplier<ClusterImage> map,
+      @Nullable KeyCoordinator keys) {
     this.responder = responder;
+    this.leadership = leadership;
     this.map = map;
     this.keys = keys;
   }
@@ -116,7 +121,8 @@ public final class KeyEndpoint extends KeyServiceGrpc.KeyServiceImplBase {
         observer,
         () ->
             KeyChangeReply.newBuilder()
-                .setMapVersion(keys().administer(WireBytes.in(requestId), change))
+                .setMapVersion(
+                    keys().administer(leadership.servingTerm(), WireBytes.in(requestId), change))
                 .build());
   }
 

@@ -82,10 +82,10 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
   }
 
   /** Starts {@link ReplicatedLog#transferLeadership}. */
-  public void transferTo(String memberId) {
+  public void transferTo(long term, String memberId) {
     var joined = log;
     if (joined != null) {
-      joined.transferLeadership(memberId);
+      joined.transferLeadership(term, memberId);
     }
   }
 
@@ -171,7 +171,7 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     if (voters.isEmpty() || voters.size() < ids.size()) {
       return CompletableFuture.completedFuture(false);
     }
-    voterChange = joined.changeVoters(voters);
+    voterChange = joined.changeVoters(term, voters);
     return voterChange;
   }
 

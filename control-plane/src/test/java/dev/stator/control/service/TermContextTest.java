@@ -11,15 +11,22 @@ import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.metadata.apply.MetadataState;
 import dev.stator.control.core.reconcile.FakeNodes;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
+import dev.stator.control.service.metadata.ControlPlaneEndpoint;
 import dev.stator.model.Bytes;
+import dev.stator.model.table.Derived;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeyType;
+import dev.stator.proto.cluster.NewTable;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Proposal;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.runtime.security.Security;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +52,45 @@ class TermContextTest {
 
     assertThrows(DeposedException.class, () -> context.propose(CHANGE));
     assertEquals(before, state.metadata().image());
+  }
+
+  @Test
+  void aRestoreCreatesNoTableInALaterTerm() throws Exception {
+    var context = contextOfTerm1(3);
+    try (var endpoint =
+        new ControlPlaneEndpoint(
+            context.leadership(),
+            List::of,
+            new MapHistory(),
+            state::metadata,
+            null,
+            null,
+            null,
+            () -> {},
+            null,
+            null,
+            Security.NONE,
+            1)) {
+      endpoint.createOwnTable(context.term(), table("InTime"));
+      entryTerm = 3;
+
+      assertThrows(
+          DeposedException.class, () -> endpoint.createOwnTable(context.term(), table("Late")));
+      assertEquals(1, state.metadata().image().tables().size());
+    }
+  }
+
+  private static NewTable table(String name) {
+    return new NewTable(
+        "a",
+        "r",
+        name,
+        new KeyAttribute("id", KeyType.S),
+        null,
+        Derived.NOTHING,
+        "{}",
+        1,
+        Map.of());
   }
 
   @Test

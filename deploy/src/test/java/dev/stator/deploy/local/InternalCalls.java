@@ -61,7 +61,12 @@ final class InternalCalls {
 
   /**
    * The caller sends these once, and examines the state before it sends another. {@code
-   * LateOrdersTest} delivers a late StopReplica.
+   * LateOrdersTest} delivers the control plane's StopReplica late, and {@link LateDelivery} a
+   * RestoreMetadata.
+   *
+   * <p>An operator's StopReplica has no token, because a replica that differs must stop under any
+   * leader. If the replica has been rebuilt before the call arrives, it is rebuilt again. That
+   * loses no data: its files are deleted only after the other replicas are verified as equal.
    */
   static final Set<String> NEVER_RETRIED =
       names("MetadataBackupService/RestoreMetadata NodeService/StopReplica");
@@ -75,12 +80,6 @@ final class InternalCalls {
           reindex roll_shards skip_sequence_numbers split split_done
           transaction.expire_ledger trim_receipts trim_streams verify
           """);
-
-  /**
-   * A node sends these to its own replicas without an RPC, so a cluster test cannot be sure to lose
-   * a reply. {@code BulkPutTaskHandlerTest} loses one.
-   */
-  static final Set<String> TESTED_WITHOUT_CLUSTER = names("put_items");
 
   private static final Pattern SERVICE = Pattern.compile("(?m)^\\s*service\\s+(\\w+)");
   private static final OneofDescriptor BODY =

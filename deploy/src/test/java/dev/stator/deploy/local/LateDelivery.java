@@ -11,6 +11,8 @@ import dev.stator.model.encryption.EncryptionState;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.wire.MetadataBackupServiceGrpc;
+import dev.stator.proto.wire.RestoreChunk;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.security.ProcessRole;
@@ -81,7 +83,21 @@ final class LateDelivery implements AutoCloseable {
       }
     }
 
+    deliverRestore();
     assertEquals(before, state(), "A late call took effect");
+  }
+
+  /** No test has recorded this call, because only a member without data accepts it. */
+  private void deliverRestore() {
+    var restore =
+        new RecordedCall(
+            MetadataBackupServiceGrpc.getRestoreMetadataMethod(),
+            RestoreChunk.getDefaultInstance(),
+            /* port= */ 0,
+            /* fromControlPlane= */ false,
+            System.nanoTime());
+    String reply = deliver(restore, channelsTo(cluster.member.serviceAddress()));
+    assertTrue(reply.contains("is not waiting for a restore"), reply);
   }
 
   private boolean isOrder(RecordedCall call) {
@@ -134,6 +150,8 @@ final class LateDelivery implements AutoCloseable {
       assertTrue(call.token().term() > 0, call.name() + " needs a fencing token");
       String expected = call.token().nodeId().equals(node.nodeId()) ? DEPOSED : "The order is for";
       assertTrue(reply.contains(expected), call.name() + " was not rejected: " + reply);
+    } else if (call.name().equals("NodeService/TrimStream")) {
+      assertTrue(reply.contains("not_leader"), "A late trim would delete newer records: " + reply);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.key.Keyspace;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryPlan;
@@ -30,9 +31,12 @@ import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -125,6 +129,57 @@ class LostStorageRepliesTest extends LostRepliesFixture {
             .collect(Collectors.joining());
     cluster.call("TransactWriteItems", request.formatted("large", large));
     awaitLoss("transaction.complete");
+  }
+
+  /** A node writes to its own replicas without an RPC, so the items need two leaders. */
+  @Test
+  @LosesReplies("put_items")
+  void aBulkPutKeepsNewerWrites() throws Exception {
+    var cluster = start(CONFIG);
+    int tableId = cluster.createTable().schema().tableId();
+    var middle = Bytes.ofHex("%08x%02x8000000000000000".formatted(tableId, Keyspace.KIND_BASE));
+    long left = partitionOf(cluster, middle).partitionId();
+    cluster.run(new JobSpec.Split(left, middle, 0));
+    var ids =
+        IntStream.range(0, 64)
+            .mapToObj(n -> "bulk" + n)
+            .sorted(Comparator.comparing(cluster::rowKey))
+            .toList();
+    var bucket =
+        Path.of(
+            CONFIG.objectStore().orDefaultIn(data.resolve(CONFIG.region())).location(),
+            "buckets/input");
+    Files.write(
+        Files.createDirectories(bucket).resolve("items"),
+        ids.stream()
+            .map(id -> "{'Item':{'id':{'S':'%s'},'n':{'N':'1'}}}".formatted(id).replace('\'', '"'))
+            .toList());
+    // Repeated, because the control plane can move the leaders back.
+    Await.until(
+        "a lost reply of put_items",
+        () -> {
+          cluster.run(new JobSpec.Transfer(left, "n1"));
+          cluster.run(new JobSpec.Transfer(partitionOf(cluster, middle).partitionId(), "n2"));
+          bulkPut(cluster);
+          return loss.names().contains("put_items");
+        });
+    for (String id : List.of(ids.getFirst(), ids.getLast())) {
+      cluster.call("UpdateItem", increment(id));
+      cluster.assertCounter("Items", id, 2);
+    }
+  }
+
+  private static void bulkPut(TcpCluster cluster) throws Exception {
+    String arn =
+        cluster
+            .call(
+                "StartBulkPutItems",
+                """
+                {'TableName':'Items','InputS3Configuration':{'S3Bucket':'input','InputFormat':'DYNAMODB_JSON'},
+                 'OutputS3Configuration':{'S3Bucket':'input','S3KeyPrefix':'reports','OutputType':['ERROR']}}
+                """)
+            .replaceAll(".*('BulkOperationArn':'[^']+').*", "$1");
+    cluster.await("DescribeBulkOperation", "{" + arn + "}", "COMPLETED");
   }
 
   @Test

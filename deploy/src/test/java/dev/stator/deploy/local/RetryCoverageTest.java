@@ -15,7 +15,6 @@ class RetryCoverageTest {
     var classified = new TreeSet<>(InternalCalls.READ_ONLY);
     classified.addAll(InternalCalls.NEVER_RETRIED);
     classified.addAll(InternalCalls.NEVER_SENT);
-    classified.addAll(InternalCalls.TESTED_WITHOUT_CLUSTER);
     Stream.of(LostControlRepliesTest.class, LostStorageRepliesTest.class)
         .flatMap(tests -> Stream.of(tests.getDeclaredMethods()))
         .filter(test -> test.isAnnotationPresent(Test.class))

@@ -3,10 +3,14 @@ package dev.stator.admin;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.node.ReplicaReport;
 import dev.stator.rpc.node.LeaderSearch;
+import dev.stator.rpc.node.NodeClient;
+import dev.stator.rpc.node.NodeUnreachableException;
 import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -15,6 +19,7 @@ public final class StreamAdmin {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(3);
+  private static final long FIRST_TERM = 1;
 
   private final AdminClient admin;
 
@@ -33,6 +38,7 @@ public final class StreamAdmin {
       throws InterruptedException {
     // A merge changes the epoch, and may bring records into a partition that was already trimmed.
     var doneEpochs = new HashMap<Long, Long>();
+    var terms = new HashMap<Long, Long>();
     var poll = Poll.of(timeout, RETRY_INTERVAL);
     var obstacles = new TreeMap<Long, OrderResult>();
     do {
@@ -42,7 +48,7 @@ public final class StreamAdmin {
         if (doneEpochs.getOrDefault(partition.partitionId(), -1L) == partition.rangeEpoch()) {
           continue;
         }
-        var result = trim(image, partition, tableId, keep);
+        var result = trim(image, partition, tableId, keep, terms);
         if (result instanceof OrderResult.Done) {
           doneEpochs.put(partition.partitionId(), partition.rangeEpoch());
         } else {
@@ -67,12 +73,25 @@ public final class StreamAdmin {
     }
   }
 
+  /**
+   * @param terms the known term of each partition. A wrong one is refused, and then read from the
+   *     leader
+   */
   private OrderResult trim(
-      ClusterImage image, PartitionRecord partition, int tableId, Duration keep) {
+      ClusterImage image,
+      PartitionRecord partition,
+      int tableId,
+      Duration keep,
+      Map<Long, Long> terms) {
+    long id = partition.partitionId();
     OrderResult result = new OrderResult.NotLeader(null);
     var search = new LeaderSearch(image, partition.replicas());
     for (var node = search.next(); node != null; node = search.next()) {
-      result = admin.node(node, REPLY_TIMEOUT).trimStream(partition.partitionId(), tableId, keep);
+      var client = admin.node(node, REPLY_TIMEOUT);
+      result = client.trimStream(id, terms.getOrDefault(id, FIRST_TERM), tableId, keep);
+      if (result.equals(new OrderResult.NotLeader(node.nodeId())) && readTerms(client, terms)) {
+        result = client.trimStream(id, terms.getOrDefault(id, FIRST_TERM), tableId, keep);
+      }
       if (result instanceof OrderResult.Impossible(var reason)) {
         throw new AdminException(reason + ".", "Repeat the command without --keep.");
       } else if (result instanceof OrderResult.NotLeader(var leader)) {
@@ -82,5 +101,17 @@ public final class StreamAdmin {
       }
     }
     return result;
+  }
+
+  /** Adds the terms of the partitions that a node leads. Returns false if it does not answer. */
+  private static boolean readTerms(NodeClient node, Map<Long, Long> terms) {
+    try {
+      node.status().replicas().stream()
+          .filter(ReplicaReport::serving)
+          .forEach(replica -> terms.put(replica.partitionId(), replica.term()));
+      return true;
+    } catch (NodeUnreachableException e) {
+      return false;
+    }
   }
 }

@@ -164,8 +164,10 @@ public interface ReplicatedLog<R> {
 
   /**
    * Releases the lease and transfers leadership to {@code peer}. Completes with false on failure.
+   *
+   * @param term as for {@link #propose}. No transfer starts in another term
    */
-  CompletableFuture<Boolean> transferLeadership(String peer);
+  CompletableFuture<Boolean> transferLeadership(long term, String peer);
 
   /**
    * Transfers leadership to the most current voter that responds, is fit to lead and has disk
@@ -189,10 +191,12 @@ public interface ReplicatedLog<R> {
    * Changes the voters to {@code peers}, replacing at most one. The new voter joins before the old
    * one leaves, so there may be an extra voter if this completes with false; a repeated call
    * continues from there. A leader does not remove itself: it transfers leadership to a remaining
-   * voter and completes with false, and the call must be repeated there. No step starts after the
-   * current term has ended.
+   * voter and completes with false, and the call must be repeated there.
+   *
+   * @param term as for {@link #propose}. No step starts in another term. {@link #ANY_TERM} means
+   *     the current one
    */
-  CompletableFuture<Boolean> changeVoters(List<Peer> peers);
+  CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers);
 
   /**
    * Stops this replica permanently because its state is wrong or unreadable, as a failed apply

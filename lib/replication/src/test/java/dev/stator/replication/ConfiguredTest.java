@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,7 +40,7 @@ class ConfiguredTest {
       wanted.add(joining);
       Await.until(
           "the voters change",
-          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(wanted)));
+          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, wanted)));
       var last = cluster.put("after");
       var voters = Set.copyOf(wanted.stream().map(Peer::id).toList());
       for (var id : voters) {

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.replica.ReplicaLimits;
@@ -52,7 +53,7 @@ class ElectedAmidChangeTest {
             assertTrue(follower.equals(heir) || !changesVoters(request), "dropped");
           });
 
-      var _ = cluster.log(leader).changeVoters(staying);
+      var _ = cluster.log(leader).changeVoters(ANY_TERM, staying);
       cluster.await(
           heir + " holds the entry",
           () -> cluster.log(heir).status().voters().size() == staying.size());
@@ -63,7 +64,7 @@ class ElectedAmidChangeTest {
 
       cluster.await(
           "all of the others vote",
-          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(others)));
+          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, others)));
       cluster.put("after");
       var back = cluster.state(others.getLast().id());
       cluster.await(
@@ -100,7 +101,7 @@ class ElectedAmidChangeTest {
             }
           });
 
-      var _ = cluster.log(cluster.awaitServing()).changeVoters(voters);
+      var _ = cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, voters);
       cluster.await("the follower holds the entry", () -> !heldBy.isEmpty());
       restart(cluster, voters);
       cluster.put("after");
@@ -131,7 +132,7 @@ class ElectedAmidChangeTest {
       var asked = hooks.countVoteRequests((voter, _, _) -> voter.equals(leaving.id()));
 
       var staying = cluster.peers().stream().filter(peer -> !peer.equals(leaving)).toList();
-      var _ = cluster.log(leader).changeVoters(staying);
+      var _ = cluster.log(leader).changeVoters(ANY_TERM, staying);
       cluster.await(
           leaving + " holds the entry",
           () -> cluster.log(leaving.id()).status().voters().size() == staying.size());
@@ -168,7 +169,7 @@ class ElectedAmidChangeTest {
             assertTrue(heard || offered.incrementAndGet() < 0, "dropped");
           });
       var staying = cluster.peers().stream().filter(peer -> !peer.equals(leaving)).toList();
-      var _ = cluster.log(leader).changeVoters(staying);
+      var _ = cluster.log(leader).changeVoters(ANY_TERM, staying);
       cluster.await("those who stay are told of it", () -> offered.get() >= 4);
 
       cluster.stop(leader);
@@ -191,7 +192,7 @@ class ElectedAmidChangeTest {
       var voters = List.of(absent, peer(cluster, "n3"), joining);
       cluster.await(
           "n4 has replaced n1",
-          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(voters)));
+          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, voters)));
       List.of("n1", "n3", "n4").forEach(cluster::stop);
 
       cluster.start(absent, List.of());
@@ -215,7 +216,8 @@ class ElectedAmidChangeTest {
       for (var id : List.of("n4", "n5")) {
         voters.add(cluster.newPeer(id));
         cluster.start(voters.getLast(), List.of());
-        cluster.await(id + " votes", () -> Futures.get(cluster.log("n1").changeVoters(voters)));
+        cluster.await(
+            id + " votes", () -> Futures.get(cluster.log("n1").changeVoters(ANY_TERM, voters)));
       }
       awaitEntries(cluster, "n3", "before");
       cluster.stop("n3");
@@ -261,7 +263,7 @@ class ElectedAmidChangeTest {
                 entries.isEmpty() || entries.getFirst().getIndex() <= jointIndex.get(), "dropped");
           });
 
-      var _ = cluster.log("n1").changeVoters(voters);
+      var _ = cluster.log("n1").changeVoters(ANY_TERM, voters);
       cluster.await(
           "n2 has the joint configuration", () -> logEnd(cluster, "n2") >= jointIndex.get());
       cluster.await(
@@ -299,7 +301,8 @@ class ElectedAmidChangeTest {
     try (var cluster = new LoopbackCluster(dir, 2, false).startWithStableLeader()) {
       cluster.put("before");
       var leader = cluster.awaitServing();
-      assertTrue(Futures.get(cluster.log(leader).changeVoters(List.of(peer(cluster, leader)))));
+      assertTrue(
+          Futures.get(cluster.log(leader).changeVoters(ANY_TERM, List.of(peer(cluster, leader)))));
       cluster.put("after");
     }
   }

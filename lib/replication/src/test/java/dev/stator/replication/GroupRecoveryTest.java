@@ -44,7 +44,8 @@ class GroupRecoveryTest {
       var added = cluster.newPeer("n4");
       cluster.start(added, List.of());
       cluster.await(
-          "n4 votes", () -> Futures.get(cluster.log(id).changeVoters(List.of(survivor, added))));
+          "n4 votes",
+          () -> Futures.get(cluster.log(id).changeVoters(ANY_TERM, List.of(survivor, added))));
       force(cluster, survivor, TERM); // a late duplicate
       assertEquals(2, cluster.log(id).status().voters().size());
 
@@ -55,7 +56,8 @@ class GroupRecoveryTest {
       cluster.await(
           "the abandoned replica leads", () -> cluster.log(abandoned.id()).status().serving());
       assertFalse(
-          Futures.get(cluster.log(abandoned.id()).changeVoters(List.of(abandoned, survivor))));
+          Futures.get(
+              cluster.log(abandoned.id()).changeVoters(ANY_TERM, List.of(abandoned, survivor))));
       assertTrue(cluster.log(id).status().term() < 2 * TERM, cluster.statuses());
       assertEquals(List.of("committed", "marker", "after"), cluster.state(id).entries());
     }
@@ -93,7 +95,7 @@ class GroupRecoveryTest {
       // The fifth peer never starts, so the change never gives the learner its vote.
       var wanted = new ArrayList<>(cluster.peers());
       wanted.addAll(List.of(learner, cluster.newPeer("n5")));
-      var _ = cluster.log(cluster.awaitServing()).changeVoters(wanted);
+      var _ = cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, wanted);
       cluster.await("the learner has the entry", () -> cluster.state("n4").size() == 1);
       cluster.peers().forEach(peer -> cluster.stop(peer.id()));
       assertFalse(cluster.log("n4").status().voters().contains("n4"));

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -47,7 +48,7 @@ class HandOverTest {
         cluster.put(command);
         Await.until(command, () -> cluster.state(follower).entries().contains(command));
       }
-      assertEquals(false, cluster.log(leader).transferLeadership(follower).getNow(null));
+      assertEquals(false, cluster.log(leader).transferLeadership(ANY_TERM, follower).getNow(null));
 
       // The third voter alone has no majority, so the leader does not wait for a transfer.
       cluster.server(leader).drain(Await.TIMEOUT);
@@ -102,7 +103,7 @@ class HandOverTest {
           "a serving leader to reject the transfer synchronously",
           () -> {
             var leader = cluster.log(cluster.awaitServing());
-            var transfer = leader.transferLeadership("n1");
+            var transfer = leader.transferLeadership(ANY_TERM, "n1");
             boolean rejected = transfer.isDone() && leader.status().serving();
             assertFalse(Futures.get(transfer));
             return rejected;

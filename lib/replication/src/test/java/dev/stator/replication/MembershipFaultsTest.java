@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.testing.Await;
@@ -191,7 +192,9 @@ class MembershipFaultsTest {
       }
       var log = cluster.log(leader);
       if (changing.add(log)) {
-        var _ = log.changeVoters(List.copyOf(voters)).whenComplete((_, _) -> changing.remove(log));
+        var _ =
+            log.changeVoters(ANY_TERM, List.copyOf(voters))
+                .whenComplete((_, _) -> changing.remove(log));
       }
     }
     return false;

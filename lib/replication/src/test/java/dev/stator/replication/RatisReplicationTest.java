@@ -103,7 +103,7 @@ class RatisReplicationTest {
         cluster.await(
             "it leads again",
             () -> {
-              Futures.get(cluster.log(other.id()).transferLeadership(leader));
+              Futures.get(cluster.log(other.id()).transferLeadership(ANY_TERM, leader));
               var status = log.status();
               return status.role().equals("LEADER")
                   && status.appliedIndex() > before.index()

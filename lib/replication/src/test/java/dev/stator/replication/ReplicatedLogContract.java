@@ -1,6 +1,7 @@
 package dev.stator.replication;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -174,7 +175,7 @@ abstract class ReplicatedLogContract {
     for (int i = 0; i < 50 && !moved; i++) {
       former = cluster.leader();
       next = otherThan(former);
-      moved = cluster.get(cluster.log(former).transferLeadership(next));
+      moved = cluster.get(cluster.log(former).transferLeadership(ANY_TERM, next));
     }
     assertTrue(moved, "never moved");
     var successor = next;
@@ -188,7 +189,8 @@ abstract class ReplicatedLogContract {
   @Test
   void aTransferThatFailsLeavesALeaderThatServes() {
     put("before");
-    assertEquals(false, cluster.get(cluster.log(cluster.leader()).transferLeadership("nobody")));
+    assertEquals(
+        false, cluster.get(cluster.log(cluster.leader()).transferLeadership(ANY_TERM, "nobody")));
     put("after");
     assertEquals(List.of("before", "after"), read(cluster.leader()));
   }
@@ -247,7 +249,7 @@ abstract class ReplicatedLogContract {
     cluster.until(
         "the other takes over",
         () ->
-            cluster.get(cluster.log(cluster.leader()).transferLeadership(next))
+            cluster.get(cluster.log(cluster.leader()).transferLeadership(ANY_TERM, next))
                 || cluster.log(next).servingTerm() > term);
     cluster.until("the other serves", () -> cluster.log(next).servingTerm() > term);
     assertEquals(0, cluster.log(leader).servingTerm());
@@ -276,7 +278,8 @@ abstract class ReplicatedLogContract {
     var staying = List.of(leader, otherThan(leader));
     var peers = staying.stream().map(cluster::peer).toList();
     cluster.until(
-        "the voters change", () -> cluster.get(cluster.log(cluster.leader()).changeVoters(peers)));
+        "the voters change",
+        () -> cluster.get(cluster.log(cluster.leader()).changeVoters(ANY_TERM, peers)));
     put("after");
     for (var node : staying) {
       cluster.until(
@@ -300,13 +303,14 @@ abstract class ReplicatedLogContract {
     cluster.until(
         "another leads",
         () -> {
-          assertFalse(cluster.get(cluster.log(leaving).changeVoters(peers)));
+          assertFalse(cluster.get(cluster.log(leaving).changeVoters(ANY_TERM, peers)));
           return staying.contains(cluster.leader());
         });
     var heir = cluster.state(cluster.leader());
     assertEquals(Set.copyOf(Cluster.NODES), heir.configured().getLast().voters());
     cluster.until(
-        "the voters change", () -> cluster.get(cluster.log(cluster.leader()).changeVoters(peers)));
+        "the voters change",
+        () -> cluster.get(cluster.log(cluster.leader()).changeVoters(ANY_TERM, peers)));
     put("after");
     assertEquals(Set.copyOf(staying), heir.configured().getLast().voters());
     assertEquals(List.of("before", "after"), heir.entries());
@@ -326,7 +330,7 @@ abstract class ReplicatedLogContract {
     var first = cluster.leader();
     for (var next : List.of(otherThan(first), first)) {
       for (int i = 0; i < 50 && !cluster.leader().equals(next); i++) {
-        cluster.get(cluster.log(cluster.leader()).transferLeadership(next));
+        cluster.get(cluster.log(cluster.leader()).transferLeadership(ANY_TERM, next));
       }
     }
     var log = cluster.log(first);
@@ -338,6 +342,13 @@ abstract class ReplicatedLogContract {
             log.proposeBackground(earlier, command("late")))) {
       assertInstanceOf(Proposal.NotLeader.class, cluster.get(late));
     }
+    var fewer = List.of(cluster.peer(first), cluster.peer(otherThan(first)));
+    assertAll(
+        () -> assertFalse(cluster.get(log.changeVoters(earlier, fewer)), "late change of voters"),
+        () ->
+            assertFalse(
+                cluster.get(log.transferLeadership(earlier, otherThan(first))), "late transfer"));
+    assertEquals(Set.copyOf(Cluster.NODES), Set.copyOf(log.status().voters()));
     put("after");
     assertEquals(List.of("before", "after"), read(cluster.leader()));
   }

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -111,7 +112,7 @@ class VoterChurnTest {
       var leader = cluster.log(cluster.awaitServing());
       var voters = new ArrayList<>(cluster.peers());
       voters.add(cluster.newPeer("silent"));
-      assertFalse(Futures.get(leader.changeVoters(voters)));
+      assertFalse(Futures.get(leader.changeVoters(ANY_TERM, voters)));
 
       voters.set(3, cluster.newPeer("n4"));
       cluster.start(voters.getLast(), List.of());
@@ -156,7 +157,7 @@ class VoterChurnTest {
   private static void change(LoopbackCluster cluster, List<Peer> voters) {
     cluster.await(
         voters + " vote",
-        () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(voters)));
+        () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, voters)));
   }
 
   private static void lead(LoopbackCluster cluster, Peer heir) {
@@ -165,7 +166,7 @@ class VoterChurnTest {
         () -> {
           var leader = cluster.awaitServing();
           return leader.equals(heir.id())
-              || Futures.get(cluster.log(leader).transferLeadership(heir.id()));
+              || Futures.get(cluster.log(leader).transferLeadership(ANY_TERM, heir.id()));
         });
   }
 

@@ -129,7 +129,7 @@ public final class NodeMonitor implements AutoCloseable {
             status.voters().stream().filter(voter -> !voter.equals(status.leader())).toList();
         if (others.stream().anyMatch(voter -> !onlyToFit || log.isFitToLead(voter))) {
           long turn = attempts + replica.partition().partitionId();
-          log.transferLeadership(successor(others, log::isFitToLead, turn));
+          log.transferLeadership(status.term(), successor(others, log::isFitToLead, turn));
         }
       }
     }

@@ -78,7 +78,8 @@ public final class LeaderAdminHandler {
                     : new Change(
                         status.term(),
                         voters,
-                        log.changeVoters(voters.stream().map(Replicas::peer).toList())));
+                        log.changeVoters(
+                            status.term(), voters.stream().map(Replicas::peer).toList())));
     if (!change.voters.equals(voters)) {
       // Two concurrent changes could produce configurations with disjoint majorities.
       return new OrderResult.Refused(
@@ -115,7 +116,9 @@ public final class LeaderAdminHandler {
       return new OrderResult.Done();
     }
     return status.serving()
-        ? done(log.transferLeadership(to), "The leadership could not be handed to " + to)
+        ? done(
+            log.transferLeadership(status.term(), to),
+            "The leadership could not be handed to " + to)
         : new OrderResult.NotLeader(status.leader());
   }
 
@@ -151,10 +154,10 @@ public final class LeaderAdminHandler {
     return new VersionedResult(OrderResults.of(proposal), version);
   }
 
-  OrderResult trimStream(long partitionId, int tableId, long keepMillis) {
+  OrderResult trimStream(long partitionId, long expectedTerm, int tableId, long keepMillis) {
     var replica = replicas.get(partitionId);
     long term = replica == null ? 0 : replica.partition().log().servingTerm();
-    if (replica == null || term == 0) {
+    if (replica == null || term == 0 || (expectedTerm != 0 && expectedTerm != term)) {
       return new OrderResult.NotLeader(
           replica == null ? null : replica.partition().log().status().leader());
     }

@@ -116,8 +116,8 @@ public final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public OrderResult trimStream(long partitionId, int tableId, long keepMillis) {
-    return leaders.trimStream(partitionId, tableId, keepMillis);
+  public OrderResult trimStream(long partitionId, long term, int tableId, long keepMillis) {
+    return leaders.trimStream(partitionId, term, tableId, keepMillis);
   }
 
   @Override

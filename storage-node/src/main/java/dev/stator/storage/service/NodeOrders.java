@@ -52,7 +52,7 @@ public interface NodeOrders {
   OrderResult freezePartition(FreezeOrder order);
 
   /** Deletes a table's stream records in a partition that this node leads, except the newest. */
-  OrderResult trimStream(long partitionId, int tableId, long keepMillis);
+  OrderResult trimStream(long partitionId, long term, int tableId, long keepMillis);
 
   /** Flushes the replica's store. */
   OrderResult flushReplica(long partitionId);

@@ -205,7 +205,10 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         node ->
             NodeCodec.encode(
                 node.trimStream(
-                    request.getPartitionId(), request.getTableId(), request.getKeepMillis())));
+                    request.getPartitionId(),
+                    request.getTerm(),
+                    request.getTableId(),
+                    request.getKeepMillis())));
   }
 
   @Override

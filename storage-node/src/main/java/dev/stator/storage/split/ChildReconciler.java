@@ -71,7 +71,7 @@ final class ChildReconciler {
       return false;
     }
     if (!committed) {
-      return child.voters().contains(nodeId) || !transferToChildVoter(parent, child);
+      return child.voters().contains(nodeId) || !transferToChildVoter(term, parent, child);
     }
     failpoints.reached(Failpoint.CHILD_LIVES);
     var done = CommandCodec.encode(LogCommand.of(new LogCommand.SplitDone(child.childId())));
@@ -129,7 +129,7 @@ final class ChildReconciler {
    * Transfers the parent's leadership to a voter of the child. This node is not one, because the
    * parent's voters changed during the split, so it cannot observe the child.
    */
-  private boolean transferToChildVoter(OpenReplica parent, StoredChild child) {
+  private boolean transferToChildVoter(long term, OpenReplica parent, StoredChild child) {
     var voters = parent.state().voters();
     if (voters == null) {
       return false;
@@ -139,7 +139,7 @@ final class ChildReconciler {
         voters.nodeIds().stream()
             .filter(child.voters()::contains)
             .max(Comparator.comparing(log::isFitToLead));
-    successor.ifPresent(log::transferLeadership);
+    successor.ifPresent(voter -> log.transferLeadership(term, voter));
     return successor.isPresent();
   }
 

@@ -133,6 +133,11 @@ final class MemberProcess {
   private record CheckedContext(TermContext real, Violations violations)
       implements ReconcileContext {
     @Override
+    public long term() {
+      return real.term();
+    }
+
+    @Override
     public OrderClient orders() {
       return real.orders();
     }

@@ -30,6 +30,7 @@ public final class KeyAdministration {
   private static final int VERSIONS_MAX = 20;
 
   private final KeyCoordinator coordinator;
+  private final long term;
   private final Bytes requestId;
   private final MasterKey masterKey;
   private final KeyWrapper wrapper;
@@ -37,11 +38,13 @@ public final class KeyAdministration {
 
   KeyAdministration(
       KeyCoordinator coordinator,
+      long term,
       Bytes requestId,
       MasterKey masterKey,
       KeyWrapper wrapper,
       InstantSource clock) {
     this.coordinator = coordinator;
+    this.term = term;
     this.requestId = requestId;
     this.masterKey = masterKey;
     this.wrapper = wrapper;
@@ -179,7 +182,7 @@ public final class KeyAdministration {
   }
 
   private long change(BiConsumer<EncryptionState, KeyEdit> editor) throws InterruptedException {
-    return coordinator.change(requestId, editor);
+    return coordinator.change(term, requestId, editor);
   }
 
   private KeyRing rotated(KeyRing ring, int wrapperId, KeyEdit edit) {

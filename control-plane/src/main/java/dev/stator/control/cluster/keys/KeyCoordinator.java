@@ -133,11 +133,14 @@ public final class KeyCoordinator implements AutoCloseable {
     long run(KeyAdministration keys) throws InterruptedException;
   }
 
-  /** Runs a request so that it takes effect once for its ID, which may be empty. */
-  public long administer(Bytes requestId, Request request) throws InterruptedException {
+  /**
+   * Runs a request so that it takes effect only in the given term, and once for its ID, which may
+   * be empty.
+   */
+  public long administer(long term, Bytes requestId, Request request) throws InterruptedException {
     try {
       return request.run(
-          new KeyAdministration(this, requestId, security.masterKey(), wrapper, clock));
+          new KeyAdministration(this, term, requestId, security.masterKey(), wrapper, clock));
     } catch (IllegalArgumentException refusal) {
       // The checks of a retry can fail because its first attempt has made the change.
       if (metadata.get().remembered().containsKey(requestId)) {
@@ -233,9 +236,8 @@ public final class KeyCoordinator implements AutoCloseable {
   }
 
   /** Commits an administrator's change, and computes it again after a conflict. */
-  long change(Bytes requestId, BiConsumer<EncryptionState, KeyEdit> editor)
+  long change(long term, Bytes requestId, BiConsumer<EncryptionState, KeyEdit> editor)
       throws InterruptedException {
-    long term = group.servingTerm();
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       var image = image();
       if (!EncryptionState.isEnabled(image)

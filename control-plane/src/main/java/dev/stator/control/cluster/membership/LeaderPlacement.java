@@ -28,7 +28,6 @@ public final class LeaderPlacement {
   private final String memberId;
   private final Supplier<Collection<MemberDescription>> members;
   private final Supplier<ClusterImage> image;
-  private final Consumer<String> transfer;
   private final LongSupplier nanoTime;
   private final SlownessDetector slowness = new SlownessDetector();
 
@@ -37,18 +36,15 @@ public final class LeaderPlacement {
 
   /**
    * @param members describes the members that respond, including this one; none unless it leads
-   * @param transfer starts a transfer to a member
    */
   public LeaderPlacement(
       String memberId,
       Supplier<Collection<MemberDescription>> members,
       Supplier<ClusterImage> image,
-      Consumer<String> transfer,
       LongSupplier nanoTime) {
     this.memberId = memberId;
     this.members = members;
     this.image = image;
-    this.transfer = transfer;
     this.nanoTime = nanoTime;
   }
 
@@ -56,8 +52,12 @@ public final class LeaderPlacement {
     return slowness;
   }
 
-  /** Returns the delay until the next round. */
-  public Duration runRound() {
+  /**
+   * Returns the delay until the next round.
+   *
+   * @param transfer starts a transfer to a member, in the term in which the round began
+   */
+  public Duration runRound(Consumer<String> transfer) {
     var all = members.get();
     long now = nanoTime.getAsLong();
     var latencies = new HashMap<String, LatencyReport>();

@@ -9,6 +9,9 @@ import dev.stator.runtime.concurrent.Scheduler;
  * Lets a reconciler step send orders to nodes and record results. Bound to one term of one leader.
  */
 public interface ReconcileContext {
+  /** Returns the Raft term, for proposals that are not made through {@link #propose}. */
+  long term();
+
   OrderClient orders();
 
   default Scheduler scheduler() {

@@ -111,7 +111,7 @@ public final class ClusterRestoreJob implements DataJobHandler {
         plan.metadata().read(services.stores().archive(), services.keys(), plan.metadataMillis());
     var jobIds = state(context).jobIds();
     if (state(context).phase() == ClusterRestore.Phase.LOADING) {
-      addCustomerKeys(services.image(), metadata);
+      addCustomerKeys(services, metadata);
       var archives = new SourceArchives(services, plan.source().clusterId());
       accept(
           context,
@@ -176,11 +176,11 @@ public final class ClusterRestoreJob implements DataJobHandler {
   }
 
   /** A table whose key cannot be added fails with a message that names the key. */
-  private void addCustomerKeys(ClusterImage image, SavedMetadata metadata)
+  private void addCustomerKeys(DataServices services, SavedMetadata metadata)
       throws InterruptedException {
-    for (var key : KeyCheck.missingCustomerKeys(image, metadata).entrySet()) {
+    for (var key : KeyCheck.missingCustomerKeys(services.image(), metadata).entrySet()) {
       try {
-        actions.addCustomerKey(key.getKey(), key.getValue());
+        actions.addCustomerKey(services.reconcile().term(), key.getKey(), key.getValue());
       } catch (IllegalArgumentException e) {
         LOG.warn("The customer key {} was not restored: {}", key.getKey(), e.getMessage());
       }

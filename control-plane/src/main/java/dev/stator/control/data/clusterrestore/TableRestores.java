@@ -215,6 +215,7 @@ final class TableRestores {
         // The tables of a whole cluster get their saved PITR settings later.
         boolean wholeCluster = ClusterBackupRecords.request(context.job()).wholeCluster();
         actions.createTable(
+            services.reconcile().term(),
             wholeCluster ? created : PitrDefault.applyTo(created, services.image()));
       } catch (IllegalArgumentException e) {
         throw SourceChoice.refused(String.valueOf(e.getMessage()));

@@ -101,9 +101,9 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
    *
    * @throws IllegalArgumentException if it exceeds a limit
    */
-  public void createOwnTable(NewTable table) throws InterruptedException {
+  public void createOwnTable(long term, NewTable table) throws InterruptedException {
     try {
-      var _ = tables.create(Bytes.EMPTY, table);
+      var _ = tables.create(term, Bytes.EMPTY, table);
     } catch (StatusRuntimeException e) {
       throw new IllegalArgumentException(e.getStatus().getDescription(), e);
     }

@@ -62,15 +62,16 @@ final class TableHandler {
     MetadataLimits.checkSize(request);
     PropertyAccess.check(absoluteProperties(table), history.latest());
     return create(
+        ANY_TERM,
         Bytes.wrap(request.getRequestId().toByteArray()),
         PitrDefault.applyTo(table, history.latest()));
   }
 
-  TableReply create(Bytes requestId, NewTable table) throws InterruptedException {
+  TableReply create(long term, Bytes requestId, NewTable table) throws InterruptedException {
     MetadataResult result;
     do {
       var command = ids.createCommand(table);
-      result = propose(requestId, command, limits.reserve(requestId, command));
+      result = propose(term, requestId, command, limits.reserve(requestId, command));
     } while (result instanceof MetadataResult.TableIdTaken);
     if (result instanceof MetadataResult.Refused(var limit)) {
       throw Status.OUT_OF_RANGE.withDescription(limit).asRuntimeException();
@@ -93,7 +94,7 @@ final class TableHandler {
     MetadataResult result;
     do {
       var command = updateCommand(request);
-      result = propose(requestId, command, limits.reserve(requestId, command));
+      result = propose(ANY_TERM, requestId, command, limits.reserve(requestId, command));
     } while (result instanceof MetadataResult.TableIdTaken);
     return reply(result);
   }
@@ -129,10 +130,10 @@ final class TableHandler {
   }
 
   private MetadataResult propose(
-      Bytes requestId, MetadataCommand command, MetadataLimits.Reservation reservation)
+      long term, Bytes requestId, MetadataCommand command, MetadataLimits.Reservation reservation)
       throws InterruptedException {
     try {
-      return leadership.propose(ANY_TERM, requestId, command);
+      return leadership.propose(term, requestId, command);
     } finally {
       reservation.release();
     }

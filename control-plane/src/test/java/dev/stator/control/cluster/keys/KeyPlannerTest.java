@@ -4,9 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.cluster.membership.ControlPlaneGroup;
+import dev.stator.control.core.clock.ClusterClock;
 import dev.stator.control.core.clock.ClusterTime;
+import dev.stator.control.core.metadata.Metadata;
+import dev.stator.control.core.metadata.MetadataResult;
+import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.EndedStream;
@@ -31,12 +38,18 @@ import dev.stator.model.table.StreamView;
 import dev.stator.model.table.TableSchema;
 import dev.stator.proto.keys.KeyServiceCodec;
 import dev.stator.rpc.keys.KeyWrapper;
+import dev.stator.runtime.clock.RetentionClock;
+import dev.stator.runtime.pki.SecurityDirectory;
 import dev.stator.runtime.security.AesGcm;
 import dev.stator.runtime.security.MasterKey;
 import dev.stator.runtime.security.MasterKeyFiles;
+import dev.stator.runtime.security.ProcessRole;
+import dev.stator.runtime.security.Security;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +130,55 @@ class KeyPlannerTest {
   private void report(String node, Check check, Set<Integer> missing, Set<Integer> unneeded) {
     var use = new DataKeyUse(state().lastKeyId(), missing, unneeded, Map.of(), List.of());
     reports.accept(new KeyReport("storage-node", node, 1, List.of(), Map.of("k", check), use));
+  }
+
+  @Test
+  void aChangeIsProposedInTheTermOfItsCaller() throws Exception {
+    var directory = SecurityDirectory.create(folder.resolve("security"));
+    var security =
+        Security.open(directory.path(), ProcessRole.CONTROL_PLANE, InstantSource.system());
+    masterKey = security.masterKey();
+    wrapper = new KeyWrapper(masterKey, wrappingKeys::get);
+    properties = ClusterProperties.EMPTY;
+    plan();
+    var metadata =
+        new Metadata(
+            image(),
+            0,
+            Map.of(),
+            1,
+            1,
+            1,
+            new TreeMap<>(),
+            1,
+            new TreeMap<>(),
+            Metadata.EMPTY.remembered());
+    var clock = new ClusterClock(() -> 7, List::of, RetentionClock.inMemory(nanos::get));
+    try (var keys =
+        new KeyCoordinator(security, groupInTerm(3), () -> metadata, List::of, () -> {}, clock)) {
+      assertEquals(1, keys.administer(3, Bytes.EMPTY, KeyAdministration::rotateClusterKey));
+      assertThrows(
+          DeposedException.class,
+          () -> keys.administer(1, Bytes.EMPTY, KeyAdministration::rotateClusterKey));
+    }
+  }
+
+  private static ControlPlaneGroup groupInTerm(long servingTerm) {
+    return (ControlPlaneGroup)
+        Proxy.newProxyInstance(
+            ControlPlaneGroup.class.getClassLoader(),
+            new Class<?>[] {ControlPlaneGroup.class},
+            (_, method, arguments) ->
+                switch (method.getName()) {
+                  case "servingTerm" -> servingTerm;
+                  case "propose" -> {
+                    if (!arguments[0].equals(servingTerm)) {
+                      throw new DeposedException("the term has ended");
+                    }
+                    yield new MetadataResult.Done();
+                  }
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
   }
 
   @Test

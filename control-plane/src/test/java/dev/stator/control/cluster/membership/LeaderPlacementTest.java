@@ -23,7 +23,7 @@ class LeaderPlacementTest {
   private ClusterImage image = ClusterImage.EMPTY;
   private long nanos;
   private final LeaderPlacement placement =
-      new LeaderPlacement("c1", this::members, () -> image, transfers::add, () -> nanos);
+      new LeaderPlacement("c1", this::members, () -> image, () -> nanos);
 
   @Test
   void aSlowLeaderLeavesThePreferredZone() {
@@ -60,7 +60,7 @@ class LeaderPlacementTest {
   private List<String> transfersWithin(long seconds) {
     long end = nanos + seconds * 1_000_000_000;
     while (nanos < end) {
-      nanos += placement.runRound().toNanos();
+      nanos += placement.runRound(transfers::add).toNanos();
     }
     return transfers;
   }

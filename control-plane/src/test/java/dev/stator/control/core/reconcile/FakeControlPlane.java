@@ -198,6 +198,11 @@ public final class FakeControlPlane implements ReconcileContext {
   }
 
   @Override
+  public long term() {
+    return 1;
+  }
+
+  @Override
   public OrderClient orders() {
     return new OrderClient() {
       @Override

@@ -61,6 +61,11 @@ public final class FakeLeader implements ReconcileContext {
   }
 
   @Override
+  public long term() {
+    return 1;
+  }
+
+  @Override
   public OrderClient orders() {
     throw new UnsupportedOperationException();
   }

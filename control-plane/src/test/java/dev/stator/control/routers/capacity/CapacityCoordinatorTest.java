@@ -123,6 +123,11 @@ class CapacityCoordinatorTest {
 
   private final class PropertyWriter implements ReconcileContext {
     @Override
+    public long term() {
+      return 1;
+    }
+
+    @Override
     public OrderClient orders() {
       throw new UnsupportedOperationException();
     }

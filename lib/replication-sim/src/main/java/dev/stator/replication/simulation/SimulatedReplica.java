@@ -358,8 +358,8 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public CompletableFuture<Boolean> transferLeadership(String to) {
-    if (steppingDown) {
+  public CompletableFuture<Boolean> transferLeadership(long term, String to) {
+    if (steppingDown || !isInTerm(term)) {
       return CompletableFuture.completedFuture(false);
     }
     return whileAlive(
@@ -367,7 +367,7 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
             .release()
             .thenComposeAsync(
                 released ->
-                    released
+                    released && isInTerm(term)
                         ? transferOnceEqual(to, TRANSFER_TRIES)
                         : CompletableFuture.completedFuture(false),
                 process)
@@ -389,8 +389,10 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public CompletableFuture<Boolean> changeVoters(List<Peer> peers) {
-    return whileAlive(group.changeVoters(this, peers));
+  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers) {
+    return isInTerm(term)
+        ? whileAlive(group.changeVoters(this, peers))
+        : CompletableFuture.completedFuture(false);
   }
 
   @Override

@@ -72,7 +72,7 @@ final class SimulatedVoterChange {
     } else if (voters.now().size() == wanted.size()) {
       done.complete(true);
     } else if (!wanted.contains(leader.id())) {
-      leader.transferLeadership(wanted.get(world.random().nextInt(wanted.size())));
+      leader.transferLeadership(term, wanted.get(world.random().nextInt(wanted.size())));
       done.complete(false);
     } else if (wanted.stream().allMatch(this::holdsConfiguration)
         || (timedOut && Voters.of(wanted).majority(this::holdsConfiguration))) {

@@ -1,5 +1,7 @@
 package dev.stator.replication.simulation;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
+
 import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.replica.ReplicaContext;
 import dev.stator.replication.replica.SharedLinger;
@@ -288,7 +290,7 @@ public final class Simulation {
     if (live.isEmpty()) {
       return false;
     }
-    any(live).transferLeadership(any(live).id());
+    any(live).transferLeadership(ANY_TERM, any(live).id());
     return true;
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.replication.simulation;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -119,7 +120,7 @@ class MajorityProgressTest {
     }
 
     CompletableFuture<Boolean> move() {
-      return log(awaitLeader()).changeVoters(peers.subList(1, voters + 1));
+      return log(awaitLeader()).changeVoters(ANY_TERM, peers.subList(1, voters + 1));
     }
 
     /** Runs part of a move, during which one node may be cut off. */

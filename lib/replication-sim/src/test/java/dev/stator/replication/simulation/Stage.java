@@ -208,7 +208,7 @@ final class Stage {
   }
 
   void release(String node) {
-    log(node).transferLeadership(node.equals("C") ? "B" : "C");
+    log(node).transferLeadership(ANY_TERM, node.equals("C") ? "B" : "C");
   }
 
   void write(String node) {

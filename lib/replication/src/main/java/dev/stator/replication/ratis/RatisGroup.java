@@ -349,7 +349,10 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
-  public CompletableFuture<Boolean> transferLeadership(String peer) {
+  public CompletableFuture<Boolean> transferLeadership(long term, String peer) {
+    if (!log.isInTerm(term)) {
+      return CompletableFuture.completedFuture(false);
+    }
     if (peerExited.test(peer)
         || isSilent(peer)
         || log.notices().isStopping(peer)
@@ -361,7 +364,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         .release()
         .thenComposeAsync(
             released ->
-                released
+                released && log.isInTerm(term)
                     ? transfer(peer, electionTimeoutMillis)
                     : CompletableFuture.completedFuture(false),
             executor)
@@ -425,18 +428,18 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
-  public CompletableFuture<Boolean> changeVoters(List<Peer> peers) {
-    long term = log.term();
+  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers) {
+    long pinnedTerm = term == ANY_TERM ? log.term() : term;
+    if (!log.isInTerm(pinnedTerm)) {
+      return CompletableFuture.completedFuture(false);
+    }
     var wanted = RatisCalls.peers(peers);
     return new VoterChange(
             server.getId(),
             log,
             wanted,
-            voters -> setVoters(term, voters),
-            peer ->
-                log.isInTerm(term)
-                    ? transferLeadership(peer)
-                    : CompletableFuture.completedFuture(false),
+            voters -> setVoters(pinnedTerm, voters),
+            peer -> transferLeadership(pinnedTerm, peer),
             executor,
             timers)
         .make(List.copyOf(voterPeers()));

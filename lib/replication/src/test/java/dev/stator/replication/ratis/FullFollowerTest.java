@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +32,8 @@ class FullFollowerTest {
       cluster.put("exhausted");
       cluster.await("n3 is paused", () -> leader.followerDisks().isEmpty());
 
-      assertFalse(leader.transferLeadership("n3").getNow(true), "refused without waiting");
+      assertFalse(
+          leader.transferLeadership(ANY_TERM, "n3").getNow(true), "refused without waiting");
 
       long last = 0;
       for (int i = 0; i < 20; i++) {

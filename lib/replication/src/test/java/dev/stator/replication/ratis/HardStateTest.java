@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -56,7 +57,8 @@ class HardStateTest {
     var before = Files.readAllBytes(file("raft-meta"));
     Files.createSymbolicLink(file("raft-meta.new"), Path.of("/dev/full"));
     var leader = cluster.awaitServing();
-    Futures.get(cluster.log(leader).transferLeadership(leader.equals("n1") ? "n2" : "n1"));
+    Futures.get(
+        cluster.log(leader).transferLeadership(ANY_TERM, leader.equals("n1") ? "n2" : "n1"));
     Await.until("it stops", () -> !cluster.log("n1").status().alive());
     assertEquals("No space left on device", cluster.log("n1").status().fault());
     assertArrayEquals(before, Files.readAllBytes(file("raft-meta")));

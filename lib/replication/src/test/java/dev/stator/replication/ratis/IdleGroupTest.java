@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis;
 
+import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -178,7 +179,7 @@ class IdleGroupTest {
         () -> {
           others.stream()
               .filter(other -> other.status().serving() && !leader.equals(other.leader()))
-              .forEach(other -> other.transferLeadership(leader).join());
+              .forEach(other -> other.transferLeadership(ANY_TERM, leader).join());
           return others.stream().allMatch(other -> leader.equals(other.leader()));
         });
     batchesSinceAppend.set(0);

@@ -162,7 +162,7 @@ class StalledReplicaTest {
   void aTransferFromAStalledLeaderEnds() throws Exception {
     var leader = start();
     stallDisk(leader);
-    Futures.get(cluster.log(leader).transferLeadership(follower(leader)));
+    Futures.get(cluster.log(leader).transferLeadership(ANY_TERM, follower(leader)));
     assertReplaced(leader);
   }
 
@@ -265,7 +265,7 @@ class StalledReplicaTest {
         () -> {
           var leader = cluster.awaitServing();
           return leader.equals(stalled)
-              || Futures.get(cluster.log(leader).transferLeadership(stalled));
+              || Futures.get(cluster.log(leader).transferLeadership(ANY_TERM, stalled));
         });
     cluster.put("after");
   }

@@ -281,12 +281,18 @@ public final class NodeClient {
     });
   }
 
-  /** Asks the partition's leader to delete a table's stream records older than {@code keep}. */
-  public OrderResult trimStream(long partitionId, int tableId, Duration keep) {
+  /**
+   * Asks the partition's leader to delete a table's stream records older than {@code keep}.
+   *
+   * @param term the partition's Raft term. A leader in another term replies {@link
+   *     OrderResult.NotLeader} with its own ID, because a late call would delete newer records
+   */
+  public OrderResult trimStream(long partitionId, long term, int tableId, Duration keep) {
     var request =
         TrimStreamRequest.newBuilder()
             .setPartitionId(partitionId)
             .setTableId(tableId)
+            .setTerm(term)
             .setKeepMillis(keep.toMillis())
             .build();
     return order(node -> node.trimStream(request));
