@@ -34,7 +34,7 @@ class ChosenTablesTest {
   void aRestoreKeepsItsBackupAndSurvivesTheLeader() {
     var cluster =
         ThrowawayCluster.start(
-            new ClusterSpec(3, 1, 1, null)
+            new ClusterSpec(3, 3, 1, null)
                 .withObjectStoreFlags(List.of("--object-store=" + directory)));
     try (var site = Site.of(cluster)) {
       var client = site.client();
@@ -54,13 +54,13 @@ class ChosenTablesTest {
       String[] command = {
         "cluster", "restore", "--backup=" + id, "--table=deleted", "--table=kept=copy"
       };
-      var node = cluster.process("n1");
-      node.pause();
+      var majority = List.of(cluster.process("n1"), cluster.process("n2"));
+      majority.forEach(node -> node.pause());
       try (var restore = TestProcess.start(client.stator(command))) {
         client.await("the tables are being created", () -> site.image().tables().size() == 3);
         assertThrows(AdminException.class, () -> backups(site).delete(id));
         Objects.requireNonNull(cluster.controlPlaneLeader()).kill();
-        node.resume();
+        majority.forEach(node -> node.resume());
         var result = restore.awaitExit(Duration.ofMinutes(2));
         assertEquals(0, result.exitCode(), result.output());
       }
