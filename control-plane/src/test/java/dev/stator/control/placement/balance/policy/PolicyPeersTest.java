@@ -11,17 +11,18 @@ import org.junit.jupiter.api.Test;
 
 class PolicyPeersTest {
   @Test
-  void aClusterThatDoublesTwiceKeepsFewPeersPerNode() {
+  void aClusterThatDoublesTwiceKeepsFewPeersPerNodeAndBecomesQuiet() {
 
     var simulation = new Simulation(1, 8);
     var cluster = simulation.cluster;
     simulation.roundInterval = Duration.ofSeconds(20);
     simulation.set(BalancerSettings.JOBS_MAX, "100");
+    simulation.set(BalancerSettings.MERGE_AFTER, "3m");
     cluster.nodes.values().forEach(node -> node.replicasMax = 1_000);
     cluster.addRandomPartitions(1_200);
     for (int added : List.of(8, 16)) {
       List.of("a", "b", "c").forEach(zone -> cluster.addNodes(zone, added));
-      simulation.run(Duration.ofMinutes(30));
+      simulation.runUntilQuiet();
     }
     var peers =
         cluster.nodes.keySet().stream().mapToLong(id -> peers(cluster, id)).summaryStatistics();
@@ -31,6 +32,10 @@ class PolicyPeersTest {
 
     cluster.nodes.keySet().forEach(id -> assertTrue(cluster.replicas(id) >= 20, id));
     assertTrue(cluster.loadDeviation() < 0.15);
+
+    simulation.clearActions();
+    simulation.run(Duration.ofMinutes(30));
+    assertEquals(List.of(), simulation.actions);
   }
 
   @Test

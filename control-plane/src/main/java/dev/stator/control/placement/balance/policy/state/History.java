@@ -18,6 +18,12 @@ import java.util.Set;
  * stays correct when planned actions are not submitted.
  */
 public final class History {
+  /**
+   * A load report covers this long, however rare the rounds are. With more weight than that, its
+   * noise would keep replicas moving.
+   */
+  private static final long MEASURED_MILLIS_MAX = 2_000;
+
   private final Map<Long, PartitionHistory> partitions = new HashMap<>();
   private final Map<String, NodeHistory> nodes = new HashMap<>();
   private final Map<String, Long> outageMillisByZone = new HashMap<>();
@@ -38,7 +44,8 @@ public final class History {
           node.nodeId(),
           NodeHistory.next(nodes.get(node.nodeId()), node, nowMillis, nowMillis - roundMillis));
     }
-    double weight = Math.min(1, (double) (nowMillis - roundMillis) / settings.loadWindowMillis());
+    long measuredMillis = Math.min(nowMillis - roundMillis, MEASURED_MILLIS_MAX);
+    double weight = Math.min(1, (double) measuredMillis / settings.loadWindowMillis());
     for (var partition : snapshot.partitions()) {
       var previous = partitions.get(partition.partitionId());
       var history =
