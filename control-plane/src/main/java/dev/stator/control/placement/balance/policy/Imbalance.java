@@ -110,6 +110,10 @@ final class Imbalance {
         .anyMatch(mean -> usage >= mean + band || usage <= mean - band);
   }
 
+  List<NodeView> outliers(Dimension dimension, List<NodeView> nodes) {
+    return nodes.stream().filter(node -> isOutlier(dimension, node)).toList();
+  }
+
   /** Returns how much a shift lowers the cost, or 0 if it is not worth a job for this dimension. */
   double benefit(Dimension dimension, Shift shift, NodeView source, NodeView target) {
     double tolerance = tolerances.get(dimension);

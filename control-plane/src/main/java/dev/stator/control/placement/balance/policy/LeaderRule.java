@@ -58,6 +58,9 @@ final class LeaderRule {
             .filter(NodeView::isInService)
             .sorted(Comparator.comparingDouble(node -> -node.usage(dimension)))
             .toList();
+    if (imbalance.outliers(dimension, sources).isEmpty()) {
+      return;
+    }
     for (var source : sources) {
       boolean planned = true;
       while (planned && round.hasSlot(JobKind.TRANSFER, source)) {

@@ -6,6 +6,7 @@ import dev.stator.control.placement.balance.policy.state.PartitionView;
 import dev.stator.control.placement.balance.policy.state.Round;
 import dev.stator.model.cluster.ReplicasPerNode;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ final class MoveTargets {
   private final Round round;
   private final Imbalance imbalance;
   private final Map<String, List<NodeView>> inServiceByZone;
+  private final Map<NodeView, Map<String, Boolean>> receivingZones = new HashMap<>();
 
   MoveTargets(Round round, Imbalance imbalance) {
     this.round = round;
@@ -33,7 +35,7 @@ final class MoveTargets {
   boolean isEligible(JobKind kind, PartitionView partition, NodeView source, NodeView target) {
     return target.isInService()
         && !partition.replicas().contains(target)
-        && keepsZoneRule(partition, source, target)
+        && keepsZoneRule(partition, source, target.zone())
         && hasRoom(kind, target, partition.sizeBytes());
   }
 
@@ -48,6 +50,15 @@ final class MoveTargets {
   /** Returns whether rate limits and backoff let the node receive a replica in this round. */
   boolean isAvailable(JobKind kind, NodeView target) {
     return round.hasSlot(kind, target) && !target.retryDelay().isActive(round.nowMillis());
+  }
+
+  /** Returns whether the zone rule lets any of the source's replicas move to the zone. */
+  boolean mayReceiveFrom(NodeView source, String zone) {
+    return receivingZones
+        .computeIfAbsent(source, _ -> new HashMap<>())
+        .computeIfAbsent(
+            zone,
+            _ -> source.partitions().stream().anyMatch(each -> keepsZoneRule(each, source, zone)));
   }
 
   boolean anyEligible(JobKind kind, PartitionView partition, NodeView source) {
@@ -73,8 +84,8 @@ final class MoveTargets {
    * A replica goes to a zone with the fewest other replicas of its partition, and never to one with
    * more than its own. So a move never spreads a partition less evenly.
    */
-  private boolean keepsZoneRule(PartitionView partition, NodeView source, NodeView target) {
-    int others = othersIn(target.zone(), partition, source);
+  private boolean keepsZoneRule(PartitionView partition, NodeView source, String zone) {
+    int others = othersIn(zone, partition, source);
     return others <= othersIn(source.zone(), partition, source)
         && !hasZoneWithFewer(others, partition, source);
   }

@@ -20,7 +20,9 @@ final class ReplicaRule {
   private final Round round;
   private final Imbalance imbalance;
   private final MoveTargets targets;
-  private boolean moveWanted;
+
+  /** A move is worthwhile, but has not been for long enough. The search of this round then ends. */
+  private boolean waiting;
 
   ReplicaRule(Round round, Imbalance imbalance, MoveTargets targets) {
     this.round = round;
@@ -35,7 +37,7 @@ final class ReplicaRule {
       balance(Dimension.LOAD, Action.Rule.REPLICA_LOAD);
     }
     balance(Dimension.BYTES, Action.Rule.REPLICA_BYTES);
-    if (!moveWanted && round.jobs(JobKind.MOVE) == 0) {
+    if (!waiting && round.jobs(JobKind.MOVE) == 0) {
       round.history().clearMoveWanted();
     }
   }
@@ -46,14 +48,14 @@ final class ReplicaRule {
             .filter(NodeView::isInService)
             .sorted(Comparator.comparingDouble(node -> node.usage(dimension)))
             .toList();
-    if (leastUsedFirst.stream().noneMatch(node -> imbalance.isOutlier(dimension, node))) {
-      return;
-    }
+    var outliers = imbalance.outliers(dimension, leastUsedFirst);
     for (var source : leastUsedFirst.reversed()) {
-      boolean planned = true;
-      while (planned && round.hasSlot(JobKind.MOVE, source)) {
-        planned =
-            planBestMove(dimension, rule, source, shortlist(dimension, source, leastUsedFirst));
+      while (!waiting && round.hasSlot(JobKind.MOVE, source)) {
+        var candidates = imbalance.isOutlier(dimension, source) ? leastUsedFirst : outliers;
+        if (!planBestMove(dimension, rule, source, shortlist(dimension, source, candidates))) {
+          break;
+        }
+        outliers = imbalance.outliers(dimension, leastUsedFirst);
       }
     }
   }
@@ -68,7 +70,8 @@ final class ReplicaRule {
           && (list.size() < TARGETS_TRIED || sharesLimitedPeer(source, node))
           && round.mayShift(source, node)
           && targets.hasRoom(JobKind.MOVE, node, 0)
-          && targets.isAvailable(JobKind.MOVE, node)) {
+          && targets.isAvailable(JobKind.MOVE, node)
+          && targets.mayReceiveFrom(source, node.zone())) {
         list.add(node);
       }
     }
@@ -133,8 +136,8 @@ final class ReplicaRule {
       return false;
     }
     // An imbalance can be brief, as when a node has failed and is not yet known to be silent.
-    moveWanted = true;
-    if (round.history().trackMoveWanted() < round.settings().settleMillis() / 2) {
+    waiting = round.history().trackMoveWanted() < round.settings().settleMillis() / 2;
+    if (waiting) {
       return false;
     }
     var reason = imbalance.describe(dimension, source, bestTarget);
