@@ -12,7 +12,11 @@ import java.util.function.Function;
  * caller decodes the replies. Calls that hang delay each further call only briefly.
  */
 public final class StaggeredCalls {
-  private static final int RUNNING_MAX = 32;
+  /**
+   * The caller's other requests queue after these replies. Each wait that times out adds a slot.
+   */
+  private static final int INITIAL_SLOTS = 8;
+
   private static final long DELAY_MILLIS_MAX = 20;
 
   private StaggeredCalls() {}
@@ -20,7 +24,7 @@ public final class StaggeredCalls {
   /** Returns once all calls have started. */
   public static <T, R> List<CompletableFuture<R>> start(List<T> targets, Function<T, R> call)
       throws InterruptedException {
-    var slots = new Semaphore(RUNNING_MAX);
+    var slots = new Semaphore(INITIAL_SLOTS);
     var results = new ArrayList<CompletableFuture<R>>();
     for (var target : targets) {
       var _ = slots.tryAcquire(DELAY_MILLIS_MAX, TimeUnit.MILLISECONDS);
