@@ -71,7 +71,11 @@ final class InternalCalls {
   static final Set<String> NEVER_RETRIED =
       names("MetadataBackupService/RestoreMetadata NodeService/StopReplica");
 
-  /** Only a partition's own leader proposes these commands, so no RPC carries them. */
+  /**
+   * Only a partition's own leader proposes these commands, so no RPC carries them in these tests. A
+   * node that is short of disk space also sends two of them. Late copies are harmless: trim_streams
+   * names fixed positions of a deleted table, and apply compares the backlog with feed.limit again.
+   */
   static final Set<String> NEVER_SENT =
       names(
           """
