@@ -18,10 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the replica of a voter that never had one, as a copy of another replica. Thread-safe.
@@ -87,16 +86,23 @@ public final class ReplicaSeeder implements AutoCloseable {
     return replicas.catalog().get(partitionId) != null || replicas.hasBase(partitionId);
   }
 
-  private OrderResult copy(CatalogEntry entry) throws IOException {
-    long id = entry.partitionId();
+  private OrderResult copy(CatalogEntry ordered) throws IOException {
+    long id = ordered.partitionId();
     var folder = replicas.folderOf(id);
     // Outside the replica's directory, which a split or another order may create meanwhile.
     var copy = folder.root().resolveSibling(id + ".seed");
     try {
-      fetcher.fetch(id, Replicas.peer(entry.peers().getFirst()), copy);
-      if (!hasVoters(copy, entry.peers())) {
-        return new OrderResult.Refused("The voters of partition " + id + " differ from the map's");
+      fetcher.fetch(id, Replicas.peer(ordered.peers().getFirst()), copy);
+      var voterIds = voterIds(copy);
+      if (!voterIds.contains(replicas.nodeId())) {
+        return new OrderResult.Refused("This node is not a voter of partition " + id);
       }
+      var voters =
+          voterIds.stream().map(voter -> address(voter, ordered)).filter(Objects::nonNull).toList();
+      if (voters.size() < voterIds.size()) {
+        return new OrderResult.Refused("This node's map lacks one of the voters " + voterIds);
+      }
+      var entry = ordered.withPeers(voters);
       synchronized (replicas.lifecycleLock()) {
         if (!isKnown(id)) {
           var refusal = replicas.creationRefusal(Objects.requireNonNull(entry.partition()));
@@ -117,15 +123,23 @@ public final class ReplicaSeeder implements AutoCloseable {
     }
   }
 
-  /** The new replica has no log, so the given voters must be those at the copy's position. */
-  private boolean hasVoters(Path copy, List<PeerAddress> expected) throws IOException {
+  /**
+   * The new replica has no log, so it starts with the voters at the copy's position. During a move
+   * they differ from the map's. Of a joint configuration they are the new voters, which may decide
+   * alone because it is committed.
+   */
+  private List<String> voterIds(Path copy) throws IOException {
     try (var store = PartitionStore.open(copy, resources)) {
       var voters = store.voters();
-      return voters != null
-          && !voters.changing()
-          && Set.copyOf(voters.nodeIds())
-              .equals(expected.stream().map(PeerAddress::nodeId).collect(Collectors.toSet()));
+      return voters == null ? List.of() : voters.nodeIds();
     }
+  }
+
+  private @Nullable PeerAddress address(String voter, CatalogEntry ordered) {
+    return ordered.peers().stream()
+        .filter(peer -> peer.nodeId().equals(voter))
+        .findFirst()
+        .orElse(replicas.address(voter, ordered.partitionId()));
   }
 
   /** Waits for the copies to stop, because they use the stores' resources. */

@@ -46,7 +46,7 @@ public record CatalogEntry(
     return new CatalogEntry(partitionId, term, step, partition, peers, hasBase);
   }
 
-  CatalogEntry withPeers(List<PeerAddress> voters) {
+  public CatalogEntry withPeers(List<PeerAddress> voters) {
     return new CatalogEntry(partitionId, tokenTerm, tokenStep, partition, voters, hasBase);
   }
 }

@@ -109,6 +109,10 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     return map;
   }
 
+  public String nodeId() {
+    return node.nodeId();
+  }
+
   /**
    * Returns the lock that is held while a replica is created or removed, from the check of the
    * catalog to the last step.
@@ -528,7 +532,8 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     var changed = new HashMap<Long, List<PeerAddress>>();
     for (var entry : catalog.entries()) {
       var partition = image.partition(entry.partitionId());
-      if (entry.isTombstone()
+      // A replica takes its first voters from its entry, and the map may have later ones.
+      if (!open.containsKey(entry.partitionId())
           || partition == null
           || !partition.replicas().contains(node.nodeId())) {
         continue;

@@ -27,6 +27,7 @@ import dev.stator.testing.TestPorts;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -185,6 +186,48 @@ class MajorityTest extends StorageNodesFixture {
     restartAll();
     assertEquals(Commands.item("before", 1), get("before"));
     assertVerifiedEqual(1, 2);
+  }
+
+  @Test
+  void aVoterIsSeededDuringAMove() throws Exception {
+    var mapped = peers();
+    createWithoutNc();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.SINCE_VERSION));
+    propose(new LogCommand.SetTable(Commands.TABLE));
+    startNode("D");
+    publish(partition());
+    client("nd").createReplica(token("nd"), partition(), List.of(), false);
+    changeVoters(peers());
+    lead("na");
+    put("before", 1);
+    stopNode("nb");
+
+    Await.until(
+        "nc has a copy",
+        () ->
+            client("nc").seedReplica(token("nc"), partition(), mapped) instanceof OrderResult.Done);
+
+    assertEquals(Set.of("na", "nb", "nc", "nd"), Set.copyOf(replica("nc").voters()));
+    put("after", 2);
+    changeVoters(peers());
+    assertEquals(Commands.item("before", 1), get("before"));
+    assertVerifiedEqual(1, 3);
+  }
+
+  @Test
+  void aNodeThatNoLongerVotesIsNotSeeded() {
+    createWithoutNc();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.SINCE_VERSION));
+    changeVoters(peers().subList(0, 2));
+    lead("na");
+
+    var result =
+        await(() -> {
+          var seeded = client("nc").seedReplica(token("nc"), partition(), peers());
+          return seeded instanceof OrderResult.Working ? null : seeded;
+        });
+
+    assertEquals(new OrderResult.Refused("This node is not a voter of partition 1"), result);
   }
 
   @Test

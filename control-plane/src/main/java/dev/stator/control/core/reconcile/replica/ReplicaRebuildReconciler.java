@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +42,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica may also never have existed. A voter creates its replica of a child partition when
  * it applies the split, so one that received a snapshot from after the split has none. It copies
- * another replica and keeps its vote, which needs no leader. Before cluster version 3 it is created
- * empty, removed from the child's voters, and joins as a new member.
+ * another replica and keeps its vote, which needs no leader and also works during a move. Before
+ * cluster version 3 it is created empty, removed from the child's voters, and joins as a new
+ * member.
  *
  * <p>The control plane may fail after any step, so the remaining work is derived from the nodes'
  * reports: the replica is stopped, deleted, present without a vote, or unknown.
@@ -104,13 +104,9 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     var work = new ArrayList<Work>();
     var unhealthy = new HashMap<Replica, Long>();
     for (var partition : mismatches.partitions(metadata)) {
-      var leader = reports.servingLeader(partition.partitionId());
-      if (isMoving(metadata, partition, leader)) {
-        continue;
-      }
       for (var nodeId : partition.replicas()) {
         var node = image.nodes().get(nodeId);
-        var need = node == null ? Need.NOTHING : need(image, partition, node, leader);
+        var need = node == null ? Need.NOTHING : need(metadata, partition, node);
         var replica = new Replica(partition.partitionId(), nodeId);
         if (node != null && need != Need.NOTHING) {
           long since = unhealthySinceNanos.getOrDefault(replica, nanoTime.getAsLong());
@@ -137,30 +133,34 @@ public final class ReplicaRebuildReconciler implements Reconciler {
    * During a move, the group can have a voter that the map lacks. Restoring the map's voters would
    * undo the move.
    */
-  private boolean isMoving(Metadata metadata, PartitionRecord partition, @Nullable String leader) {
-    long id = partition.partitionId();
-    var leading = leader == null ? null : reports.replica(leader, id);
-    return leading != null
-        && !partition.replicas().containsAll(leading.voters())
-        && metadata.touchedByJob(id);
+  private static boolean isMoving(
+      Metadata metadata, PartitionRecord partition, ReplicaReport leading) {
+    return !partition.replicas().containsAll(leading.voters())
+        && metadata.touchedByJob(partition.partitionId());
   }
 
   private static Duration grace(Need need) {
     return need == Need.JOIN || need == Need.SEED ? MISSING_GRACE : STOPPED_GRACE;
   }
 
-  private Need need(
-      ClusterImage image, PartitionRecord partition, NodeRecord node, @Nullable String leader) {
+  private Need need(Metadata metadata, PartitionRecord partition, NodeRecord node) {
+    var image = metadata.image();
     var replica = reports.replica(node.nodeId(), partition.partitionId());
     if (!partition.active() || node.replacedBy() != null || !reports.alive(node.nodeId())) {
       return Need.NOTHING;
     }
+    var leader = reports.servingLeader(partition.partitionId());
+    var leading = leader == null ? null : reports.replica(leader, partition.partitionId());
+    boolean mayChangeVoters = leading != null && !isMoving(metadata, partition, leading);
+    boolean votes = leading == null || leading.voters().contains(node.nodeId());
+    // The source of a move is needed for the majority until its removal is committed.
     if (replica == null
         && reports.lacks(node.nodeId(), partition.partitionId())
+        && (votes || !mayChangeVoters)
         && seedSource(image, partition) != null) {
       return Need.SEED;
     }
-    if (leader == null || leader.equals(node.nodeId())) {
+    if (!mayChangeVoters || node.nodeId().equals(leader)) {
       return Need.NOTHING;
     }
     if (replica == null) {
@@ -172,14 +172,10 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     if (!replica.alive()) {
       return isIntact(image, replica) ? Need.NOTHING : Need.REPLACE;
     }
-    var leading = reports.replica(leader, partition.partitionId());
-    return leading == null || leading.voters().contains(node.nodeId()) ? Need.NOTHING : Need.VOTE;
+    return votes ? Need.NOTHING : Need.VOTE;
   }
 
-  /**
-   * Returns the leader, or any running replica if there is none, provided that it has the map's
-   * voters.
-   */
+  /** Returns the leader, or any running replica if there is none. */
   private @Nullable NodeRecord seedSource(ClusterImage image, PartitionRecord partition) {
     var leader = reports.servingLeader(partition.partitionId());
     for (var nodeId : leader == null ? partition.replicas() : List.of(leader)) {
@@ -188,7 +184,6 @@ public final class ReplicaRebuildReconciler implements Reconciler {
           && replica != null
           && replica.alive()
           && replica.appliedIndex() >= 0
-          && Set.copyOf(replica.voters()).equals(Set.copyOf(partition.replicas()))
           && image.clusterVersion() >= ScrubSettings.SINCE_VERSION) {
         return image.nodes().get(nodeId);
       }

@@ -13,6 +13,7 @@ import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.PartitionLeaders;
 import dev.stator.control.core.reconcile.Reconciler.Work;
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.encryption.CustomerKey;
@@ -33,6 +34,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the period between an order and the report that confirms it. */
 class ReplicaRebuildReconcilerTest extends ControlPlaneFixture {
@@ -106,6 +109,31 @@ class ReplicaRebuildReconcilerTest extends ControlPlaneFixture {
     assertFalse(nodes.hasLeft("n3", 1), "the majority needs its vote");
     assertWell(1, Set.of("n1", "n2", "n3"), "after the rebuild");
     assertEquals(List.of(), nodes.broken());
+  }
+
+  /** The group needs three of its four voters, so it would not survive the loss of a node. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVoterThatMissedASplitIsCopiedDuringAMove(boolean hasLeader) throws InterruptedException {
+    cluster(3);
+    register("n4", "host4", node("n1").az());
+    submit(new JobSpec.Move(1, "n1", "n4"));
+    group(1).voters.add("n4");
+    group(1).leader = hasLeader ? "n2" : null;
+    nodes.forget("n3", 1);
+    var reconciler =
+        new ReplicaRebuildReconciler(
+            control.reports(), new PartitionLeaders(control.reports()), () -> nowNanos);
+    report();
+    assertEquals(List.of(), reconciler.due(control.metadata()));
+    pass(Duration.ofSeconds(15));
+
+    var due = reconciler.due(control.metadata());
+
+    assertEquals(List.of("rebuild/1/n3"), due.stream().map(Work::name).toList());
+    assertTrue(due.getFirst().step().run(control));
+    assertTrue(nodes.holders(1).contains("n3"));
+    assertEquals(Set.of("n1", "n2", "n3", "n4"), group(1).voters);
   }
 
   @Test
