@@ -95,7 +95,7 @@ public final class ReplicaSeeder implements AutoCloseable {
       fetcher.fetch(id, Replicas.peer(ordered.peers().getFirst()), copy);
       var voterIds = voterIds(copy);
       if (!voterIds.contains(replicas.nodeId())) {
-        return new OrderResult.Refused("This node is not a voter of partition " + id);
+        return new OrderResult.Impossible("This node is not a voter of partition " + id);
       }
       var voters =
           voterIds.stream().map(voter -> address(voter, ordered)).filter(Objects::nonNull).toList();

@@ -227,7 +227,7 @@ class MajorityTest extends StorageNodesFixture {
           return seeded instanceof OrderResult.Working ? null : seeded;
         });
 
-    assertEquals(new OrderResult.Refused("This node is not a voter of partition 1"), result);
+    assertEquals(new OrderResult.Impossible("This node is not a voter of partition 1"), result);
   }
 
   @Test

@@ -236,6 +236,10 @@ public final class FakeNodes implements OrderClient {
       NodeRecord node, PartitionRecord partition, List<PeerAddress> voters) {
     long id = partition.partitionId();
     String source = voters.getFirst().nodeId();
+    var group = groups.get(id);
+    if (group != null && !group.voters.contains(node.nodeId())) {
+      return new OrderResult.Impossible(node.nodeId() + " is not a voter");
+    }
     return up(source) && holds(source, id) && !isStopped(source, id)
         ? createReplica(node, partition, voters, true)
         : new OrderResult.Refused(source + " cannot be copied");

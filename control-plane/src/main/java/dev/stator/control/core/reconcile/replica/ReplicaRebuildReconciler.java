@@ -71,6 +71,10 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   private final Map<Replica, Long> unhealthySinceNanos = new HashMap<>();
   private final Map<Replica, Long> removedAtNanos = new HashMap<>();
   private final Map<Replica, Long> doneAtNanos = new HashMap<>();
+
+  /** The applied index of a copy in which the node had no vote. It is not copied again. */
+  private final Map<Replica, Long> rejectedCopies = new HashMap<>();
+
   private EncryptionState keys = EncryptionState.EMPTY;
 
   public ReplicaRebuildReconciler(
@@ -82,6 +86,8 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   }
 
   private record Replica(long partitionId, String nodeId) {}
+
+  private record SeedSource(String nodeId, ReplicaReport replica) {}
 
   /** The next step in rebuilding a replica. */
   private enum Need {
@@ -113,6 +119,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
           unhealthy.put(replica, since);
           if (reported(replica)
               && cooledDown(replica, need)
+              && !(need == Need.SEED && wasRejected(replica, seedSource(image, partition)))
               && nanoTime.getAsLong() - since >= grace(need).toNanos()) {
             work.add(
                 new Work(
@@ -126,6 +133,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     unhealthySinceNanos.clear();
     unhealthySinceNanos.putAll(unhealthy);
     doneAtNanos.keySet().retainAll(unhealthy.keySet());
+    rejectedCopies.keySet().retainAll(unhealthy.keySet());
     return work;
   }
 
@@ -176,7 +184,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   }
 
   /** Returns the leader, or any running replica if there is none. */
-  private @Nullable NodeRecord seedSource(ClusterImage image, PartitionRecord partition) {
+  private @Nullable SeedSource seedSource(ClusterImage image, PartitionRecord partition) {
     var leader = reports.servingLeader(partition.partitionId());
     for (var nodeId : leader == null ? partition.replicas() : List.of(leader)) {
       var replica = reports.replica(nodeId, partition.partitionId());
@@ -185,7 +193,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
           && replica.alive()
           && replica.appliedIndex() >= 0
           && image.clusterVersion() >= ScrubSettings.SINCE_VERSION) {
-        return image.nodes().get(nodeId);
+        return new SeedSource(nodeId, replica);
       }
     }
     return null;
@@ -218,6 +226,11 @@ public final class ReplicaRebuildReconciler implements Reconciler {
       }
     }
     return true;
+  }
+
+  private boolean wasRejected(Replica replica, @Nullable SeedSource source) {
+    return source != null
+        && Objects.equals(rejectedCopies.get(replica), source.replica().appliedIndex());
   }
 
   private boolean reported(Replica replica) {
@@ -287,15 +300,20 @@ public final class ReplicaRebuildReconciler implements Reconciler {
     if (source == null) {
       return false;
     }
-    var voters =
-        Stream.concat(Stream.of(source), nodes(image, others(partition, source)).stream())
-            .map(Keys::peer)
+    var nodeIds =
+        Stream.of(List.of(source.nodeId()), partition.replicas(), source.replica().voters())
+            .flatMap(List::stream)
+            .distinct()
             .toList();
-    if (!done(
-        context.orders().seedReplica(node, partition, voters),
-        "copied",
-        partition.partitionId(),
-        node)) {
+    var voters = nodes(image, nodeIds).stream().map(Keys::peer).toList();
+    var result = context.orders().seedReplica(node, partition, voters);
+    if (result instanceof OrderResult.Impossible) {
+      synchronized (this) {
+        rejectedCopies.put(
+            new Replica(partition.partitionId(), node.nodeId()), source.replica().appliedIndex());
+      }
+    }
+    if (!done(result, "copied", partition.partitionId(), node)) {
       return false;
     }
     rebuilt(partition.partitionId(), node);

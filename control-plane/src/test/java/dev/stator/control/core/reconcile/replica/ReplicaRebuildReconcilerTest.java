@@ -137,6 +137,29 @@ class ReplicaRebuildReconcilerTest extends ControlPlaneFixture {
   }
 
   @Test
+  void aCopyIsNotRepeatedForANodeThatNoLongerVotes() throws InterruptedException {
+    cluster(3);
+    group(1).voters.remove("n3");
+    group(1).leader = null;
+    nodes.forget("n3", 1);
+    var reconciler =
+        new ReplicaRebuildReconciler(
+            control.reports(), new PartitionLeaders(control.reports()), () -> nowNanos);
+    report();
+    assertEquals(List.of(), reconciler.due(control.metadata()));
+    pass(Duration.ofSeconds(15));
+
+    assertFalse(reconciler.due(control.metadata()).getFirst().step().run(control));
+
+    pass(Duration.ofMinutes(1));
+    assertEquals(List.of(), reconciler.due(control.metadata()));
+    group(1).leader = "n1";
+    report();
+    assertTrue(reconciler.due(control.metadata()).getFirst().step().run(control));
+    assertEquals(Set.of("n1", "n2", "n3"), group(1).voters);
+  }
+
+  @Test
   void aReplicaThatNeedsANewerReleaseIsNotRebuilt() throws InterruptedException {
     cluster(3);
     assertEquals(1, dueAfterStop("checksum mismatch"));
