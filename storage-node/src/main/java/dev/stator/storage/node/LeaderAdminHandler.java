@@ -7,6 +7,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.proto.node.VersionedResult;
@@ -35,8 +36,13 @@ public final class LeaderAdminHandler {
   /** A change of voters that takes longer is answered with its progress. */
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** A change of voters in progress. It lasts until the new voter has caught up. */
-  private record Change(long term, List<PeerAddress> voters, CompletableFuture<Boolean> done) {
+  /**
+   * The last change of voters. It runs until the new voter has caught up.
+   *
+   * @param token the highest of all orders to change the partition's voters
+   */
+  private record Change(
+      FencingToken token, long term, List<PeerAddress> voters, CompletableFuture<Boolean> done) {
     boolean isRunning(long termNow) {
       return term == termNow && !done.isDone();
     }
@@ -53,14 +59,21 @@ public final class LeaderAdminHandler {
     this.snapshots = snapshots;
   }
 
-  OrderResult changeVoters(long partitionId, List<PeerAddress> voters) {
+  /**
+   * A late order must not undo a later one. One process leads during a term, so the order's term
+   * and the highest token in memory suffice to detect it.
+   *
+   * @param term 0 from an earlier release
+   */
+  OrderResult changeVoters(
+      FencingToken token, long partitionId, long term, List<PeerAddress> voters) {
     var replica = replicas.get(partitionId);
     if (replica == null) {
       return new OrderResult.NotLeader(null);
     }
     var log = replica.partition().log();
     var status = log.status();
-    if (!status.serving()) {
+    if (!status.serving() || (term != 0 && term != status.term())) {
       return new OrderResult.NotLeader(status.leader());
     }
     if (replica.state().reader().children().stream().anyMatch(StoredChild::open)) {
@@ -72,14 +85,20 @@ public final class LeaderAdminHandler {
     var change =
         changes.compute(
             partitionId,
-            (id, running) ->
-                running != null && running.isRunning(status.term())
-                    ? running
-                    : new Change(
-                        status.term(),
-                        voters,
-                        log.changeVoters(
-                            status.term(), voters.stream().map(Replicas::peer).toList())));
+            (id, last) -> {
+              if (last != null && token.compareTo(last.token) < 0) {
+                return last;
+              }
+              if (last != null && last.isRunning(status.term())) {
+                return new Change(token, last.term, last.voters, last.done);
+              }
+              var peers = voters.stream().map(Replicas::peer).toList();
+              return new Change(
+                  token, status.term(), voters, log.changeVoters(status.term(), peers));
+            });
+    if (!change.token.equals(token)) {
+      return new OrderResult.Refused("A later change of the voters has been ordered");
+    }
     if (!change.voters.equals(voters)) {
       // Two concurrent changes could produce configurations with disjoint majorities.
       return new OrderResult.Refused(

@@ -149,12 +149,13 @@ public final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public OrderResult changeVoters(FencingToken token, long partitionId, List<PeerAddress> voters) {
+  public OrderResult changeVoters(
+      FencingToken token, long partitionId, long term, List<PeerAddress> voters) {
     var refused = tokens.check(token, partitionId);
     if (refused != null) {
       return refused;
     }
-    var changed = leaders.changeVoters(partitionId, voters);
+    var changed = leaders.changeVoters(token, partitionId, term, voters);
     if (changed instanceof OrderResult.Done) {
       failpoints.reached(Failpoint.VOTERS_CHANGED);
     }

@@ -35,7 +35,8 @@ public interface NodeOrders {
   /** Stops a replica that has diverged. It serves nothing until it is rebuilt. */
   OrderResult stopReplica(FencingToken token, long partitionId, String why);
 
-  OrderResult changeVoters(FencingToken token, long partitionId, List<PeerAddress> voters);
+  OrderResult changeVoters(
+      FencingToken token, long partitionId, long term, List<PeerAddress> voters);
 
   OrderResult transferLeadership(FencingToken token, long partitionId, String to);
 

@@ -126,6 +126,7 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                 node.changeVoters(
                     NodeCodec.decode(request.getToken()),
                     request.getPartitionId(),
+                    request.getTerm(),
                     NodeCodec.decodePeers(request.getVotersList()))));
   }
 

@@ -1,6 +1,8 @@
 package dev.stator.storage.node;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
@@ -25,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Sends every order in the service descriptors with the token of a deposed leader (INV-12). */
+/** Delivers orders late: after a later order, or with the token of a deposed leader (INV-12). */
 class LateOrdersTest extends StorageNodesFixture {
   private static final String DEPOSED = "The order is from a former leader of the control plane";
 
@@ -62,6 +64,43 @@ class LateOrdersTest extends StorageNodesFixture {
     Await.until(
         "an operator's order runs",
         () -> client("na").stopReplica(FencingToken.NONE, 1, "test") instanceof OrderResult.Done);
+  }
+
+  /** All orders are from one term of the control plane, and nb sees none of the later ones. */
+  @Test
+  void aLateChangeOfVotersDoesNotUndoALaterOne() {
+    createPartition();
+    var withoutNc = peers().subList(0, 2);
+    lead("nb");
+    long termOfNb = term("nb");
+    var lateForNb = token("nb");
+    var lateForNa = token("na");
+
+    var atSameLeader =
+        await(() -> {
+          lead("na");
+          long term = term("na");
+          if (!(client("na").changeVoters(token("na"), 1, term, peers())
+              instanceof OrderResult.Done)) {
+            return null;
+          }
+          var result = client("na").changeVoters(lateForNa, 1, term, withoutNc);
+          return result instanceof OrderResult.NotLeader ? null : result;
+        });
+    lead("nb");
+    var atNextLeader = client("nb").changeVoters(lateForNb, 1, termOfNb, withoutNc);
+
+    assertAll(
+        () ->
+            assertEquals(
+                new OrderResult.Refused("A later change of the voters has been ordered"),
+                atSameLeader),
+        () -> assertInstanceOf(OrderResult.NotLeader.class, atNextLeader),
+        () -> assertEquals(3, client("nb").status().replica(1).voters().size()));
+  }
+
+  private long term(String id) {
+    return client(id).status().replica(1).term();
   }
 
   private static List<MethodDescriptor<?, ?>> orders() {

@@ -302,21 +302,13 @@ class MajorityTest extends StorageNodesFixture {
         partition().withReplicas(List.of(recovery.survivor())));
   }
 
-  private void lead(String id) {
-    Await.until(
-        id + " leads",
-        () -> {
-          client(leader()).transferLeadership(FencingToken.NONE, 1, id);
-          return leader().equals(id);
-        });
-  }
-
   private void changeVoters(List<PeerAddress> voters) {
     Await.until(
         "the voters have changed",
         () -> {
           String leader = leader();
-          return client(leader).changeVoters(token(leader), 1, voters) instanceof OrderResult.Done;
+          return client(leader).changeVoters(token(leader), 1, ANY_TERM, voters)
+              instanceof OrderResult.Done;
         });
   }
 

@@ -242,7 +242,8 @@ class SplitTest extends StorageNodesFixture {
     voters.removeIf(peer -> peer.nodeId().equals(leaves));
     peers().stream().filter(peer -> peer.nodeId().equals("nd")).forEach(voters::add);
     await(() ->
-        client(leader()).changeVoters(token(leader()), 1, voters) instanceof OrderResult.Done
+        client(leader()).changeVoters(token(leader()), 1, ANY_TERM, voters)
+                instanceof OrderResult.Done
             ? true
             : null);
     await(() -> {

@@ -76,6 +76,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 abstract class StorageNodesFixture {
 
+  static final long ANY_TERM = 0;
+
   @TempDir Path root;
   final GrpcChannels channels = new GrpcChannels();
   final Map<String, StorageNode> nodes = new LinkedHashMap<>();
@@ -233,6 +235,15 @@ abstract class StorageNodesFixture {
     return new ReplicaRecoveryClient(
         channels.to(java.util.Objects.requireNonNull(nodes.get(id)).serviceAddress()),
         Await.TIMEOUT);
+  }
+
+  void lead(String id) {
+    Await.until(
+        id + " leads",
+        () -> {
+          client(leader()).transferLeadership(FencingToken.NONE, 1, id);
+          return leader().equals(id);
+        });
   }
 
   String leader() {

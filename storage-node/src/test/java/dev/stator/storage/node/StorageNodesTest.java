@@ -37,15 +37,15 @@ class StorageNodesTest extends StorageNodesFixture {
     for (String id : nodes.keySet()) {
       Await.until(
           id + " rejects the order",
-          () -> client(id).changeVoters(token(id), 1, peers()).equals(deposed));
-      assertEquals(deposed, client(id).changeVoters(token(id), 1, peers().subList(0, 2)));
+          () -> client(id).changeVoters(token(id), 1, ANY_TERM, peers()).equals(deposed));
+      assertEquals(deposed, client(id).changeVoters(token(id), 1, ANY_TERM, peers().subList(0, 2)));
       assertEquals(deposed, client(id).removeReplica(token(id), 1));
     }
     Await.until(
         "the new leader's order is accepted",
         () -> {
           String id = leader();
-          return client(id).changeVoters(new FencingToken(2, 1, id), 1, peers())
+          return client(id).changeVoters(new FencingToken(2, 1, id), 1, ANY_TERM, peers())
               instanceof OrderResult.Done;
         });
   }
@@ -224,7 +224,8 @@ class StorageNodesTest extends StorageNodesFixture {
     var voters = new ArrayList<>(peers());
     voters.removeIf(peer -> peer.nodeId().equals(leaving));
     await(() ->
-        client(leader()).changeVoters(token(leader()), 1, voters) instanceof OrderResult.Done
+        client(leader()).changeVoters(token(leader()), 1, ANY_TERM, voters)
+                instanceof OrderResult.Done
             ? true
             : null);
     assertEquals(new OrderResult.Done(), client(leaving).removeReplica(token(leaving), 1));

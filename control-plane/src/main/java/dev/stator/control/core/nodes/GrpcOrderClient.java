@@ -81,7 +81,14 @@ public final class GrpcOrderClient implements OrderClient {
 
   @Override
   public OrderResult changeVoters(NodeRecord node, long partitionId, List<PeerAddress> voters) {
-    return client(node, CREATE_DEADLINE).changeVoters(token(node), partitionId, voters);
+    var replica = replicaStatus(node, partitionId);
+    if (replica == null) {
+      return new OrderResult.Unreachable(node.nodeId() + " does not report the partition");
+    }
+    return replica.serving()
+        ? client(node, CREATE_DEADLINE)
+            .changeVoters(token(node), partitionId, replica.term(), voters)
+        : new OrderResult.NotLeader(replica.leader());
   }
 
   @Override

@@ -110,11 +110,14 @@ public final class NodeClient {
     return order(node -> node.stopReplica(request));
   }
 
-  public OrderResult changeVoters(FencingToken token, long partitionId, List<PeerAddress> voters) {
+  /** The partition's leader executes the order only in {@code term}. */
+  public OrderResult changeVoters(
+      FencingToken token, long partitionId, long term, List<PeerAddress> voters) {
     var request =
         ChangeVotersRequest.newBuilder()
             .setToken(NodeCodec.encode(token))
             .setPartitionId(partitionId)
+            .setTerm(term)
             .addAllVoters(voters.stream().map(NodeCodec::encode).toList())
             .build();
     return order(node -> node.changeVoters(request));
