@@ -100,7 +100,7 @@ public final class Trial {
     simulation = new Simulation(seed, options(seed, withJobs));
     random = simulation.random();
     boolean indexed = isIndexed(seed);
-    generator = new OperationGenerator(random, indexed, indexed || !withMerges);
+    generator = new OperationGenerator(random, indexed, indexed || !withMerges, semanticsVersion);
     var network = new SimulatedNetwork(simulation);
     world =
         new SimulatedNode.World(
@@ -121,8 +121,8 @@ public final class Trial {
   }
 
   /**
-   * Spreads the seeds over all supported versions. Seeds with indexes omit two with known errors:
-   * version 1 can diverge when it closes a trimmed shard, and both can restore a deleted index row.
+   * Spreads the seeds over all supported versions. Seeds with indexes omit versions 1 and 2, which
+   * can restore a deleted index row.
    */
   static int defaultSemanticsVersion(long seed) {
     int oldest = isIndexed(seed) ? INDEXED_VERSION_MIN : ClusterVersion.OLDEST;

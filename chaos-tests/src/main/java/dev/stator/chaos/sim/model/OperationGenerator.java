@@ -43,6 +43,10 @@ public final class OperationGenerator {
   private final Map<Integer, Long> wantedVersions = new TreeMap<>();
   private final Set<Integer> dropped = new TreeSet<>();
   private final boolean indexed;
+
+  /** Replicas at version 1 can diverge when they close a trimmed shard, and its logs are frozen. */
+  private final boolean keepsStream;
+
   private long requests;
   private long versions = 1;
   private long verifications;
@@ -51,7 +55,8 @@ public final class OperationGenerator {
    * @param indexed whether to use the indexed tables of {@link SimulatedTables}
    * @param stream whether one of the two tables has a stream
    */
-  public OperationGenerator(Random random, boolean indexed, boolean stream) {
+  public OperationGenerator(Random random, boolean indexed, boolean stream, int semanticsVersion) {
+    this.keepsStream = stream && semanticsVersion == 1;
     this.random = random;
     this.indexed = indexed;
     int first = indexed ? SimulatedTables.FIRST_INDEXED_TABLE : SimulatedTables.FIRST_PLAIN_TABLE;
@@ -137,7 +142,7 @@ public final class OperationGenerator {
 
   /** Drops a table. A new table replaces every indexed one, and half of the plain ones. */
   private Invocation drop() {
-    int slot = random.nextInt(tables.size());
+    int slot = random.nextInt(keepsStream ? 1 : 0, tables.size()); // The first has the stream.
     int table = tables.get(slot);
     dropped.add(table);
     if (indexed || random.nextBoolean()) {
