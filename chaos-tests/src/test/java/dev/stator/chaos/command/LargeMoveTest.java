@@ -26,8 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Moves a large partition under continuous writes, and kills the receiving node during the snapshot
- * transfer. It prints the figures in docs/operate/partitions.md. InterruptedTransferTest and
- * LogLimitsTest check resumption and the log hold in CI.
+ * transfer. InterruptedTransferTest and LogLimitsTest check resumption and the log hold in CI.
  */
 @NullMarked
 @Soak

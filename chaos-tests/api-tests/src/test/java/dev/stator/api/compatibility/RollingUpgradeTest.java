@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.protocols.jsoncore.JsonNode;
 
 /**
- * Follows the upgrade procedure of docs/reference/compatibility.md from the last release, under
- * writes. Outside the soak tier, the control plane has one member and no router is rolled back.
+ * Follows the upgrade procedure of docs/operate/upgrade.md from the last release, under writes.
+ * Outside the soak tier, the control plane has one member and no router is rolled back.
  */
 @Slow
 class RollingUpgradeTest {
