@@ -4,6 +4,7 @@ import static dev.stator.api.packaging.Commands.assertContains;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.Await;
 import dev.stator.testing.Checkout;
@@ -54,6 +55,7 @@ class VmGuideTest {
       machines = started;
       install();
       formCluster();
+      followChecklist();
       upgradeAndRollBack();
       addAndRemoveServer();
       loseServer();
@@ -132,6 +134,15 @@ class VmGuideTest {
         "stator\nName:\tjava",
         "NoNewPrivs:\t1",
         "Seccomp:\t2");
+  }
+
+  /** Warnings are expected, because the machines share a disk and have no time service. */
+  private void followChecklist() throws IOException {
+    for (var example : Guide.examples(Checkout.ROOT.resolve("docs/operate/checklist.md"))) {
+      String output = admin(example.code().replace("db.example.com", "db1"));
+      System.out.println(output);
+      assertTrue(example.matches(output.replaceFirst("Warnings: \\d+", "Warnings: 0")), output);
+    }
   }
 
   private void upgradeAndRollBack() throws IOException {
