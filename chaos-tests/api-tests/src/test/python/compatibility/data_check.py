@@ -27,7 +27,7 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
     if "identities" in expected:
         identities.check(database.api, expected["identities"])
     if "jobs" in expected:
-        jobs.check(database, expected)
+        jobs.check(database, expected, newly_secured=secure)
     if "vectors" in expected:
         vectors.check(database.api, expected["vectors"])
     check_time_to_live(database, expected)

@@ -26,7 +26,7 @@ def in_canonical_order(values: list[Json]) -> list[Json]:
 
 
 class Database:
-    def __init__(self, stator: Stator, server: Server) -> None:
+    def __init__(self, stator: Stator, server: Server, directory: Path = DATA) -> None:
         """Waits until the server prints its example AWS CLI command, which means that it is ready."""
 
         def ports() -> list[str]:
@@ -36,7 +36,7 @@ class Database:
         wait_until("the server prints its endpoint", ports)
         self.stator = stator
         self.server = server
-        keys = DATA / "security"
+        keys = directory / "security"
         self.api = Api(int(ports()[0]), stator.now, Administrator(keys / "admin") if keys.exists() else None)
         self.endpoint_flag = f"--endpoint 127.0.0.1:{self.api.port}"
         if self.api.admin:

@@ -1,10 +1,11 @@
 """Records and checks the jobs that version 3 added: bulk puts, filtered exports and cluster backups."""
 
 import json
+from pathlib import Path
 
 from . import dataset
 from .api import Api
-from .assertions import Json, expect_equal, wait_until
+from .assertions import Json, expect, expect_equal, wait_until
 from .database import DATA, Database
 
 OBJECT_STORE = DATA / "object-store"
@@ -71,15 +72,27 @@ def describe(database: Database, recorded: Json) -> Json:
     }
 
 
-def check(database: Database, expected: Json) -> None:
+def check(database: Database, expected: Json, newly_secured: bool) -> None:
     recorded = expected["jobs"]
     expect_equal("jobs", recorded["descriptions"], describe(database, recorded), allow_new_fields=True)
     expect_equal("Stock", expected["items"]["Stock"], database.items("Stock"))
     put_stock(database, "upgraded")
-    database.admin("cluster backup verify latest")
-    check_table_restore(database, recorded)
-    if not database.api.admin:
+    if newly_secured:
+        check_open_backup_is_refused(database)
+    else:
+        database.admin("cluster backup verify latest")
+        check_table_restore(database, recorded)
+    if newly_secured or not database.api.admin:
         check_cluster_restore(database, recorded)
+    if newly_secured:
+        database.admin("cluster backup create")
+        database.admin("cluster backup verify latest")
+
+
+def check_open_backup_is_refused(database: Database) -> None:
+    result = database.stator.run(f"cluster backup verify latest {database.endpoint_flag}")
+    refused = result.returncode == 1 and "Restore into an open cluster" in result.stderr
+    expect(refused, f"A secure cluster must refuse unauthenticated metadata:\n{result.stdout}{result.stderr}")
 
 
 def check_table_restore(database: Database, recorded: Json) -> None:
@@ -92,7 +105,7 @@ def check_table_restore(database: Database, recorded: Json) -> None:
 
 def check_cluster_restore(source: Database, recorded: Json) -> None:
     server = source.stator.start(f"local --data restored --port 8300 --object-store {OBJECT_STORE.resolve()}")
-    restored = Database(source.stator, server)
+    restored = Database(source.stator, server, Path("restored"))
     restored.admin("cluster restore --backup latest --drill")
     for table, items in recorded["backupItems"].items():
         expect_equal(f"restored {table}", items, restored.items(table))
