@@ -6,6 +6,7 @@ import dev.stator.chaos.check.restore.ClockSkews;
 import dev.stator.chaos.check.restore.RestoreChecker;
 import dev.stator.chaos.check.restore.RestoreChecker.Restore;
 import dev.stator.chaos.check.restore.RestorePoint;
+import dev.stator.chaos.fault.FaultKind;
 import dev.stator.chaos.fault.schedule.Fault;
 import dev.stator.chaos.workload.DynamoStore;
 import dev.stator.chaos.workload.restore.BackupClient;
@@ -136,6 +137,10 @@ final class RestoreCheck implements AutoCloseable {
 
   /** Records a fault that has just been undone. */
   void faultEnded(Fault fault, Instant start) {
+    if (fault.kind() == FaultKind.KILL_ALL) {
+      // On two cores, restarting every node can take until the next such fault.
+      client.resetTimeouts();
+    }
     if (fault instanceof Fault.WrongClock clock) {
       skews.add(
           new ClockSkews.Skew(

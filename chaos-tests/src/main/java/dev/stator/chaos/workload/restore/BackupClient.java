@@ -42,10 +42,16 @@ public final class BackupClient {
   private final DynamoDbClient client;
   private final Consumer<String> log;
   private final AtomicInteger names = new AtomicInteger();
+  private volatile long timeoutsResetNanos = System.nanoTime();
 
   public BackupClient(DynamoDbClient client, Consumer<String> log) {
     this.client = client;
     this.log = log;
+  }
+
+  /** Gives each running step its whole timeout again. */
+  public void resetTimeouts() {
+    timeoutsResetNanos = System.nanoTime();
   }
 
   /** Creates the table with point-in-time recovery, and waits until it is restorable. */
@@ -164,12 +170,17 @@ public final class BackupClient {
     retry(step, () -> condition.getAsBoolean() ? step : null);
   }
 
+  private boolean hasTimeLeft(long startNanos) {
+    long now = System.nanoTime();
+    return Math.min(now - startNanos, now - timeoutsResetNanos) < STEP_TIMEOUT.toNanos();
+  }
+
   /** Repeats an attempt until it returns a value. */
   private <T> T retry(String step, Supplier<@Nullable T> attempt) {
-    long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
+    long startNanos = System.nanoTime();
     String lastError = "none";
     var logged = new HashSet<Class<?>>();
-    while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+    while (hasTimeLeft(startNanos) && !Thread.currentThread().isInterrupted()) {
       try {
         T result = attempt.get();
         if (result != null) {
