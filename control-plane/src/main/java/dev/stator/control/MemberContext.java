@@ -65,6 +65,7 @@ record MemberContext(
             clock::time,
             (peer, out) -> client.fetch(directory.locate(peer), out),
             history);
+    state.discardFetched(); // left by a crash
     history.listen(() -> directory.learn(ControlPlaneMembers.of(history.latest())));
     return new MemberContext(
         config,

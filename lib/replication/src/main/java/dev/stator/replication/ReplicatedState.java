@@ -94,6 +94,9 @@ public interface ReplicatedState<R> extends AutoCloseable {
   /** Replaces the state with the fetched snapshot and returns its actual position. */
   LogPosition swap() throws IOException;
 
+  /** Deletes the fetched snapshot, unless it was installed. No fetch runs meanwhile. */
+  default void discardFetched() throws IOException {}
+
   @Override
   void close();
 }

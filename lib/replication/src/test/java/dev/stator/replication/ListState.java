@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,7 @@ public final class ListState implements ReplicatedState<String> {
   private volatile DiskNotice diskNotice = DiskNotice.NONE;
   private volatile Runnable beforeCopies = () -> {};
   private volatile Runnable afterCopies = () -> {};
+  private volatile UnaryOperator<LogPosition> copyPosition = UnaryOperator.identity();
   private volatile Runnable beforeSwap = () -> {};
   private volatile Runnable beforeStamp = () -> {};
   private volatile Runnable beforeApply = () -> {};
@@ -169,11 +171,16 @@ public final class ListState implements ReplicatedState<String> {
     other.beforeCopies.run();
     var copy = new Disk();
     synchronized (other) {
-      copy.write(other.position, other.entries, other.lastWrite);
+      copy.write(other.copyPosition.apply(other.position), other.entries, other.lastWrite);
     }
     other.afterCopies.run();
     fetched = copy;
     return copy.position();
+  }
+
+  @Override
+  public void discardFetched() {
+    fetched = new Disk();
   }
 
   @Override
@@ -251,6 +258,11 @@ public final class ListState implements ReplicatedState<String> {
   /** Runs on the fetching thread after it has copied this state. */
   public void afterCopies(Runnable step) {
     afterCopies = step;
+  }
+
+  /** Changes the position that copies of this state have. */
+  void copyPosition(UnaryOperator<LogPosition> change) {
+    copyPosition = change;
   }
 
   /** Runs on the apply thread before a fetched snapshot is installed. */

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +53,7 @@ public final class EncryptionService implements FeatureService, KeyUsers {
 
   // The state of the reporting thread.
   private Set<PartitionStore> reportedStores = Set.of();
+  private List<String> copyWaits = List.of();
   private volatile boolean plaintextRemains = true;
 
   public EncryptionService(
@@ -150,7 +151,7 @@ public final class EncryptionService implements FeatureService, KeyUsers {
     try {
       for (var entry : replicas.catalog().entries()) {
         if (!entry.isTombstone()) {
-          add(replicas.get(entry.partitionId()), report, stores);
+          add(entry.partitionId(), report, stores);
         }
       }
       if (!reportedStores.containsAll(stores)) {
@@ -158,6 +159,7 @@ public final class EncryptionService implements FeatureService, KeyUsers {
       }
       reportedStores = stores;
       plaintextRemains = report.hasPlaintext() || (plaintextRemains && !report.isComplete());
+      copyWaits = report.waits(plaintextRemains);
       return report.build(plaintextRemains);
     } catch (StoreClosedException | ReplicaEmptyException | StoreException | IOException e) {
       LOG.debug("The keys in use are not known at the moment", e);
@@ -169,18 +171,19 @@ public final class EncryptionService implements FeatureService, KeyUsers {
 
   @Override
   public List<String> waits() {
-    return reencryptor.waits();
+    return Stream.concat(reencryptor.waits().stream(), copyWaits.stream()).toList();
   }
 
-  private void add(@Nullable OpenReplica replica, UsageReport report, Set<PartitionStore> stores)
+  private void add(long partitionId, UsageReport report, Set<PartitionStore> stores)
       throws IOException {
+    var replica = replicas.get(partitionId);
     if (replica == null || !replica.partition().log().status().alive()) {
       report.addUnreadableReplica();
       return;
     }
     // Copies are checked first, because installing one makes it the store.
     if (replica.folder().hasCopies()) {
-      report.addUnknown();
+      report.addCopies(partitionId);
     }
     var store = replica.state().store();
     stores.add(store);

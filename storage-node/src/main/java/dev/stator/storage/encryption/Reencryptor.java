@@ -34,7 +34,7 @@ final class Reencryptor {
   /** The last pass of a replica. If it leaves the same work, the next one waits longer. */
   private record Attempt(Object work, Duration delay, long endedNanos) {}
 
-  private static final int WAITS_REPORTED_MAX = 5;
+  static final int WAITS_REPORTED_MAX = 5;
 
   private final EncryptingCodec codec;
   private final BackgroundPacer pacer;

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Collects one {@link KeyUsage} from the replicas of a node. Used by one thread. */
@@ -27,6 +28,7 @@ final class UsageReport {
   private final Set<Integer> needed = new HashSet<>();
   private final Set<Integer> pendingTables = new HashSet<>();
   private final List<Share> shares = new ArrayList<>();
+  private final Set<Long> partitionsWithCopies = new TreeSet<>();
   private int replicas;
   private int plainReplicas;
   private boolean incomplete;
@@ -41,6 +43,24 @@ final class UsageReport {
   /** Adds files whose keys are not known, such as a snapshot. */
   void addUnknown() {
     incomplete = true;
+  }
+
+  /** Adds the snapshots or split bases in a replica's directory. */
+  void addCopies(long partitionId) {
+    addUnknown();
+    partitionsWithCopies.add(partitionId);
+  }
+
+  /** Returns a sentence for each of the first partitions whose copies delay the work. */
+  List<String> waits(boolean unknownMayBePlain) {
+    if (retired.isEmpty() && !unknownMayBePlain) {
+      return List.of();
+    }
+    return partitionsWithCopies.stream()
+        .limit(Reencryptor.WAITS_REPORTED_MAX)
+        .map(
+            id -> "Re-encryption of partition " + id + " waits for a snapshot transfer or a split.")
+        .toList();
   }
 
   /** Adds a replica that cannot be read. It may hold rows of any table under a retired key. */

@@ -381,6 +381,11 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     return load(opener.openFetched(), null);
   }
 
+  @Override
+  public void discardFetched() throws IOException {
+    environment.folder().deleteFetched();
+  }
+
   /** Makes {@code folder} a copy of the store at some applied entry. Callable from any thread. */
   public void checkpoint(Path folder) {
     store().checkpoint(folder);

@@ -12,7 +12,10 @@ import org.slf4j.LoggerFactory;
 /** Periodically deletes the files of incoming snapshot transfers that were never resumed. */
 public final class PartialSnapshotSweeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartialSnapshotSweeper.class);
-  private static final Duration PERIOD = Duration.ofMinutes(1);
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+
+  /** An idle leader sends a heartbeat every 30 seconds at the longest election timeout. */
+  private static final Duration HEARTBEAT_GAP_MAX = Duration.ofSeconds(40);
 
   private final Replicas replicas;
   private final SnapshotFetcher fetcher;
@@ -43,7 +46,16 @@ public final class PartialSnapshotSweeper implements AutoCloseable {
         folders.put(entry.partitionId(), replicas.folderOf(entry.partitionId()).incoming());
       }
     }
-    fetcher.removeAbandoned(folders);
+    fetcher.removeAbandoned(folders, this::hearsLeader);
+  }
+
+  private boolean hearsLeader(long partitionId) {
+    var replica = replicas.get(partitionId);
+    if (replica == null) {
+      return false;
+    }
+    var status = replica.partition().log().status();
+    return status.alive() && status.leaderContactMillis() <= HEARTBEAT_GAP_MAX.toMillis();
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ public final class SnapshotFetcher implements SnapshotSource {
   private final Set<Long> inUse = ConcurrentHashMap.newKeySet();
   private final Map<Long, SnapshotProgress> progress = new ConcurrentHashMap<>();
   private final Map<Long, Long> idleSinceNanos = new ConcurrentHashMap<>();
+  private final Map<Long, Long> unrequestedSinceNanos = new ConcurrentHashMap<>();
 
   /**
    * @param nodeId the node that fetches
@@ -98,7 +100,7 @@ public final class SnapshotFetcher implements SnapshotSource {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("fetching partition " + partitionId + " was interrupted");
     } finally {
-      idleSinceNanos.remove(partitionId);
+      resetTimers(partitionId);
       inUse.remove(partitionId);
     }
   }
@@ -107,15 +109,18 @@ public final class SnapshotFetcher implements SnapshotSource {
    * Deletes the files of transfers that were not resumed. Call it periodically.
    *
    * @param folders the incoming folder of each replica on this node, by partition ID
+   * @param hearsLeader whether a partition's replica runs and receives a leader's requests
    */
-  public void removeAbandoned(Map<Long, Path> folders) throws IOException {
+  public void removeAbandoned(Map<Long, Path> folders, LongPredicate hearsLeader)
+      throws IOException {
     progress.keySet().removeIf(id -> !folders.containsKey(id) && !inUse.contains(id));
     idleSinceNanos.keySet().retainAll(folders.keySet());
+    unrequestedSinceNanos.keySet().retainAll(folders.keySet());
     for (var folder : folders.entrySet()) {
       long partitionId = folder.getKey();
       if (Files.exists(folder.getValue()) && inUse.add(partitionId)) {
         try {
-          removeIfAbandoned(partitionId, folder.getValue());
+          removeIfAbandoned(partitionId, folder.getValue(), hearsLeader.test(partitionId));
         } finally {
           inUse.remove(partitionId);
         }
@@ -123,15 +128,28 @@ public final class SnapshotFetcher implements SnapshotSource {
     }
   }
 
-  private void removeIfAbandoned(long partitionId, Path folder) throws IOException {
+  private void removeIfAbandoned(long partitionId, Path folder, boolean hearsLeader)
+      throws IOException {
     long now = nanoTime.getAsLong();
     long idleNanos = now - idleSinceNanos.computeIfAbsent(partitionId, _ -> now);
-    if (idleNanos >= TransferLimits.PARTIAL_FILES_RETENTION.toNanos()) {
+    long unrequestedNanos = 0;
+    if (hearsLeader) {
+      unrequestedNanos = now - unrequestedSinceNanos.computeIfAbsent(partitionId, _ -> now);
+    } else {
+      unrequestedSinceNanos.remove(partitionId);
+    }
+    if (idleNanos >= TransferLimits.PARTIAL_FILES_RETENTION.toNanos()
+        || unrequestedNanos >= TransferLimits.UNREQUESTED_FILES_RETENTION.toNanos()) {
       LOG.info("removing an abandoned, incomplete snapshot of partition {}", partitionId);
       DurableFile.delete(folder);
       progress.remove(partitionId);
-      idleSinceNanos.remove(partitionId);
+      resetTimers(partitionId);
     }
+  }
+
+  private void resetTimers(long partitionId) {
+    idleSinceNanos.remove(partitionId);
+    unrequestedSinceNanos.remove(partitionId);
   }
 
   private final class Attempt {

@@ -19,6 +19,9 @@ final class TransferLimits {
   /** How long the fetcher keeps the files of a transfer that is not resumed. */
   static final Duration PARTIAL_FILES_RETENTION = Duration.ofMinutes(30);
 
+  /** The same while a leader is in contact, which would ask for a snapshot if one were needed. */
+  static final Duration UNREQUESTED_FILES_RETENTION = Duration.ofMinutes(1);
+
   /** How often a waiting transfer checks its timeouts and tells the fetcher that it is queued. */
   static final Duration TICK = Duration.ofMillis(500);
 

@@ -146,6 +146,21 @@ class ReencryptionTest {
   }
 
   @Test
+  void aRotationNamesThePartitionsWhoseCopiesItWaitsFor() {
+    var before = new UsageReport(codec, keys.state());
+    before.addCopies(9);
+    assertEquals(List.of(), before.waits(false));
+
+    keys.rotate(TABLE);
+    var after = new UsageReport(codec, keys.state());
+    after.addCopies(9);
+    assertEquals(Set.of(FIRST_TABLE_KEY), after.build(false).neededKeyIds());
+    assertEquals(
+        List.of("Re-encryption of partition 9 waits for a snapshot transfer or a split."),
+        after.waits(false));
+  }
+
+  @Test
   void aRotatedKeyIsNeededUntilAPassHasFinished() throws Exception {
     try (var replica = replica("a", encrypted)) {
       fill(replica);

@@ -192,7 +192,7 @@ class InterruptedTransferTest {
   void bothSidesRemoveAnAbandonedTransfer() throws IOException {
     breakInsideTheSstFile();
     var incoming = transfer.target.folder().incoming();
-    transfer.fetcher.removeAbandoned(Map.of(TestReplica.ID, incoming));
+    transfer.fetcher.removeAbandoned(Map.of(TestReplica.ID, incoming), _ -> false);
     assertTrue(Files.exists(incoming));
     assertEquals(1, checkpoints().size());
 
@@ -203,8 +203,23 @@ class InterruptedTransferTest {
           return checkpoints().isEmpty();
         });
     assertNull(transfer.sender.progress(TestReplica.ID, "n2"));
-    transfer.fetcher.removeAbandoned(Map.of(TestReplica.ID, incoming));
+    transfer.fetcher.removeAbandoned(Map.of(TestReplica.ID, incoming), _ -> false);
     assertFalse(Files.exists(incoming));
+  }
+
+  /** Another leader may still have the entries, and the files would delay key rotations. */
+  @Test
+  void partialFilesAreRemovedSoonIfTheLeaderAsksForNoSnapshot() throws IOException {
+    breakInsideTheSstFile();
+    var folders = Map.of(TestReplica.ID, transfer.target.folder().incoming());
+    for (boolean hearsLeader : List.of(true, false, false, true)) {
+      transfer.fetcher.removeAbandoned(folders, _ -> hearsLeader);
+      assertTrue(transfer.target.folder().hasCopies());
+      advance(TransferLimits.UNREQUESTED_FILES_RETENTION);
+    }
+    transfer.fetcher.removeAbandoned(folders, _ -> true);
+    assertFalse(transfer.target.folder().hasCopies());
+    assertEquals(SnapshotProgress.NONE, progress());
   }
 
   @Test

@@ -7,6 +7,7 @@ import static dev.stator.storage.fixture.Commands.row;
 import static dev.stator.storage.fixture.Commands.setTable;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -120,6 +121,17 @@ class SnapshotTest {
     target.crash();
     assertEquals(source.current().applied(), target.current().applied());
     assertRows();
+  }
+
+  @Test
+  void aDiscardedStoreLeavesNoFiles() throws Exception {
+    var before = target.current().applied();
+    target.current().fetch(peer);
+    assertTrue(target.folder().hasCopies());
+    target.current().discardFetched();
+    assertFalse(target.folder().hasCopies());
+    target.crash();
+    assertEquals(before, target.current().applied());
   }
 
   @Test

@@ -10,12 +10,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a follower needs the leader's snapshot, fetches it in the background, and
  * installs it on the apply thread. The replica keeps serving during the fetch.
  */
 final class FollowerSnapshots {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerSnapshots.class);
+
   /** The leader repeats its request immediately, so an unsuccessful answer is delayed. */
   private static final long FETCH_RETRY_MILLIS = 500;
 
@@ -62,6 +66,11 @@ final class FollowerSnapshots {
       return CompletableFuture.completedFuture(null);
     }
     var result = new CompletableFuture<TermIndex>();
+    if (installing) {
+      // Another fetch would replace the files that the apply thread is installing or deleting.
+      answerAfterDelay(() -> result.complete(null));
+      return result;
+    }
     boolean agrees = agrees(replica.applied(), log.at(firstInLog.getIndex()), firstInLog);
     long indexMin = agrees ? log.lastIndex() : firstInLog.getIndex() - 1;
     installing = true;
@@ -86,6 +95,7 @@ final class FollowerSnapshots {
       if (recentEnough) {
         result.complete(TermIndex.valueOf(position.term(), position.index()));
       } else {
+        discardFetched();
         installing = false;
         answerAfterDelay(() -> result.complete(null));
       }
@@ -108,8 +118,17 @@ final class FollowerSnapshots {
   LogPosition install() throws IOException {
     var position =
         fetched.index() > replica.applied().index() ? replica.install() : replica.flush();
+    discardFetched(); // only now, because a restart needs it until the position is durable
     fetched = LogPosition.NONE;
     return position;
+  }
+
+  private void discardFetched() {
+    try {
+      replica.discardFetched();
+    } catch (IOException e) {
+      LOG.warn("An unused snapshot could not be deleted. Check the disk.", e);
+    }
   }
 
   /** Returns the position that was reported to Ratis and is not installed yet. */

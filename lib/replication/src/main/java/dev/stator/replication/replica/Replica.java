@@ -311,6 +311,10 @@ public final class Replica<R> {
     return state.fetch(source);
   }
 
+  public void discardFetched() throws IOException {
+    state.discardFetched();
+  }
+
   public long fetchProgress() {
     return state.fetchProgress();
   }

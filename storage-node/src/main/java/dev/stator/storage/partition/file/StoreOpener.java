@@ -8,7 +8,6 @@ import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.file.ReplicaFolder;
-import dev.stator.storage.store.file.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +60,7 @@ public final class StoreOpener {
   /** Fetches another replica's store and returns its position. */
   public LogPosition fetch(Peer source) throws IOException {
     environment.snapshots().fetch(environment.partitionId(), source, folder.incoming());
-    DurableFile.delete(folder.fetched());
+    folder.deleteFetched();
     DurableFile.rename(folder.incoming(), folder.fetched());
     try (var fetched = PartitionStore.open(folder.fetched(), environment.resources())) {
       var position = fetched.position();
@@ -71,9 +70,7 @@ public final class StoreOpener {
       }
       return new LogPosition(position.term(), position.index());
     } catch (IOException | StoreException e) {
-      if (StoreFiles.isDamage(e)) {
-        DurableFile.delete(folder.fetched()); // it would keep the intact store from opening
-      }
+      folder.deleteFetched(); // if damaged, it would keep the intact store from opening
       throw e;
     }
   }

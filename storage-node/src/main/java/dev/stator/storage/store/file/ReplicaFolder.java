@@ -188,9 +188,24 @@ public final class ReplicaFolder {
     return root.resolve("fetched");
   }
 
+  /** Renames the snapshot first: if a crash left a part of it, the replica would fail to open. */
+  public void deleteFetched() throws IOException {
+    DurableFile.delete(discarded());
+    if (Files.exists(fetched())) {
+      DurableFile.rename(fetched(), discarded());
+      DurableFile.delete(discarded());
+    }
+  }
+
+  /** No store has this number, so every release deletes the directory when it opens the replica. */
+  private Path discarded() {
+    return root.resolve("store.0");
+  }
+
   /** Whether the directory has files of another store than the current one. */
   public boolean hasCopies() throws IOException {
-    for (Path folder : List.of(root.resolve("bases"), incoming(), fetched(), outgoing())) {
+    for (Path folder :
+        List.of(root.resolve("bases"), incoming(), fetched(), discarded(), outgoing())) {
       try (var files = Files.walk(folder)) {
         if (files.anyMatch(Files::isRegularFile)) {
           return true;
@@ -249,7 +264,7 @@ public final class ReplicaFolder {
     }
     removeExported(current);
     DurableFile.delete(outgoing());
-    DurableFile.delete(fetched());
+    deleteFetched();
   }
 
   private static void removeExported(Path store) throws IOException {

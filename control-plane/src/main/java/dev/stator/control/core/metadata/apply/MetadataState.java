@@ -218,6 +218,11 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   }
 
   @Override
+  public void discardFetched() throws IOException {
+    Files.deleteIfExists(fetched);
+  }
+
+  @Override
   public LogPosition swap() throws IOException {
     var placed = readFetched();
     file.write(out -> Files.copy(fetched, out), durable);

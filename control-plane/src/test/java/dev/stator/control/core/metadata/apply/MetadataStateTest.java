@@ -156,6 +156,12 @@ class MetadataStateTest {
     log.getFirst().applyTo(behind);
     var before = behind.metadata();
 
+    var unused = folder.resolve("behind/metadata.fetched");
+    behind.fetch(new Peer("c2", "h:1", "h:2"));
+    assertTrue(Files.exists(unused));
+    behind.discardFetched();
+    assertTrue(Files.notExists(unused), "it may hold keys that are destroyed later");
+
     var fetched = behind.fetch(new Peer("c2", "h:1", "h:2"));
     assertEquals(log.getLast().position(), fetched);
     assertEquals(before, behind.metadata(), "a fetched copy is not in use yet");
