@@ -133,7 +133,8 @@ public final class SnapshotFetcher implements SnapshotSource {
     long now = nanoTime.getAsLong();
     long idleNanos = now - idleSinceNanos.computeIfAbsent(partitionId, _ -> now);
     long unrequestedNanos = 0;
-    if (hearsLeader) {
+    // A leader does not ask while the disk is exhausted, and resumes when space is added.
+    if (hearsLeader && !diskExhausted.getAsBoolean()) {
       unrequestedNanos = now - unrequestedSinceNanos.computeIfAbsent(partitionId, _ -> now);
     } else {
       unrequestedSinceNanos.remove(partitionId);

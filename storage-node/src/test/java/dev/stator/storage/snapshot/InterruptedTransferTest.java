@@ -223,6 +223,17 @@ class InterruptedTransferTest {
   }
 
   @Test
+  void partialFilesAreKeptWhileTheLeaderWaitsForDiskSpace() throws IOException {
+    breakInsideTheSstFile();
+    transfer.diskExhausted = true;
+    var folders = Map.of(TestReplica.ID, transfer.target.folder().incoming());
+    transfer.fetcher.removeAbandoned(folders, _ -> true);
+    advance(TransferLimits.UNREQUESTED_FILES_RETENTION);
+    transfer.fetcher.removeAbandoned(folders, _ -> true);
+    assertTrue(transfer.target.folder().hasCopies());
+  }
+
+  @Test
   void stalledFetchersGetBoundedDataAndLoseTheirSlots() throws Exception {
     for (var nodeId : List.of("n3", "n4")) {
       transfer.stalledFetch(nodeId);

@@ -46,6 +46,7 @@ final class TransferFixture implements AutoCloseable {
   /** The oldest entry in the sender's Raft log. */
   volatile long firstLogIndex;
 
+  volatile boolean diskExhausted;
   volatile SnapshotSender sender = newSender();
   volatile SnapshotFetcher fetcher;
   final Peer peer;
@@ -70,7 +71,8 @@ final class TransferFixture implements AutoCloseable {
   }
 
   private SnapshotFetcher newFetcher() {
-    return new SnapshotFetcher("n2", channels::to, Failpoints.NONE, () -> false, nanos::get);
+    return new SnapshotFetcher(
+        "n2", channels::to, Failpoints.NONE, () -> diskExhausted, nanos::get);
   }
 
   LogPosition fetch() throws IOException {

@@ -156,6 +156,11 @@ public final class CheckedStateMachine implements ReplicatedState<Outcome> {
   }
 
   @Override
+  public void discardFetched() throws IOException {
+    state.discardFetched();
+  }
+
+  @Override
   public LogPosition swap() throws IOException {
     delivered.clear();
     var position = state.swap();

@@ -4,7 +4,6 @@ import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.environment.ReplicaEnvironment;
-import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.file.ReplicaFolder;
@@ -61,7 +60,16 @@ public final class StoreOpener {
   public LogPosition fetch(Peer source) throws IOException {
     environment.snapshots().fetch(environment.partitionId(), source, folder.incoming());
     folder.deleteFetched();
-    DurableFile.rename(folder.incoming(), folder.fetched());
+    try {
+      DurableFile.rename(folder.incoming(), folder.fetched());
+      return checkFetched();
+    } catch (IOException | RuntimeException e) {
+      folder.deleteFetched(); // if damaged, it would keep the intact store from opening
+      throw e;
+    }
+  }
+
+  private LogPosition checkFetched() throws IOException {
     try (var fetched = PartitionStore.open(folder.fetched(), environment.resources())) {
       var position = fetched.position();
       if (fetched.range() == null) {
@@ -69,9 +77,6 @@ public final class StoreOpener {
             "the snapshot of partition " + environment.partitionId() + " contains an empty store");
       }
       return new LogPosition(position.term(), position.index());
-    } catch (IOException | StoreException e) {
-      folder.deleteFetched(); // if damaged, it would keep the intact store from opening
-      throw e;
     }
   }
 }

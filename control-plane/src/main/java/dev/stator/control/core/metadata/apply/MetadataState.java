@@ -206,10 +206,15 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   @Override
   public LogPosition fetch(Peer peer) throws IOException {
     var crc = new CRC32C();
-    DurableFile.replace(
-        fetched, out -> source.fetch(peer, new CheckedOutputStream(out, crc)), durable);
-    fetchedChecksum = crc.getValue();
-    return readFetched().position();
+    try {
+      DurableFile.replace(
+          fetched, out -> source.fetch(peer, new CheckedOutputStream(out, crc)), durable);
+      fetchedChecksum = crc.getValue();
+      return readFetched().position();
+    } catch (IOException | RuntimeException e) {
+      discardFetched();
+      throw e;
+    }
   }
 
   private PlacedMetadata readFetched() throws IOException {
@@ -220,6 +225,7 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
   @Override
   public void discardFetched() throws IOException {
     Files.deleteIfExists(fetched);
+    Files.deleteIfExists(fetched.resolveSibling(fetched.getFileName() + ".new"));
   }
 
   @Override

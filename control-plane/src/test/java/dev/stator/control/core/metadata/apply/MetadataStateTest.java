@@ -3,6 +3,7 @@ package dev.stator.control.core.metadata.apply;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.clock.ClusterTime;
@@ -143,6 +144,21 @@ class MetadataStateTest {
         }
       }
       assertArrayEquals(bytes(whole), bytes(reopened), "seed " + seed);
+    }
+  }
+
+  @Test
+  void aFailedFetchLeavesNoFile() throws IOException {
+    var behind =
+        state(
+            "behind",
+            (_, _) -> {
+              throw new IOException("connection lost");
+            },
+            new MapHistory());
+    assertThrows(IOException.class, () -> behind.fetch(new Peer("c2", "h:1", "h:2")));
+    try (var files = Files.list(folder.resolve("behind"))) {
+      assertEquals(List.of(), files.toList());
     }
   }
 
