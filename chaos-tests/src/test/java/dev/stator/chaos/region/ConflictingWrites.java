@@ -62,10 +62,11 @@ final class ConflictingWrites {
     }
   }
 
-  void put(ChaosRegion region, String key, int paddingBytes) {
+  /** Returns whether the write was acknowledged. */
+  boolean put(ChaosRegion region, String key, int paddingBytes) {
     long value = values.incrementAndGet();
     var item = ReplicatedTable.item(key, value, paddingBytes);
-    record(
+    return record(
         region,
         key,
         value,
@@ -112,7 +113,7 @@ final class ConflictingWrites {
    * @param call returns the replaced item; null for a transaction, which may get its stamp after
    *     the response
    */
-  private void record(
+  private boolean record(
       ChaosRegion region,
       String key,
       @Nullable Long value,
@@ -124,12 +125,14 @@ final class ConflictingWrites {
       var replaced = old == null || old.isEmpty() ? null : Long.valueOf(old.get("n").n());
       history.add(new RegionWrite(region.name, key, value, true, invoked, completed, replaced));
       acknowledged.incrementAndGet();
+      return true;
     } catch (SdkException e) {
       boolean rejected = e instanceof DynamoDbException error && error.statusCode() == 400;
       if (!rejected && !isConnectionRefused(e)) {
         history.add(
             new RegionWrite(region.name, key, value, false, invoked, RegionWrite.NEVER, null));
       }
+      return false;
     }
   }
 

@@ -148,7 +148,8 @@ class RegionChaosTest {
     var keys = new ArrayList<String>();
     for (var region : among) {
       keys.add("marker" + markers++);
-      writes.put(region, keys.getLast(), 0);
+      // A region that has just restarted may still reject writes.
+      Await.until(region + " accepts its marker", () -> writes.put(region, keys.getLast(), 0));
     }
     for (var region : among) {
       Await.until(
