@@ -1,5 +1,7 @@
 package dev.stator.runtime.security.tls;
 
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,8 +55,16 @@ public final class TlsProtocols {
     return parameters;
   }
 
-  static SSLContext context(KeyManager[] keys, TrustManager[] trust) {
+  /**
+   * Creates a context, and initializes the P-256 curve on the calling thread. That takes about a
+   * second of CPU time, once. Handshakes that waited for it on virtual threads would pin every
+   * carrier thread, and block Raft and requests.
+   */
+  public static SSLContext context(KeyManager[] keys, TrustManager[] trust) {
     try {
+      var generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      var _ = generator.generateKeyPair();
       var context = SSLContext.getInstance("TLS");
       context.init(keys, trust, null);
       return context;

@@ -9,11 +9,9 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.util.List;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
@@ -62,14 +60,9 @@ final class RegionTls {
   }
 
   private static SslContext context(RegionDirectory directory, TrustManager trust, boolean client) {
-    SSLContext context;
-    try {
-      context = SSLContext.getInstance("TLS");
-      context.init(
-          new KeyManager[] {new RegionKeyManager(directory)}, new TrustManager[] {trust}, null);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("This JDK does not provide TLS.", e);
-    }
+    var context =
+        TlsProtocols.context(
+            new KeyManager[] {new RegionKeyManager(directory)}, new TrustManager[] {trust});
     var parameters = TlsProtocols.internal();
     return new JdkSslContext(
         context,
