@@ -1,5 +1,6 @@
 package dev.stator.storage.replica;
 
+import dev.stator.rpc.health.ReplicaCondition;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.snapshot.SnapshotFetcher;
 import java.io.IOException;
@@ -13,9 +14,6 @@ import org.slf4j.LoggerFactory;
 public final class PartialSnapshotSweeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartialSnapshotSweeper.class);
   private static final Duration PERIOD = Duration.ofSeconds(10);
-
-  /** An idle leader sends a heartbeat every 30 seconds at the longest election timeout. */
-  private static final Duration HEARTBEAT_GAP_MAX = Duration.ofSeconds(40);
 
   private final Replicas replicas;
   private final SnapshotFetcher fetcher;
@@ -55,7 +53,7 @@ public final class PartialSnapshotSweeper implements AutoCloseable {
       return false;
     }
     var status = replica.partition().log().status();
-    return status.alive() && status.leaderContactMillis() <= HEARTBEAT_GAP_MAX.toMillis();
+    return status.alive() && status.leaderContactMillis() <= ReplicaCondition.HEARTBEAT_GAP_MILLIS_MAX;
   }
 
   @Override

@@ -38,7 +38,7 @@ public enum ReplicaCondition {
   private static final long SILENCE_MILLIS_MAX = 5_000;
 
   /** An idle leader sends a heartbeat every 30 seconds at the longest election timeout. */
-  private static final long HEARTBEAT_GAP_MILLIS_MAX = 40_000;
+  public static final long HEARTBEAT_GAP_MILLIS_MAX = 40_000;
 
   /**
    * @param leader the node that serves the partition, or null

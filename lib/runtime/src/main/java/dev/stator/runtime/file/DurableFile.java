@@ -42,9 +42,19 @@ public final class DurableFile {
     rename(stage(file, content, fsync), file, fsync);
   }
 
+  /** Deletes a file and what an interrupted {@link #replace} left of it. This is not fsynced. */
+  public static void deleteWithStaged(Path file) throws IOException {
+    Files.deleteIfExists(file);
+    Files.deleteIfExists(staged(file));
+  }
+
+  private static Path staged(Path file) {
+    return file.resolveSibling(file.getFileName() + ".new");
+  }
+
   /** Writes FILE.new from the start, and returns its path. */
   static Path stage(Path file, Content content, boolean fsync) throws IOException {
-    var temporary = file.resolveSibling(file.getFileName() + ".new");
+    var temporary = staged(file);
     try (var channel =
         FileChannel.open(
             temporary,

@@ -64,7 +64,11 @@ public final class StoreOpener {
       DurableFile.rename(folder.incoming(), folder.fetched());
       return checkFetched();
     } catch (IOException | RuntimeException e) {
-      folder.deleteFetched(); // if damaged, it would keep the intact store from opening
+      try {
+        folder.deleteFetched(); // if damaged, it would keep the intact store from opening
+      } catch (IOException notDeleted) {
+        e.addSuppressed(notDeleted);
+      }
       throw e;
     }
   }

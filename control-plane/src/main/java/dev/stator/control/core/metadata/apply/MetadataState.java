@@ -212,7 +212,11 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
       fetchedChecksum = crc.getValue();
       return readFetched().position();
     } catch (IOException | RuntimeException e) {
-      discardFetched();
+      try {
+        discardFetched();
+      } catch (IOException notDeleted) {
+        e.addSuppressed(notDeleted);
+      }
       throw e;
     }
   }
@@ -224,8 +228,7 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
 
   @Override
   public void discardFetched() throws IOException {
-    Files.deleteIfExists(fetched);
-    Files.deleteIfExists(fetched.resolveSibling(fetched.getFileName() + ".new"));
+    DurableFile.deleteWithStaged(fetched);
   }
 
   @Override
