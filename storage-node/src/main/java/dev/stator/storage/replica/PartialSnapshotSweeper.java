@@ -53,7 +53,8 @@ public final class PartialSnapshotSweeper implements AutoCloseable {
       return false;
     }
     var status = replica.partition().log().status();
-    return status.alive() && status.leaderContactMillis() <= ReplicaCondition.HEARTBEAT_GAP_MILLIS_MAX;
+    return status.alive()
+        && status.leaderContactMillis() <= ReplicaCondition.HEARTBEAT_GAP_MILLIS_MAX;
   }
 
   @Override
