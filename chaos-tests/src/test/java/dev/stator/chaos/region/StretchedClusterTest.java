@@ -72,7 +72,7 @@ class StretchedClusterTest {
             4,
             Duration.ofSeconds(1),
             List.of("--min-free-disk-bytes=32MiB"),
-            List.of(),
+            List.of("--balancer"),
             null);
     try (var driver = new NetnsDriver(Program.stator(), folder, Set.of(), IO::println);
         var cluster = new ClusterUnderTest(driver, topology)) {
