@@ -4,6 +4,7 @@ import dev.stator.archive.store.ObjectStores;
 import dev.stator.control.cluster.keys.KeyCoordinator;
 import dev.stator.control.cluster.membership.LeaderPlacement;
 import dev.stator.control.cluster.membership.MemberChanges;
+import dev.stator.control.cluster.membership.NodeRegistrar;
 import dev.stator.control.cluster.membership.NodeRemover;
 import dev.stator.control.cluster.recovery.RecoveryCoordinator;
 import dev.stator.control.cluster.scrub.ComparedState;
@@ -62,6 +63,7 @@ import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.map.MapFindings;
 import dev.stator.rpc.membership.MemberDescription;
+import dev.stator.rpc.node.NodeSurveyClient;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.Closing;
@@ -131,9 +133,22 @@ final class LeaderServices {
             member.probe(),
             member.folder().folderId());
     this.submitter = new JobSubmitter(member::metadata, reports);
+    var versions = new VersionSurvey(member.self(), member::members, member.channels()::to);
+    var registrar =
+        new NodeRegistrar(
+            member::metadata,
+            reports,
+            new NodeSurveyClient(member::fencedChannel)::nodeAt,
+            versions::members,
+            System::nanoTime);
     this.recoveries =
         new RecoveryCoordinator(
-            leadership, member::metadata, reports, member::fencedChannel, member.clock());
+            leadership,
+            member::metadata,
+            reports,
+            registrar,
+            member::fencedChannel,
+            member.clock());
     this.keys = config.security().enabled() ? closing.add(keyCoordinator()) : null;
     var peers = new ScrubPeerClient(member::members, member::fencedChannel);
     this.compared = new ComparedState(config.memberId(), member.state(), peers, leadership::stop);
@@ -151,6 +166,7 @@ final class LeaderServices {
                 member.history(),
                 member::metadata,
                 reports,
+                registrar,
                 submitter,
                 builds,
                 reconcilers::wake,
@@ -160,7 +176,7 @@ final class LeaderServices {
                     System::nanoTime,
                     config.isExposedByBind(),
                     replacement::allowsTriggers),
-                new VersionSurvey(member.self(), member::members, member.channels()::to),
+                versions,
                 config.security(),
                 config.splitNewTables()));
     member.history().listen(() -> reports.retain(member.image().nodes().keySet()));

@@ -24,6 +24,7 @@ import dev.stator.proto.node.Registration;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.RegistrationPendingException;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.testing.Await;
@@ -147,8 +148,20 @@ class ControlPlaneTest {
       n3.register(client);
       try (var watch = client.watch("test", null, image -> {})) {
         watch.await(ControlPlaneTest::cut, Await.TIMEOUT);
-        nodes.wipe("n3");
-        assertEquals("n4", n3.register(client).nodeId());
+        assertThrows(RefusedException.class, () -> n3.register(client), "n3 still runs");
+        n3.loseDisk();
+        assertThrows(RegistrationPendingException.class, () -> n3.register(client));
+        Await.until(
+            "the others show their majority",
+            () -> {
+              n1.heartbeat(client);
+              n2.heartbeat(client);
+              try {
+                return n3.register(client).nodeId().equals("n4");
+              } catch (RegistrationPendingException e) {
+                return false;
+              }
+            });
         var repaired =
             watch.await(
                 image ->

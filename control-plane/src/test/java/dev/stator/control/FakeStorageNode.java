@@ -17,12 +17,15 @@ import dev.stator.proto.wire.HeartbeatRequest;
 import dev.stator.proto.wire.IndexProgressReply;
 import dev.stator.proto.wire.IndexProgressRequest;
 import dev.stator.proto.wire.JobStepReply;
+import dev.stator.proto.wire.NodeGenerationReply;
 import dev.stator.proto.wire.NodeServiceGrpc;
 import dev.stator.proto.wire.NodeStatusRequest;
+import dev.stator.proto.wire.NodeSurveyServiceGrpc;
 import dev.stator.proto.wire.OrderReply;
 import dev.stator.proto.wire.ProposeCommandRequest;
 import dev.stator.proto.wire.RemoveReplicaRequest;
 import dev.stator.proto.wire.SplitPartitionRequest;
+import dev.stator.proto.wire.SurveyNodeRequest;
 import dev.stator.proto.wire.TransferLeadershipRequest;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
@@ -48,7 +51,21 @@ final class FakeStorageNode extends NodeServiceGrpc.NodeServiceImplBase implemen
   FakeStorageNode(FakeNodes nodes, String az) throws IOException {
     this.nodes = nodes;
     this.az = az;
-    this.server = GrpcServer.start("127.0.0.1", 0, this);
+    this.server = GrpcServer.start("127.0.0.1", 0, this, new Survey());
+  }
+
+  private static final class Survey extends NodeSurveyServiceGrpc.NodeSurveyServiceImplBase {
+    @Override
+    public void nodeGeneration(
+        SurveyNodeRequest request, StreamObserver<NodeGenerationReply> observer) {
+      observer.onNext(NodeGenerationReply.getDefaultInstance());
+      observer.onCompleted();
+    }
+  }
+
+  void loseDisk() {
+    nodes.wipe(self.nodeId());
+    self = new NodeRecord("", "", "", "", "", "", "", null, false);
   }
 
   /** Registers with an empty folder. */

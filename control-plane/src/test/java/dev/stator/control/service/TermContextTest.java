@@ -66,6 +66,7 @@ class TermContextTest {
             null,
             null,
             null,
+            null,
             () -> {},
             null,
             null,

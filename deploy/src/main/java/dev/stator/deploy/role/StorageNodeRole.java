@@ -46,7 +46,7 @@ final class StorageNodeRole implements Role {
           "replaces",
           "NODE",
           text -> text,
-          "ID of a lost node whose replicas this node takes over. Needs an empty --data.");
+          "ID of a lost node whose replicas this node takes over. Needs an empty --data. At its address, needed only if a partition has no majority without it.");
   private static final Setting<String> READS =
       Setting.of(
               "reads",

@@ -1,7 +1,9 @@
 package dev.stator.proto.node;
 
+import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.model.version.VersionRange;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a storage node tells the control plane when it starts.
@@ -51,5 +53,22 @@ public record Registration(
       throw new IllegalArgumentException(
           "A data folder holds both a cluster id and a node id, or neither");
     }
+  }
+
+  public boolean hasAddressesOf(NodeRecord node) {
+    return node.raftAddress().equals(raftAddress) && node.serviceAddress().equals(serviceAddress);
+  }
+
+  /** Returns another node that has one of these addresses and has not been replaced, or null. */
+  public @Nullable NodeRecord otherAtItsAddress(Iterable<NodeRecord> nodes) {
+    for (var each : nodes) {
+      if (each.replacedBy() == null
+          && !each.nodeId().equals(nodeId)
+          && (each.raftAddress().equals(raftAddress)
+              || each.serviceAddress().equals(serviceAddress))) {
+        return each;
+      }
+    }
+    return null;
   }
 }

@@ -11,6 +11,7 @@ import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.control.HeatClient;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.RegistrationPendingException;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.runtime.health.Finding;
@@ -18,6 +19,7 @@ import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.retry.Backoff;
+import dev.stator.runtime.text.Shareable;
 import dev.stator.storage.feature.ControlPlaneContact;
 import dev.stator.storage.replica.TermFence;
 import java.time.Duration;
@@ -40,10 +42,15 @@ final class ControlPlaneLink implements AutoCloseable {
 
   private static final Duration LEADER_KNOWN_FOR = Duration.ofSeconds(3);
 
+  /** Every replacement waits for a few heartbeats, and often for elections. */
+  private static final Duration PENDING_QUIET_PERIOD = Duration.ofSeconds(5);
+
+  private static final Duration PENDING_LOG_INTERVAL = Duration.ofSeconds(30);
+
   private final ControlPlaneClient client;
-  private final CompletableFuture<NodeIdentity> registered = new CompletableFuture<>();
   private final ControlPlaneContact contact = new ControlPlaneContact(System::nanoTime);
   private volatile long leaderKnownUntilNanos = System.nanoTime();
+  private volatile @Nullable String pendingBecause;
   private @Nullable Thread registering;
   private @Nullable BackgroundLoop heartbeats;
   private volatile @Nullable MapWatch watch;
@@ -65,20 +72,37 @@ final class ControlPlaneLink implements AutoCloseable {
    * RefusedException}.
    */
   synchronized CompletableFuture<NodeIdentity> register(Registration registration) {
+    var registered = new CompletableFuture<NodeIdentity>();
     registering =
         Thread.ofVirtual()
             .name("register-node")
-            .start(new EssentialTask(() -> registerUntilAnswered(registration)));
+            .start(new EssentialTask(() -> registerUntilAnswered(registration, registered)));
     return registered;
   }
 
-  private void registerUntilAnswered(Registration registration) {
+  /** Returns why the control plane does not admit the node yet, or null. */
+  @Nullable String pendingBecause() {
+    return pendingBecause;
+  }
+
+  private void registerUntilAnswered(
+      Registration registration, CompletableFuture<NodeIdentity> registered) {
     var call = client.registration(registration);
-    var backoff = Backoff.ofMillis(100, 2_000);
+    var backoff = Backoff.ofMillis(100, 1_000);
+    long logAtNanos = System.nanoTime() + PENDING_QUIET_PERIOD.toNanos();
     while (!Thread.currentThread().isInterrupted()) {
       try {
-        registered.complete(call.get());
+        var identity = call.get();
+        pendingBecause = null;
+        registered.complete(identity);
         return;
+      } catch (RegistrationPendingException e) {
+        pendingBecause = e.getMessage();
+        if (System.nanoTime() - logAtNanos >= 0) {
+          LOG.warn(
+              "Waiting to join the cluster: {}", new Shareable(String.valueOf(e.getMessage())));
+          logAtNanos = System.nanoTime() + PENDING_LOG_INTERVAL.toNanos();
+        }
       } catch (ControlPlaneUnavailableException e) {
         LOG.info("the control plane does not answer yet: {}", e.getMessage());
       } catch (RefusedException e) {

@@ -93,6 +93,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
 
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile String clusterId = "";
+  private volatile boolean registering;
   private boolean closed;
 
   private StorageNodeProcess(
@@ -199,12 +200,14 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   private void register(@Nullable NodeIdentity known) {
     CompletableFuture<NodeIdentity> reply;
     synchronized (this) {
-      if (closed) {
+      if (closed || registering) {
         return;
       }
+      registering = true;
       reply = controlPlane.register(registration(known));
     }
     reply.whenComplete((identity, failure) -> {
+      registering = false;
       if (failure != null) {
         refused(failure);
       } else {
@@ -325,6 +328,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
               }
               node.recovery().learn(image);
               node.replicas().learnPeers(image);
+              returnIfReplaced(identity, image);
               if (image.clusterId().equals(identity.clusterId())
                   && RemovedNodes.contains(image, identity.nodeId())) {
                 removed.complete(new IOException(RemovedNodes.message(identity.nodeId())));
@@ -343,6 +347,14 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     var exchange = startCounters(identity, node);
     node.startReplicas(exchange::awaitComparison);
     return exchange;
+  }
+
+  /** An operator can replace a node that is only cut off. It then asks to be readmitted. */
+  private void returnIfReplaced(NodeIdentity identity, ClusterImage image) {
+    var self = image.nodes().get(identity.nodeId());
+    if (self != null && self.replacedBy() != null && registered.state() == Future.State.SUCCESS) {
+      Thread.startVirtualThread(() -> register(identity));
+    }
   }
 
   private PeerRoutes startRoutes() {
@@ -496,6 +508,10 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
   @Override
   public @Nullable String notReadyBecause() {
     var node = serving;
+    String pending = controlPlane.pendingBecause();
+    if (pending != null) {
+      return pending;
+    }
     if (node == null || registered.state() != Future.State.SUCCESS) {
       return "not registered with the control plane yet";
     }

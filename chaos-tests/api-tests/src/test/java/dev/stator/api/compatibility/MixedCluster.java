@@ -71,7 +71,7 @@ final class MixedCluster implements AutoCloseable {
   /** Node IDs are assigned in order of registration, so they can differ from the names. */
   String nodeId(String name) {
     return admin.image().nodes().values().stream()
-        .filter(node -> node.serviceAddress().equals(address(name)))
+        .filter(node -> node.replacedBy() == null && node.serviceAddress().equals(address(name)))
         .findFirst()
         .orElseThrow()
         .nodeId();
@@ -129,7 +129,15 @@ final class MixedCluster implements AutoCloseable {
   }
 
   TestProcess start(String name, Release release) {
-    return running.start(name, server(name, release));
+    return start(name, server(name, release));
+  }
+
+  TestProcess start(String name, ProcessBuilder command) {
+    return running.start(name, command);
+  }
+
+  void kill(String name) {
+    running.kill(name);
   }
 
   void stop(String name) {
@@ -143,7 +151,7 @@ final class MixedCluster implements AutoCloseable {
     awaitHealthy("after the restart of " + name);
   }
 
-  private void awaitHealthy(String when) {
+  void awaitHealthy(String when) {
     Await.until(
         "the cluster is healthy " + when,
         Await.TIMEOUT,

@@ -49,7 +49,7 @@ final class KeyReports {
     long now = expire();
     var nodeIds =
         image.nodes().values().stream()
-            .filter(node -> node.replacedBy() == null)
+            .filter(node -> node.replacedBy() == null || holdsReplicas(image, node))
             .map(NodeRecord::nodeId);
     var servers = new ArrayList<KeyCensus.Server>();
     nodeIds.sorted().forEach(id -> servers.add(server(ProcessRole.STORAGE_NODE, id, now)));
@@ -60,6 +60,12 @@ final class KeyReports {
       }
     }
     return new KeyCensus(servers, now - listeningSinceNanos >= WARM_UP_NANOS, now);
+  }
+
+  /** A replaced node can return, and needs its keys until its replicas have been rebuilt. */
+  private static boolean holdsReplicas(ClusterImage image, NodeRecord node) {
+    return image.partitions().values().stream()
+        .anyMatch(partition -> partition.replicas().contains(node.nodeId()));
   }
 
   /** A new leader assumes that a server runs until it has had the time to report. */

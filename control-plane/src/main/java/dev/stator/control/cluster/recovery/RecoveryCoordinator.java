@@ -1,9 +1,11 @@
 package dev.stator.control.cluster.recovery;
 
 import dev.stator.control.cluster.membership.ControlPlaneGroup;
+import dev.stator.control.cluster.membership.NodeRegistrar;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.NodeReports;
+import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -51,6 +53,7 @@ public final class RecoveryCoordinator {
   private final ControlPlaneGroup group;
   private final Supplier<Metadata> metadata;
   private final NodeReports reports;
+  private final NodeRegistrar registrar;
   private final Function<String, Channel> channels;
   private final InstantSource clock;
   private final RecoveryReconciler reconciler;
@@ -59,12 +62,14 @@ public final class RecoveryCoordinator {
       ControlPlaneGroup group,
       Supplier<Metadata> metadata,
       NodeReports reports,
+      NodeRegistrar registrar,
       Function<String, Channel> channels,
       InstantSource clock) {
     this.clock = clock;
     this.group = group;
     this.metadata = metadata;
     this.reports = reports;
+    this.registrar = registrar;
     this.channels = channels;
     this.reconciler = new RecoveryReconciler(reports);
   }
@@ -133,7 +138,30 @@ public final class RecoveryCoordinator {
           "There is no node %s. 'stator cluster status' lists them.".formatted(from));
     }
     checkFallback(image, options);
-    return new RecoveryPlanner(current, survey(image), options).plan(partitionIds);
+    requireNoReturningNode(image);
+    var survey = survey(image);
+    if (options.fallback() != RecoveryOptions.Fallback.REFUSE
+        && survey.replicasByNode().keySet().stream()
+            .map(image.nodes()::get)
+            .noneMatch(NodeRecord::takesReplicas)
+        && registrar.acceptLoss()) {
+      throw new DeposedException("the nodes with empty directories are being admitted");
+    }
+    return new RecoveryPlanner(current, survey, options).plan(partitionIds);
+  }
+
+  /** Such a node may have the writes that a recovery would lose. */
+  private void requireNoReturningNode(ClusterImage image) {
+    for (var partition : image.partitions().values()) {
+      for (String nodeId : partition.replicas()) {
+        var node = image.nodes().get(nodeId);
+        if (node != null && node.replacedBy() != null && !isSilent(nodeId)) {
+          throw new RefusedException(
+              "Node %s runs with its data, and waits to be readmitted. Its log says for what."
+                  .formatted(nodeId));
+        }
+      }
+    }
   }
 
   private static void checkFallback(ClusterImage image, RecoveryOptions options) {

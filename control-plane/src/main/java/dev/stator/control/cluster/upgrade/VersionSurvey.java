@@ -44,6 +44,21 @@ public final class VersionSurvey {
         self.id(), MemberVersion.CONTROL_PLANE, self.serviceAddress(), ClusterVersion.supported());
   }
 
+  /** Queries the control plane's members in parallel. */
+  public List<MemberVersion> members() throws InterruptedException {
+    return StaggeredCalls.start(memberCalls(), Supplier::get).stream()
+        .flatMap(call -> call.join().stream())
+        .filter(each -> each.role().equals(MemberVersion.CONTROL_PLANE))
+        .toList();
+  }
+
+  private List<Supplier<List<MemberVersion>>> memberCalls() {
+    return members.get().stream()
+        .<Supplier<List<MemberVersion>>>map(
+            member -> () -> probe.controlPlaneMember(member.id(), member.serviceAddress()))
+        .toList();
+  }
+
   /** Queries all processes in parallel. */
   public UpgradeStatus collect(ClusterImage image) throws InterruptedException {
     var versions = new ConcurrentHashMap<Long, Integer>();
@@ -51,11 +66,7 @@ public final class VersionSurvey {
         .partitions()
         .values()
         .forEach(each -> versions.put(each.partitionId(), UpgradeStatus.UNKNOWN));
-    var calls = new ArrayList<Supplier<List<MemberVersion>>>();
-    members
-        .get()
-        .forEach(member ->
-            calls.add(() -> probe.controlPlaneMember(member.id(), member.serviceAddress())));
+    var calls = new ArrayList<>(memberCalls());
     for (var node : image.nodes().values()) {
       if (node.replacedBy() == null) {
         calls.add(() -> ask(node, image, versions));

@@ -20,6 +20,7 @@ import dev.stator.control.core.metadata.MetadataCommand.NoteProgress;
 import dev.stator.control.core.metadata.MetadataCommand.NoteTriggers;
 import dev.stator.control.core.metadata.MetadataCommand.PauseTrigger;
 import dev.stator.control.core.metadata.MetadataCommand.RaiseClusterVersion;
+import dev.stator.control.core.metadata.MetadataCommand.ReadmitNode;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveNode;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveTable;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveTrigger;
@@ -93,6 +94,7 @@ public final class MetadataCodec {
               .setFolderId(folder)
               .setLostFolderId(lost);
       case AdmitNode(var node) -> message.setAdmitNode(RegistrationCodec.encode(node));
+      case ReadmitNode(var node) -> message.setReadmitNode(RegistrationCodec.encode(node));
       case MetadataCommand.ChangeReplicas change ->
           message.setChangeReplicas(ChangeReplicasCodec.encode(change));
       case RemoveNode(var nodeId) -> message.setRemoveNode(nodeId);
@@ -220,6 +222,7 @@ public final class MetadataCodec {
               message.getAdmitMember().getFolderId(),
               message.getAdmitMember().getLostFolderId());
       case ADMIT_NODE -> new AdmitNode(RegistrationCodec.decode(message.getAdmitNode()));
+      case READMIT_NODE -> new ReadmitNode(RegistrationCodec.decode(message.getReadmitNode()));
       case CHANGE_REPLICAS -> ChangeReplicasCodec.decode(message.getChangeReplicas());
       case REMOVE_NODE -> new RemoveNode(message.getRemoveNode());
       case CUT_KEYSPACE ->

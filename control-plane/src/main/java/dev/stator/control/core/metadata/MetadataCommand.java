@@ -52,6 +52,15 @@ public sealed interface MetadataCommand {
   /** Registers a storage node, or updates its addresses. */
   record AdmitNode(Registration node) implements MetadataCommand {}
 
+  /**
+   * Like {@link AdmitNode}, but also undoes the node's replacement. Before its cluster version it
+   * needs only that every member supports that version: the resulting state has the old format, and
+   * each member stores it at once, so that an earlier release does not replay the command.
+   */
+  record ReadmitNode(Registration node) implements MetadataCommand {
+    public static final int SINCE_VERSION = 5;
+  }
+
   /** Removes a node that nothing involves from the map, permanently. Needs cluster version 2. */
   record RemoveNode(String nodeId) implements MetadataCommand {}
 

@@ -95,9 +95,12 @@ public final class LogEventRecorder {
     String successor = node.replacedBy();
     if (successor != null && before.replacedBy() == null) {
       String text =
-          "Node %s lost its data directory, and node %s replaces it.".formatted(id, successor);
+          "Node %s lacks its data directory, and node %s replaces it.".formatted(id, successor);
       events.add(
           ClusterEvent.of(Category.NODES, Level.WARNING, text).withNodes(List.of(id, successor)));
+    }
+    if (successor == null && before.replacedBy() != null) {
+      events.add(nodeEvent(id, "Node " + id + " has returned with its data directory."));
     }
     if (!node.serviceAddress().equals(before.serviceAddress())) {
       events.add(

@@ -1,5 +1,6 @@
 package dev.stator.control.service.metadata;
 
+import dev.stator.control.cluster.membership.NodeRegistrar;
 import dev.stator.control.cluster.upgrade.VersionSurvey;
 import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.Metadata;
@@ -72,6 +73,7 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
       MapHistory history,
       Supplier<Metadata> metadata,
       NodeReports reports,
+      NodeRegistrar registrar,
       JobSubmitter submitter,
       IndexBuilds builds,
       Runnable wakeReconcilers,
@@ -82,7 +84,7 @@ public final class ControlPlaneEndpoint extends ControlPlaneServiceGrpc.ControlP
     var limits = new MetadataLimits(metadata);
     this.responder = new Responder(leadership, members, history);
     this.streams = new MapStreams(history, leadership::hasRecentMap);
-    this.nodes = new NodeHandler(leadership, members, history, reports, wakeReconcilers);
+    this.nodes = new NodeHandler(leadership, members, history, reports, registrar, wakeReconcilers);
     this.tables =
         new TableHandler(leadership, history, builds, limits, new TableIdAllocator(splitNewTables));
     this.jobs = new JobHandler(leadership, metadata, submitter, wakeReconcilers);

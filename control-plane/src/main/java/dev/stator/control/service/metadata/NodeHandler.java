@@ -1,7 +1,8 @@
 package dev.stator.control.service.metadata;
 
+import dev.stator.control.cluster.membership.NodeRegistrar;
+import dev.stator.control.cluster.membership.NodeRegistrar.Decision;
 import dev.stator.control.core.metadata.MapHistory;
-import dev.stator.control.core.metadata.MetadataCommand.AdmitNode;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.service.Leadership;
@@ -22,6 +23,7 @@ import dev.stator.proto.wire.MembersRequest;
 import dev.stator.proto.wire.RegisterNodeReply;
 import dev.stator.proto.wire.RegisterNodeRequest;
 import dev.stator.replication.Peer;
+import io.grpc.Status;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -36,6 +38,7 @@ final class NodeHandler {
   private final Supplier<List<Peer>> members;
   private final MapHistory history;
   private final NodeReports reports;
+  private final NodeRegistrar registrar;
   private final Runnable wakeReconcilers;
 
   NodeHandler(
@@ -43,24 +46,27 @@ final class NodeHandler {
       Supplier<List<Peer>> members,
       MapHistory history,
       NodeReports reports,
+      NodeRegistrar registrar,
       Runnable wakeReconcilers) {
     this.leadership = leadership;
     this.members = members;
     this.history = history;
     this.reports = reports;
+    this.registrar = registrar;
     this.wakeReconcilers = wakeReconcilers;
   }
 
   RegisterNodeReply register(RegisterNodeRequest request) throws InterruptedException {
     long term = leadership.servingTerm();
     var node = RegistrationCodec.decode(request);
-    if (!node.replaces().isEmpty() && reports.alive(node.replaces())) {
-      throw Responder.refused(
-          "Node " + node.replaces() + " is alive: stop it before you replace it.");
-    }
+    var requestId = Bytes.wrap(request.getRequestId().toByteArray());
     var result =
-        leadership.propose(
-            term, Bytes.wrap(request.getRequestId().toByteArray()), new AdmitNode(node));
+        switch (registrar.decide(requestId, node)) {
+          case Decision.Propose(var command) -> leadership.propose(term, requestId, command);
+          case Decision.Wait(var reason) ->
+              throw Status.ABORTED.withDescription(reason).asRuntimeException();
+          case Decision.Refuse(var reason) -> throw Responder.refused(reason);
+        };
     String nodeId = Responder.expect(MetadataResult.Admitted.class, result).nodeId();
     reports.registered(nodeId);
     wakeReconcilers.run();

@@ -18,6 +18,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.EndedStream;
 import dev.stator.model.cluster.NodeRecord;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.encryption.CustomerKey;
 import dev.stator.model.encryption.EncryptionState;
@@ -97,6 +98,20 @@ class KeyPlannerTest {
         id -> nodes.put(id, new NodeRecord(id, "r", "A", "h", "h:1", "h:2", "h:3", null, false)));
     return new ClusterImage("c", 1, nodes, new TreeMap<>(), tables, endedStreams, 0)
         .withProperties(properties);
+  }
+
+  @Test
+  void aReplacedNodeCountsUntilItsReplicasAreRebuilt() {
+    var old = new NodeRecord("n1", "r", "A", "h", "h:1", "h:2", "h:3", "n4", false);
+    var partitions = new TreeMap<Bytes, PartitionRecord>();
+    var rebuilt = new ClusterImage("c", 1, Map.of("n1", old), partitions, tables, endedStreams, 0);
+    assertEquals(List.of(), reports.census(rebuilt, List.of()).failing(_ -> true));
+
+    partitions = new TreeMap<>();
+    partitions.put(
+        Bytes.EMPTY, new PartitionRecord(1, Bytes.EMPTY, null, 1, List.of("n1"), "n1", true));
+    var needed = new ClusterImage("c", 1, Map.of("n1", old), partitions, tables, endedStreams, 0);
+    assertEquals(List.of("storage-node n1"), reports.census(needed, List.of()).failing(_ -> true));
   }
 
   private EncryptionState state() {

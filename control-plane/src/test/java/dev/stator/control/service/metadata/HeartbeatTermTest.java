@@ -29,7 +29,12 @@ class HeartbeatTermTest {
     leadership.join(log(deposed));
     var handler =
         new NodeHandler(
-            leadership, List::of, new MapHistory(), new NodeReports(() -> 0, () -> 0), () -> {});
+            leadership,
+            List::of,
+            new MapHistory(),
+            new NodeReports(() -> 0, () -> 0),
+            null,
+            () -> {});
 
     assertEquals(replyTerm, handler.fencingTerm(nodeTerm));
     assertEquals(expectedConfirmations, confirmations);

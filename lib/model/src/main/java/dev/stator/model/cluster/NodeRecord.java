@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param raftAddress host:port of its Raft peer server
  * @param serviceAddress host:port of its gRPC services
  * @param metricsAddress host:port of its /metrics
- * @param replacedBy the node that replaced this one after its disk was wiped, or null
+ * @param replacedBy the node that has taken its place, or null. It is cleared if this one returns
  * @param draining whether its replicas are being or have been moved away. It then gets no new ones
  */
 public record NodeRecord(

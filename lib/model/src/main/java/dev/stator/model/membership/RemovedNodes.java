@@ -19,7 +19,7 @@ public final class RemovedNodes {
 
   /** Returns the message with which a removed node exits. */
   public static String message(String nodeId) {
-    return "Node %s was removed from the cluster and cannot rejoin. To add this machine as a new node, start it with an empty --data."
+    return "Node %s was removed from the cluster and cannot rejoin. Its replicas were moved to other nodes. To add this machine as a new node, move its data directory aside and start it with an empty --data."
         .formatted(nodeId);
   }
 }

@@ -31,6 +31,8 @@ import dev.stator.proto.wire.IndexBuildsRequest;
 import dev.stator.proto.wire.JobsRequest;
 import dev.stator.proto.wire.MembersReply;
 import dev.stator.proto.wire.MembersRequest;
+import dev.stator.proto.wire.RegisterNodeReply;
+import dev.stator.proto.wire.RegisterNodeRequest;
 import dev.stator.proto.wire.SubmitJobRequest;
 import dev.stator.proto.wire.UpdateTableRequest;
 import dev.stator.proto.wire.UpgradeRequest;
@@ -38,6 +40,8 @@ import dev.stator.proto.wire.UpgradeStatusMessage;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapWatch;
 import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,9 +118,21 @@ public final class ControlPlaneClient implements AutoCloseable {
   public Supplier<NodeIdentity> registration(Registration node) {
     var request = RegistrationCodec.encode(node).toBuilder().setRequestId(requestId()).build();
     return () -> {
-      var reply = leader(TIMEOUT, stub -> stub.registerNode(request));
+      var reply = leader(TIMEOUT, stub -> register(stub, request));
       return new NodeIdentity(reply.getClusterId(), reply.getNodeId());
     };
+  }
+
+  private static RegisterNodeReply register(
+      ControlPlaneServiceBlockingStub stub, RegisterNodeRequest request) {
+    try {
+      return stub.registerNode(request);
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.ABORTED) {
+        throw new RegistrationPendingException(String.valueOf(e.getStatus().getDescription()));
+      }
+      throw e;
+    }
   }
 
   /**

@@ -113,11 +113,26 @@ public final class ReplicaRules {
         ? REPLICAS.failure(
             subject,
             "Too few replicas run to elect a leader, so requests fail.",
-            "Restart their nodes. If their data is lost for good, read docs/operate/recovery/partition.md and run 'stator cluster recover --all --dry-run'.")
+            "Restart their nodes, with their disks mounted."
+                + replacedNodes(survey, partition)
+                + " If their data is lost for good, read docs/operate/recovery/partition.md and run 'stator cluster recover --all --dry-run'.")
         : REPLICAS.failure(
             subject,
             "There is no leader, so requests fail.",
             "An election takes seconds. If this lasts, run 'stator doctor' to check the nodes' Raft ports and clocks.");
+  }
+
+  private static String replacedNodes(Survey survey, PartitionRecord partition) {
+    var text = new StringBuilder();
+    for (String nodeId : partition.replicas()) {
+      var node = survey.snapshot().image().nodes().get(nodeId);
+      if (node != null && node.replacedBy() != null) {
+        text.append(
+            " %s was replaced, but returns if a node starts at %s with its directory."
+                .formatted(nodeId, node.serviceAddress()));
+      }
+    }
+    return text.toString();
   }
 
   private static Optional<Finding> replica(

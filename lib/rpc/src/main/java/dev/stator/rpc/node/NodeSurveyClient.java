@@ -2,6 +2,7 @@ package dev.stator.rpc.node;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.proto.cluster.ImageAssembler;
+import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.NodeSurvey;
 import dev.stator.proto.wire.NodeSurveyServiceGrpc;
 import dev.stator.proto.wire.SurveyNodeRequest;
@@ -12,10 +13,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Asks storage nodes what they know about their cluster. Calls block. Thread-safe. */
 public final class NodeSurveyClient {
   private static final Duration GENERATION_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration IDENTITY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration MAP_TIMEOUT = Duration.ofMinutes(2);
 
@@ -63,6 +66,32 @@ public final class NodeSurveyClient {
       return reply.getClusterId().equals(clusterId) ? reply.getGeneration() : 0;
     } catch (StatusRuntimeException e) {
       return 0;
+    }
+  }
+
+  /**
+   * Returns the ID of the node that answers at an address. It is empty if that process has no ID
+   * yet, and null if nothing answers or the node is still starting.
+   */
+  public @Nullable String nodeAt(String address) {
+    try {
+      var map =
+          stub(address, IDENTITY_TIMEOUT).nodeGeneration(SurveyNodeRequest.getDefaultInstance());
+      var report = status(address);
+      if (report != null) {
+        return report.nodeId();
+      }
+      return map.getClusterId().isEmpty() ? "" : null;
+    } catch (StatusRuntimeException e) {
+      return null;
+    }
+  }
+
+  private @Nullable NodeReport status(String address) {
+    try {
+      return new NodeClient(channels.apply(address), IDENTITY_TIMEOUT).status();
+    } catch (NodeUnreachableException e) {
+      return null;
     }
   }
 

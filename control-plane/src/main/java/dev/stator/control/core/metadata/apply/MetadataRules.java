@@ -19,6 +19,7 @@ import dev.stator.control.core.metadata.MetadataCommand.NoteProgress;
 import dev.stator.control.core.metadata.MetadataCommand.NoteTriggers;
 import dev.stator.control.core.metadata.MetadataCommand.PauseTrigger;
 import dev.stator.control.core.metadata.MetadataCommand.RaiseClusterVersion;
+import dev.stator.control.core.metadata.MetadataCommand.ReadmitNode;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveNode;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveTable;
 import dev.stator.control.core.metadata.MetadataCommand.RemoveTrigger;
@@ -78,6 +79,7 @@ final class MetadataRules {
       case KeepStreams(var retentionMillis) -> keepStreams(draft, retentionMillis);
       case AdmitMember member -> admitMember(draft, member);
       case AdmitNode(var node) -> NodeAdmission.admit(draft, node);
+      case ReadmitNode(var node) -> NodeAdmission.readmit(draft, node);
       case RemoveNode(var nodeId) -> NodeRemovalRules.remove(draft, nodeId);
       case CutKeyspace cut -> PartitionRules.cut(draft, cut);
       case ActivatePartition(var partitionId) -> PartitionRules.activate(draft, partitionId);

@@ -6,6 +6,7 @@ import dev.stator.control.core.metadata.MapHistory;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCodec;
 import dev.stator.control.core.metadata.MetadataCommand;
+import dev.stator.control.core.metadata.MetadataCommand.ReadmitNode;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.metadata.MetadataStateCodec;
 import dev.stator.control.core.metadata.PlacedMetadata;
@@ -33,6 +34,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metadata on one member: an immutable value in memory that every entry replaces, and a file
@@ -45,6 +48,8 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
    * they differ.
    */
   public static final String MEMBERS_EQUAL_KEY = "scrub/members";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataState.class);
 
   private final MirroredFile file;
   private final Path fetched;
@@ -141,9 +146,11 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
       LogPosition position, ByteBuffer stamp, List<ByteBuffer> commands) {
     var draft = MetadataStamp.draft(current.metadata(), position.index(), stamp);
     var results = new ArrayList<MetadataResult>(commands.size());
+    boolean readmits = false;
     for (var bytes : commands) {
       try {
         var requested = MetadataCodec.decode(bytes);
+        readmits |= requested.command() instanceof ReadmitNode;
         results.add(
             requested.appliesIn(position.term())
                 ? MetadataRules.apply(draft, requested.requestId(), requested.command())
@@ -159,6 +166,9 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
     var before = previous.image();
     var after = draft.finish();
     current = new PlacedMetadata(position, after);
+    if (readmits && before.clusterVersion() < ReadmitNode.SINCE_VERSION) {
+      flushForRollback();
+    }
     if (after.image().version() != before.version()) {
       boolean sameCluster = after.image().clusterId().equals(before.clusterId());
       // A member that differed may have sent a wrong map, which no delta would correct.
@@ -169,6 +179,14 @@ public final class MetadataState implements ReplicatedState<MetadataResult> {
     }
     listener.accept(new AppliedEntry(position.index(), previous, after, draft.delta()));
     return results;
+  }
+
+  private void flushForRollback() {
+    try {
+      var _ = flush();
+    } catch (IOException e) {
+      LOG.warn("Cannot store the metadata. Do not roll this member back until it can", e);
+    }
   }
 
   @Override

@@ -7,7 +7,6 @@ import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.membership.RemovedNodes;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.proto.node.Registration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns an identity to a storage node that registers.
@@ -15,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A node ID stands for the state on the node's disk: its votes and the entries that it
  * acknowledged. A node with an empty folder therefore never gets a used ID (INV-8). If it has the
  * address of a known node, or asks to replace one, it gets a new ID, and the old record names it as
- * the successor. That starts the rebuild of the replicas.
+ * the successor. That starts the rebuild of the replicas. The old directory still stands for its
+ * ID, so it can be readmitted at any time, like a node that was down.
  *
  * <p>Raft configurations contain the voters' addresses, which cannot be changed. A node that holds
  * replicas must therefore keep its address or be replaced. The node and its successor must also
@@ -25,6 +25,14 @@ final class NodeAdmission {
   private NodeAdmission() {}
 
   static MetadataResult admit(MetadataDraft draft, Registration node) {
+    return admit(draft, node, /* mayReturn= */ false);
+  }
+
+  static MetadataResult readmit(MetadataDraft draft, Registration node) {
+    return admit(draft, node, /* mayReturn= */ true);
+  }
+
+  private static MetadataResult admit(MetadataDraft draft, Registration node, boolean mayReturn) {
     if (draft.clusterId().isEmpty()) {
       return new Refused("The cluster is not formed yet.");
     }
@@ -35,17 +43,18 @@ final class NodeAdmission {
                       "The cluster", draft.clusterVersion(), node.supportedVersions())
                   .getMessage()));
     }
-    return node.clusterId().isEmpty() ? admitNew(draft, node) : admitKnown(draft, node);
+    return node.clusterId().isEmpty() ? admitNew(draft, node) : admitKnown(draft, node, mayReturn);
   }
 
-  private static MetadataResult admitKnown(MetadataDraft draft, Registration node) {
+  private static MetadataResult admitKnown(
+      MetadataDraft draft, Registration node, boolean mayReturn) {
     if (!node.clusterId().equals(draft.clusterId())) {
       return new Refused(
           "This data folder belongs to cluster "
               + node.clusterId()
               + ", but the control plane is that of cluster "
               + draft.clusterId()
-              + ". Start the node with another --data, or name the control plane of its own cluster.");
+              + ". Name the control plane of its own cluster, or check that --data is the right directory and its disk is mounted.");
     }
     if (NodeRemovalRules.wasRemoved(draft, node.nodeId())) {
       return new Refused(RemovedNodes.message(node.nodeId()));
@@ -54,15 +63,16 @@ final class NodeAdmission {
     if (known == null) {
       return new Refused("Cluster " + draft.clusterId() + " has no node " + node.nodeId() + ".");
     }
-    if (known.replacedBy() != null) {
+    if (known.replacedBy() != null && !mayReturn) {
       return new Refused(
           "Node "
               + node.nodeId()
               + " was replaced by "
               + known.replacedBy()
-              + ". Its data folder is out of date: start the node with an empty --data.");
+              + ". Keep its data folder, and start it again to readmit it.");
     }
-    if (moved(known, node) && holdsReplicas(draft, node.nodeId())) {
+    var successor = known.replacedBy() == null ? null : node.otherAtItsAddress(draft.nodes());
+    if (!node.hasAddressesOf(known) && (successor != null || holdsReplicas(draft, node.nodeId()))) {
       return new Refused(
           "Node "
               + node.nodeId()
@@ -70,7 +80,7 @@ final class NodeAdmission {
               + known.raftAddress()
               + " and "
               + known.serviceAddress()
-              + ". Start it there (--host, --raft-port, --service-port); to move it, start it elsewhere with an empty --data and --replaces "
+              + ". Start it there (--host, --raft-port, --service-port), or check that --data is this machine's directory. To move the node, keep this directory, and start a new node with another --data and --replaces "
               + node.nodeId()
               + ".");
     }
@@ -84,13 +94,16 @@ final class NodeAdmission {
               + known.az()
               + "; to have it in another zone, drain it first.");
     }
+    if (successor != null) {
+      if (changesZone(draft, successor, node)) {
+        return new Refused(
+            "Node %s has this address now, and holds replicas in %s. Remove it first with 'stator cluster remove-node %1$s'."
+                .formatted(successor.nodeId(), successor.az()));
+      }
+      draft.put(successor.withReplacedBy(node.nodeId()));
+    }
     put(draft, record(node.nodeId(), node).withDraining(known.draining()));
     return new Admitted(node.nodeId());
-  }
-
-  private static boolean moved(NodeRecord known, Registration node) {
-    return !known.raftAddress().equals(node.raftAddress())
-        || !known.serviceAddress().equals(node.serviceAddress());
   }
 
   private static boolean changesZone(MetadataDraft draft, NodeRecord known, Registration node) {
@@ -113,7 +126,7 @@ final class NodeAdmission {
             "Node " + lost.nodeId() + " was already replaced by " + lost.replacedBy() + ".");
       }
     } else {
-      lost = atAddressOf(draft, node);
+      lost = node.otherAtItsAddress(draft.nodes());
     }
     if (lost != null && changesZone(draft, lost, node)) {
       return new Refused(
@@ -133,17 +146,6 @@ final class NodeAdmission {
       draft.put(lost.withReplacedBy(nodeId));
     }
     return new Admitted(nodeId);
-  }
-
-  private static @Nullable NodeRecord atAddressOf(MetadataDraft draft, Registration node) {
-    for (var each : draft.nodes()) {
-      if (each.replacedBy() == null
-          && (each.raftAddress().equals(node.raftAddress())
-              || each.serviceAddress().equals(node.serviceAddress()))) {
-        return each;
-      }
-    }
-    return null;
   }
 
   private static void put(MetadataDraft draft, NodeRecord node) {

@@ -7,10 +7,13 @@ import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.PartitionLeaders;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
+import dev.stator.control.core.reconcile.ServingLeader;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.proto.node.OrderResult;
+import dev.stator.proto.node.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the replicas of a node that lost its disk to its replacement. The new node joins the group,
- * the leader changes the voters, and the map is updated. The lost replica needs no removal: its
- * disk is gone, and its node ID never votes again.
+ * Moves the replicas of a replaced node to its successor. The successor joins the group, the leader
+ * changes the voters, and the map is updated. If the replaced node returns, the replicas that have
+ * left it are removed as strays, or move back to it if it takes the successor's address.
  */
 public final class ReplicaRepairReconciler implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepairReconciler.class);
@@ -86,6 +89,33 @@ public final class ReplicaRepairReconciler implements Reconciler {
     return node;
   }
 
+  /**
+   * A node that has returned can have its earlier replica, which stops when it finds itself outside
+   * the group. It is deleted once a serving leader has confirmed that it has no vote.
+   *
+   * @return whether the successor can join
+   */
+  private boolean removeStoppedLeftover(
+      ReconcileContext context, ClusterImage image, PartitionRecord partition, NodeRecord successor)
+      throws InterruptedException {
+    long id = partition.partitionId();
+    var replica = ServingLeader.report(context, successor, id);
+    if (replica == null || replica.alive() || replica.role().equals(ReplicaReport.REMOVED)) {
+      return true;
+    }
+    var leader = ServingLeader.of(context, image, partition);
+    if (leader == null
+        || PartitionRecovery.isAbandoned(image.propertySet(), id, successor.nodeId())) {
+      return false;
+    }
+    var voters = leader.replica().voters();
+    // Setting the current voters ends a change that would add the successor.
+    return voters.contains(successor.nodeId())
+        || (leaders.changeVoters(context, image, partition, voters, _ -> {})
+                instanceof OrderResult.Done
+            && context.orders().removeReplica(successor, id) instanceof OrderResult.Done);
+  }
+
   private boolean replace(
       ReconcileContext context,
       ClusterImage image,
@@ -104,6 +134,9 @@ public final class ReplicaRepairReconciler implements Reconciler {
             replicas,
             partition.firstLeader(),
             partition.active());
+    if (!removeStoppedLeftover(context, image, partition, successor)) {
+      return false;
+    }
     var joined = context.orders().createReplica(successor, repaired, List.of(), false);
     if (!(joined instanceof OrderResult.Done)) {
       LOG.warn(

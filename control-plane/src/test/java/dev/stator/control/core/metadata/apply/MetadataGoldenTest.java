@@ -139,6 +139,11 @@ class MetadataGoldenTest {
                 new PartitionRecovery(
                         3, PartitionRecovery.Phase.PROMOTING, 1_000_002, "n1", 2, List.of("n2"))
                     .replacing(null))));
+    check(
+        "readmit node",
+        new MetadataCommand.ReadmitNode(
+            new Registration(
+                "c", "n1", "r", "A", "h", "h:1", "h:2", "h:3", "", new VersionRange(1, 5))));
     check("remove node", new MetadataCommand.RemoveNode("n1"));
     check("cut keyspace", new CutKeyspace(List.of(PARTITION)));
     check("activate partition", new ActivatePartition(1));

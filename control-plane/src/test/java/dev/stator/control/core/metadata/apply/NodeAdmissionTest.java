@@ -71,13 +71,42 @@ class NodeAdmissionTest {
   }
 
   @Test
-  void aReplacedNodeDoesNotComeBack() {
+  void aReplacedNodeReturnsOnlyByReadmission() {
     draft.name("c");
     NodeAdmission.admit(draft, fresh("a:1", "a:2"));
     NodeAdmission.admit(draft, fresh("a:1", "a:2"));
     var refused =
         assertInstanceOf(Refused.class, NodeAdmission.admit(draft, known("c", "n1", "a:1", "a:2")));
     assertTrue(refused.why().startsWith("Node n1 was replaced by n2."), refused.why());
+
+    NodeAdmission.admit(draft, fresh("a:1", "a:2"));
+    assertEquals(new Admitted("n1"), NodeAdmission.readmit(draft, known("c", "n1", "a:1", "a:2")));
+    assertNull(node("n1").replacedBy());
+    assertEquals("n3", node("n2").replacedBy());
+    assertEquals("n1", node("n3").replacedBy());
+  }
+
+  @Test
+  void aReturningNodeReplacesNoNodeAtAnotherAddress() {
+    draft.name("c");
+    NodeAdmission.admit(draft, fresh("a:1", "a:2"));
+    NodeAdmission.admit(draft, replacing("n1", "b:1", "b:2"));
+
+    assertInstanceOf(Refused.class, NodeAdmission.readmit(draft, known("c", "n1", "b:1", "b:2")));
+    assertEquals(new Admitted("n1"), NodeAdmission.readmit(draft, known("c", "n1", "a:1", "a:2")));
+    assertNull(node("n1").replacedBy());
+    assertNull(node("n2").replacedBy());
+  }
+
+  @Test
+  void aReturningNodeTakesOverNoReplicasOfAnotherZone() {
+    draft.name("c");
+    NodeAdmission.admit(draft, fresh("a:1", "a:2"));
+    NodeAdmission.admit(draft, inZone("B", fresh("a:1", "a:2")));
+    draft.put(new PartitionRecord(1, Bytes.EMPTY, null, 1, List.of("n2"), "n2", true));
+
+    assertInstanceOf(Refused.class, NodeAdmission.readmit(draft, known("c", "n1", "a:1", "a:2")));
+    assertNull(node("n2").replacedBy());
   }
 
   @Test
