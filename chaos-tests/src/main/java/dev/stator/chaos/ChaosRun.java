@@ -16,6 +16,7 @@ import dev.stator.chaos.fault.NetnsDriver;
 import dev.stator.chaos.fault.Program;
 import dev.stator.chaos.fault.Topology;
 import dev.stator.chaos.fault.disk.IoControl;
+import dev.stator.chaos.fault.mistake.MistakeKind;
 import dev.stator.runtime.health.LoggedExceptions;
 import dev.stator.runtime.pki.IssueOptions;
 import dev.stator.runtime.pki.SecurityDirectory;
@@ -87,8 +88,12 @@ public final class ChaosRun {
     return play(options);
   }
 
-  private static String unable(Options options) {
+  private static String unable(Options options) throws IOException {
     var unbuilt = Program.unable();
+    if (unbuilt.isEmpty()
+        && options.mistakes().stream().anyMatch(m -> m.kind() == MistakeKind.PREVIOUS_BINARY)) {
+      unbuilt = Program.lastReleaseUnable();
+    }
     if (!unbuilt.isEmpty()) {
       return unbuilt;
     }
@@ -187,7 +192,9 @@ public final class ChaosRun {
         new Topology(
             options.controlPlanes(),
             options.storageNodes(),
-            options.balancer() ? BalancerCheck.ZONES : options.storageNodes(),
+            options.balancer() || !options.mistakes().isEmpty()
+                ? BalancerCheck.ZONES
+                : options.storageNodes(),
             options.load() == Options.Load.MINIMAL ? 1 : ROUTERS,
             options.splitNewTables(),
             electionTimeout(options),

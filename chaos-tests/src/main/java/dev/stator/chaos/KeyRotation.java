@@ -44,6 +44,9 @@ final class KeyRotation implements AutoCloseable {
     var keys = new KeysAdmin(cluster.admin());
     try {
       var tables = List.copyOf(EncryptionState.of(cluster.admin().image()).tables().keySet());
+      if (tables.isEmpty()) {
+        return INTERVAL; // The members have started with empty directories.
+      }
       String table = tables.get(random.nextInt(tables.size()));
       keys.change(
           rotations.get() % CLUSTER_KEY_EVERY == 0

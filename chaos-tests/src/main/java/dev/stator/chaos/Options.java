@@ -1,10 +1,15 @@
 package dev.stator.chaos;
 
 import dev.stator.chaos.fault.FaultKind;
+import dev.stator.chaos.fault.mistake.Mistake;
+import dev.stator.chaos.fault.mistake.MistakeKind;
+import dev.stator.chaos.fault.mistake.Scope;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param duration of the faults; start, healing and judging come on top
  * @param overlap the most faults that are in force together
  * @param powerCuts if positive, the run consists of this many power cuts and ignores the duration
+ * @param mistakes if not empty, the run consists of these and ignores the duration
  * @param load which workloads run, and how fast
  * @param reshapings what is done to partitions meanwhile
  * @param plantedBug a defect that the storage nodes are told to have, which the run must find; null
@@ -41,6 +47,7 @@ public record Options(
     Set<FaultKind> faults,
     int overlap,
     int powerCuts,
+    List<Mistake> mistakes,
     Load load,
     Duration electionTimeout,
     Set<Reshaping> reshapings,
@@ -70,6 +77,10 @@ public record Options(
                                    nine are basic: %s
         --overlap 1|2|3            the most faults in force at the same time (default: 1)
         --power-cuts N             inject only N power cuts, each as soon as new writes are acknowledged
+        --mistakes LIST            inject no faults, but make and undo these operator mistakes, each as KIND or
+                                   KIND:SCOPE. The kinds are all, or: %s.
+                                   The scopes are: %s (default: each in turn). The cluster gets
+                                   3 AZs, by default 3 control-plane members, and --secure for a mistake with keys
         --load full|low|minimal    low: about 70 calls a second; minimal: about 20, only of the register, set and
                                    bank workloads, through one router (default: full)
         --election-timeout-ms N    Raft election timeout (default: 2000)
@@ -99,7 +110,11 @@ public record Options(
       Example: ./build chaos --minutes 15 --seed 7
       """
           .formatted(
-              names(FaultKind.values()), names(Reshaping.values()), names(PlantedBug.values()));
+              names(FaultKind.values()),
+              names(MistakeKind.values()),
+              names(Scope.values()),
+              names(Reshaping.values()),
+              names(PlantedBug.values()));
 
   /** How much work the clients generate. */
   public enum Load {
@@ -156,12 +171,13 @@ public record Options(
     Set<FaultKind> faults = FaultKind.basic();
     int overlap = 1;
     int powerCuts = 0;
+    List<Mistake> mistakes = List.of();
     var load = Load.FULL;
     var electionTimeout = Duration.ofSeconds(2);
     Set<Reshaping> reshapings = null;
     PlantedBug bug = null;
     var driver = choice(DriverKind.class, System.getProperty("chaos.driver", "netns"));
-    int controlPlanes = 1;
+    int controlPlanes = 0;
     int storageNodes = 0;
     int splitNewTables = 1;
     boolean quorumReads = false;
@@ -211,6 +227,7 @@ public record Options(
             faults = value.equals("basic") ? FaultKind.basic() : choices(FaultKind.class, value);
         case "--overlap" -> overlap = 1 + oneOf(flag, value, "1", "2", "3");
         case "--power-cuts" -> powerCuts = positive(flag, value);
+        case "--mistakes" -> mistakes = mistakes(value);
         case "--load" -> load = choice(Load.class, value);
         case "--election-timeout-ms" -> electionTimeout = Duration.ofMillis(positive(flag, value));
         case "--reshape" -> reshapings = choices(Reshaping.class, value);
@@ -240,8 +257,11 @@ public record Options(
     }
     if (powerCuts > 0 || bug == PlantedBug.SKIPPED_FSYNC) {
       faults = EnumSet.of(FaultKind.POWER_CUT);
-    } else if (bug != null) {
+    } else if (bug != null || !mistakes.isEmpty()) {
       faults = Set.of();
+    }
+    if (controlPlanes == 0) {
+      controlPlanes = mistakes.isEmpty() ? 1 : 3;
     }
     if (storageNodes == 0) {
       storageNodes = balancer ? 5 : 4;
@@ -256,6 +276,7 @@ public record Options(
             faults,
             overlap,
             powerCuts,
+            mistakes,
             load,
             electionTimeout,
             reshapings,
@@ -266,7 +287,7 @@ public record Options(
             splitNewTables,
             quorumReads,
             balancer,
-            secure,
+            secure || mistakes.stream().anyMatch(mistake -> mistake.kind().needsKeys()),
             restores,
             cache,
             vectors,
@@ -285,6 +306,11 @@ public record Options(
       throw new IllegalArgumentException(
           "--balancer loses a node, so it excludes --power-cuts and the fault file-damage");
     }
+    if (!mistakes.isEmpty()
+        && (driver == DriverKind.DOCKER || plantedBug != null || balancer || powerCuts > 0)) {
+      throw new IllegalArgumentException(
+          "--mistakes needs --driver netns, and excludes --planted-bug, --balancer and --power-cuts");
+    }
     if (restores && faults.contains(FaultKind.CLOCK_JUMP)) {
       throw new IllegalArgumentException(
           "--restores checks times, so it excludes the fault clock-jump");
@@ -295,6 +321,21 @@ public record Options(
     if (overlap > 1 && driver == DriverKind.DOCKER) {
       throw new IllegalArgumentException("--overlap needs --driver netns");
     }
+  }
+
+  private static List<Mistake> mistakes(String list) {
+    var mistakes = new ArrayList<Mistake>();
+    for (var entry : list.split(",", -1)) {
+      var parts = entry.split(":", 2);
+      var kinds =
+          parts[0].equals("all")
+              ? List.of(MistakeKind.values())
+              : List.of(choice(MistakeKind.class, parts[0]));
+      var scopes =
+          parts.length == 1 ? List.of(Scope.values()) : List.of(choice(Scope.class, parts[1]));
+      kinds.forEach(kind -> scopes.forEach(scope -> mistakes.add(new Mistake(kind, scope))));
+    }
+    return List.copyOf(mistakes);
   }
 
   private static int positive(String flag, String value) {

@@ -6,6 +6,8 @@ import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.Topology;
 import dev.stator.chaos.fault.schedule.ClusterProbe;
 import dev.stator.chaos.fault.schedule.Fault;
+import dev.stator.client.HostPort;
+import dev.stator.client.operate.health.HealthProbe;
 import dev.stator.rpc.membership.MemberReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -70,8 +73,17 @@ final class RecoveryCheck implements ClusterProbe {
 
   @Override
   public void awaitRecovered(Topology topology) {
+    awaitRecovery("recovery", () -> listening(topology.names()) && caughtUp());
+  }
+
+  @Override
+  public void awaitReady(String after) {
+    awaitRecovery("recovery after " + after, () -> ready() && caughtUp() && nodesKeptIds());
+  }
+
+  private void awaitRecovery(String what, BooleanSupplier recovered) {
     double start = runLog.seconds();
-    await("recovery", () -> listening(topology.names()) && caughtUp() && writesSucceed());
+    await(what, () -> recovered.getAsBoolean() && writesSucceed());
     double seconds = runLog.seconds() - start;
     slowestRecoverySeconds = Math.max(slowestRecoverySeconds, seconds);
     log("recovered and acknowledged %d new writes in %.1f s".formatted(WRITERS, seconds));
@@ -94,7 +106,7 @@ final class RecoveryCheck implements ClusterProbe {
       throw new ClusterUnderTest.UnhealthyException(late.getMessage() + ": " + problem);
     }
     if (!driver.unexplainedExits().isEmpty()) {
-      throw new ClusterUnderTest.UnhealthyException("a process exited");
+      throw new ClusterUnderTest.UnhealthyException("a process exited before " + what);
     }
   }
 
@@ -120,6 +132,28 @@ final class RecoveryCheck implements ClusterProbe {
       }
     }
     return true;
+  }
+
+  private boolean ready() {
+    for (var member : cluster.topology().names()) {
+      var metrics = driver.reach(member, cluster.topology().metricsPort());
+      var result = HealthProbe.check(new HostPort(metrics.getHost(), metrics.getPort()), "/ready");
+      if (result.status() != HealthProbe.Status.PASSED) {
+        return require(false, member + " is not ready: " + result.detail());
+      }
+    }
+    return true;
+  }
+
+  private boolean nodesKeptIds() {
+    try {
+      var answering = cluster.admin().snapshot().reports().keySet();
+      return require(
+          answering.equals(Set.copyOf(cluster.topology().storageNames())),
+          "the storage nodes that answer are " + answering);
+    } catch (AdminException e) {
+      return require(false, e);
+    }
   }
 
   private boolean caughtUp() {

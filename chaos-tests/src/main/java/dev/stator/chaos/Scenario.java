@@ -8,6 +8,8 @@ import dev.stator.chaos.check.StreamChecker.Shard;
 import dev.stator.chaos.check.Verdict;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.FaultKind;
+import dev.stator.chaos.fault.NetnsDriver;
+import dev.stator.chaos.fault.mistake.MistakeRunner;
 import dev.stator.chaos.fault.schedule.Fault;
 import dev.stator.chaos.fault.schedule.FaultSchedule;
 import dev.stator.chaos.workload.Answer;
@@ -58,6 +60,7 @@ final class Scenario implements AutoCloseable {
   private @Nullable TriggerReceiver receiver;
   private @Nullable BalancerCheck balancerCheck;
   private @Nullable RecoveryCheck recovery;
+  private @Nullable MistakeRunner mistakes;
   private final long startNanos = History.now();
   private final SetWorkload set = new SetWorkload();
   private final List<Part<?>> parts;
@@ -142,11 +145,15 @@ final class Scenario implements AutoCloseable {
               runLog,
               client -> set.add(client % 2 == 0 ? first : second, client),
               this::faultEnded);
+      if (!options.mistakes().isEmpty()) {
+        mistakes = new MistakeRunner((NetnsDriver) driver, topology, recovery);
+        mistakes.run(options.mistakes());
+      }
       schedule.run(driver, topology, recovery);
       if (options.balancer()) {
         balancerCheck = new BalancerCheck(cluster.excludeLostNode());
       }
-      if (schedule.rounds().isEmpty()) {
+      if (schedule.rounds().isEmpty() && mistakes == null) {
         Thread.sleep(options.duration());
       }
       clients.useFullRate();
@@ -256,6 +263,9 @@ final class Scenario implements AutoCloseable {
     var verdicts = new LinkedHashMap<String, Verdict>();
     if (recovery != null) {
       verdicts.put(RecoveryCheck.CHECKER, recovery.judge());
+    }
+    if (mistakes != null) {
+      verdicts.put(MistakeRunner.CHECKER, mistakes.judge());
     }
     if (balancerCheck != null) {
       AggressiveBalancer.pause(cluster.admin());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.chaos.Options.PlantedBug;
+import dev.stator.chaos.fault.mistake.MistakeKind;
 import dev.stator.testing.Await;
 import dev.stator.testing.Prerequisites;
 import dev.stator.testing.Slow;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Slow
 class ChaosRunTest {
   private static final Duration START_AND_CHECK_TIMEOUT = Duration.ofMinutes(10);
+  private static final String LIGHT = " --reshape none --load minimal --election-timeout-ms 1000";
 
   @Test
   void shortRunWithEveryBasicFaultViolatesNothing() {
@@ -56,6 +58,33 @@ class ChaosRunTest {
         words(
             "--faults power-cut,torn-write,file-damage,io-error,slow-disk,clock-jump --overlap 2 "
                 + "--storage-nodes 3 --reshape none --load minimal"));
+  }
+
+  @Test
+  void undoingMistakesOnServersLosesNothing() {
+    run(0, words("--servers --mistakes empty-directory:all,copied-config-empty:node" + LIGHT));
+  }
+
+  @Test
+  void undoingMistakesOnSeparateRolesLosesNothing() {
+    run(
+        0,
+        words(
+            "--control-planes 1 --mistakes empty-directory:nodes,swapped-directory:node" + LIGHT));
+  }
+
+  /** The seconds only extend the timeout. */
+  @Soak
+  @ParameterizedTest
+  @MethodSource("mistakesInBothLayouts")
+  void undoingAMistakeInEveryScopeLosesNothing(String flags) {
+    run(600, words(flags + " --load low"));
+  }
+
+  private static Stream<String> mistakesInBothLayouts() {
+    return Stream.of(MistakeKind.values())
+        .map(kind -> "--mistakes " + Options.shown(kind))
+        .flatMap(flags -> Stream.of(flags, flags + " --servers"));
   }
 
   @Soak

@@ -1,5 +1,6 @@
 package dev.stator.chaos.fault;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,8 +22,23 @@ public record MemberSpec(String name, String address, List<String> arguments) {
 
   /** The same process with more arguments. */
   public MemberSpec with(List<String> more) {
-    var all = new java.util.ArrayList<>(arguments);
+    var all = new ArrayList<>(arguments);
     all.addAll(more);
     return new MemberSpec(name, address, all);
+  }
+
+  /** Returns the same process with another value of a flag. */
+  public MemberSpec with(String flag, String value) {
+    return without(flag).with(List.of(flag, value));
+  }
+
+  /** Returns the same process without a flag and the argument after it. */
+  public MemberSpec without(String flag) {
+    var rest = new ArrayList<>(arguments);
+    int index = rest.indexOf(flag);
+    if (index >= 0) {
+      rest.subList(index, index + 2).clear();
+    }
+    return new MemberSpec(name, address, rest);
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class NamespaceSandbox {
   /** A tmpfs that only the sandbox sees. */
-  static final Path SCRATCH = Path.of("/run");
+  public static final Path SCRATCH = Path.of("/run");
 
   private static final String MARK = "STATOR_CHAOS_ARENA";
   private static final String SET_UP =

@@ -38,6 +38,9 @@ public final class NetnsDriver implements Driver {
   /** Fsyncs are blocked for this long before a power cut, so that it interrupts some of them. */
   private static final Duration FSYNC_BLOCK = Duration.ofMillis(100);
 
+  private static final String MOUNT_AND_RUN =
+      "mount -o \"$1\" \"$2\" \"$3\" || exit 125; shift 3; exec \"$@\"";
+
   private final Program program;
   private final Path folder;
   private final Consumer<String> runLog;
@@ -106,11 +109,7 @@ public final class NetnsDriver implements Driver {
   }
 
   private ProcessBuilder command(MemberSpec member) {
-    var command = SwitchNetwork.as(member.name(), program.command(member.arguments()));
-    var log = logs().resolve(member.name() + ".log").toFile();
-    var builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-    builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+    var builder = onMachine(member.name(), program.command(member.arguments()));
     var libraries = new ArrayList<String>();
     if (ioLibrary != null) {
       libraries.add(ioLibrary.toString());
@@ -120,6 +119,43 @@ public final class NetnsDriver implements Driver {
     }
     builder.environment().put("LD_PRELOAD", String.join(":", libraries));
     return builder;
+  }
+
+  private ProcessBuilder onMachine(String member, List<String> command) {
+    var builder = new ProcessBuilder(SwitchNetwork.as(member, command));
+    // As in the systemd units, this file is not on the data disk.
+    builder
+        .environment()
+        .put(
+            "STATOR_MEMBER_RECORD",
+            NamespaceSandbox.SCRATCH.resolve(member + ".member").toString());
+    return builder
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member).toFile()))
+        .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+  }
+
+  /**
+   * Starts a killed member in another set-up, without a supervisor. The disk is mounted in a
+   * namespace of that process, so the mount ends with it, and is read-only also for root.
+   */
+  public Process startOnce(Launch launch) throws IOException {
+    var member = launch.member();
+    network.addAddress(member.name(), member.address());
+    var command = new ArrayList<>(List.of("unshare", "--mount", "bash", "-c", MOUNT_AND_RUN, "-"));
+    command.add(launch.readOnly() ? "bind,ro" : "bind");
+    command.addAll(List.of(launch.disk().toString(), disk(member.name()).toString()));
+    command.addAll(launch.program().command(member.arguments()));
+    return onMachine(member.name(), command).start();
+  }
+
+  public Program program() {
+    return program;
+  }
+
+  /** Returns the file with the output of all starts of a member. */
+  public Path log(String member) {
+    return logs().resolve(member + ".log");
   }
 
   @Override
@@ -326,7 +362,8 @@ public final class NetnsDriver implements Driver {
     return machine;
   }
 
-  private Path disk(String member) {
+  /** Returns the mount point of a member's disk. */
+  public Path disk(String member) {
     return folder.resolve("mounts").resolve(member);
   }
 }

@@ -1,5 +1,7 @@
 package dev.stator.chaos.fault;
 
+import dev.stator.chaos.shell.Shell;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +34,30 @@ public record Program(List<String> prefix, Map<String, List<String>> rolePrefixe
   public static Program stator() {
     return new Program(
         quickStart("-Xmx256m"), Map.of("server", quickStart("-Xmx512m")), DISK_BYTES);
+  }
+
+  /** The launcher of the last release. See {@link #lastReleaseUnable}. */
+  public static Program lastRelease() throws IOException {
+    return new Program(
+        List.of(
+            "env",
+            "JAVA_HOME=" + System.getProperty("java.home"),
+            "STATOR_MEMORY=small",
+            lastReleaseLauncher().toString()),
+        DISK_BYTES);
+  }
+
+  /** Why the last release cannot be started, or empty if it can. */
+  public static String lastReleaseUnable() throws IOException {
+    return Files.isExecutable(lastReleaseLauncher())
+        ? ""
+        : "the last release is not built (run .ci/build-last-release)";
+  }
+
+  private static Path lastReleaseLauncher() throws IOException {
+    var script = distribution().resolve("../../../.ci/build-last-release");
+    var lines = Shell.run(script.toString(), "--print-directory").lines().toList();
+    return Path.of(lines.getLast(), "bin/stator");
   }
 
   /** Compiling the trained methods in advance would slow a restart. */

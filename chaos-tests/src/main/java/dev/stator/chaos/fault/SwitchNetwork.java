@@ -79,6 +79,11 @@ final class SwitchNetwork {
     Shell.run("ip", "-n", member, "link", "set", DEVICE, "up");
   }
 
+  /** Gives a member a further address, unless it has that address. */
+  void addAddress(String member, String address) throws IOException {
+    Shell.run("ip", "-n", member, "addr", "replace", address + "/24", "dev", DEVICE);
+  }
+
   /**
    * The command that runs {@code command} as {@code member} in the network; its process id is the
    * command's own.

@@ -249,7 +249,13 @@ public record Topology(
     return new MemberSpec("r" + number, address, arguments);
   }
 
-  private String zone(int number) {
+  /** Returns the port of every member's metrics and health checks. */
+  public int metricsPort() {
+    return combined ? SERVICE_PORT + 2 : METRICS_PORT;
+  }
+
+  /** Returns the zone of a storage node, counting from 1. */
+  public String zone(int number) {
     return Character.toString('A' + (number - 1) % zones);
   }
 

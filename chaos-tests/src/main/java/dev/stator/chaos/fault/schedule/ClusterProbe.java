@@ -8,6 +8,14 @@ public interface ClusterProbe {
   /** Waits until these members have rejoined their groups, and new writes are acknowledged. */
   void awaitRecovered(Topology topology);
 
+  /**
+   * Waits until the cluster has recovered, every process is ready, and every storage node has its
+   * first ID.
+   *
+   * @param after the event that the cluster recovers from, for messages
+   */
+  void awaitReady(String after);
+
   /** Waits until every replica has caught up, and all rows are readable and equal. */
   void awaitRepaired();
 

@@ -24,25 +24,27 @@ import javax.net.ssl.X509TrustManager;
  * Requests a health check over HTTP or HTTPS, whichever the server uses. Like a Kubernetes probe,
  * it does not verify the server's certificate: it sends no credentials and no data.
  */
-final class HealthProbe {
+public final class HealthProbe {
   /** Shorter than the default of other commands, to fit the timeout of a container's probe. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final int BODY_BYTES_MAX = 4_096;
 
-  enum Status {
+  /** The outcome of a check. */
+  public enum Status {
     PASSED,
     FAILED,
     NOT_LISTENING
   }
 
-  record Result(HostPort server, Status status, String detail) {}
+  /** The outcome, and the reasons that the server gave. */
+  public record Result(HostPort server, Status status, String detail) {}
 
   private record Response(int code, String body) {}
 
   private HealthProbe() {}
 
-  static Result check(HostPort server, String path) {
+  public static Result check(HostPort server, String path) {
     try {
       var response = server.tls() ? get(server, path) : getWithEitherProtocol(server, path);
       return switch (response.code()) {
