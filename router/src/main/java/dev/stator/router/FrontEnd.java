@@ -6,6 +6,7 @@ import dev.stator.router.request.dispatch.PageGuard;
 import dev.stator.router.request.dispatch.QueryRunner;
 import dev.stator.router.request.http.HttpAccess;
 import dev.stator.router.request.operation.Services;
+import dev.stator.router.security.access.StoredPolicyCheck;
 import dev.stator.router.security.audit.RequestAuditor;
 import dev.stator.router.security.auth.SignatureV4;
 import dev.stator.router.security.auth.SignatureVerifier;
@@ -55,6 +56,8 @@ record FrontEnd(OperationRunner operations, HttpAccess access) {
                 config.account(), config.region(), config.issuers(), services.clock()));
     tokens.start();
     findings.add(Finding.Check.KEYS, tokens::findings);
+    findings.add(
+        Finding.Check.POLICIES, new StoredPolicyCheck(identities.store()::image, map)::findings);
     var queries = new QueryRunner(verifier, iam, auditor, tokens);
     return new FrontEnd(
         new OperationRunner(services, verifier, auditor, registry),

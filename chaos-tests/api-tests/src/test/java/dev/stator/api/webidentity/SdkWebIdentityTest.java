@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,7 +47,7 @@ class SdkWebIdentityTest {
     var issuer = "https://127.0.0.1:" + https.getAddress().getPort();
     try (var server = new WebIdentityServer(WebIdentityServer.command(issuer, caFile, tokenFile))) {
       server.createRole(issuer);
-      var token = token(issuer, key);
+      var token = token(issuer, key, null);
       assertError("IDPCommunicationError", server.assume(token));
 
       Files.writeString(
@@ -57,6 +58,11 @@ class SdkWebIdentityTest {
       // A signature does not replace the token.
       assertError("InvalidIdentityToken", server.assume(server.admin(), "text"));
       server.assume(server.admin(), token).ok();
+
+      assertError("InvalidIdentityToken", server.assume(token(issuer, key, "another-client")));
+      assertError("MalformedPolicyDocument", server.updateTrust("Deny", "*"));
+      var github = "arn:aws:iam::000000000000:oidc-provider/token.actions.githubusercontent.com";
+      assertError("MalformedPolicyDocument", server.updateTrust("Allow", github));
     } finally {
       https.stop(0);
     }
@@ -79,12 +85,14 @@ class SdkWebIdentityTest {
     return https;
   }
 
-  private static String token(String issuer, RSAKey key) throws JOSEException {
+  private static String token(String issuer, RSAKey key, @Nullable String party)
+      throws JOSEException {
     var claims =
         new JWTClaimsSet.Builder()
             .issuer(issuer)
             .subject(WebIdentityServer.SUBJECT)
             .audience("stator")
+            .claim("azp", party)
             .claim("exp", Instant.now().getEpochSecond() + 3600);
     var jwt = new SignedJWT(new JWSHeader(JWSAlgorithm.RS256), claims.build());
     jwt.sign(new RSASSASigner(key));

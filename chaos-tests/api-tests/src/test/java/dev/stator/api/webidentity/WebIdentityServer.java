@@ -57,6 +57,14 @@ final class WebIdentityServer implements AutoCloseable {
     admin().query("iam:AttachRolePolicy", "RoleName", "shop", "PolicyArn", policy).ok();
   }
 
+  /** Replaces the role's trust policy with one statement that has no condition. */
+  Response updateTrust(String effect, String federated) {
+    var trust =
+        "{'Statement':{'Effect':'%s','Action':'sts:*','Principal':{'Federated':'%s'}}}"
+            .formatted(effect, federated);
+    return admin().query("iam:UpdateAssumeRolePolicy", "RoleName", "shop", "PolicyDocument", trust);
+  }
+
   Caller admin() {
     return new Caller(
         http,

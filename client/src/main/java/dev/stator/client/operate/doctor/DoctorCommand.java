@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Checks the health of a cluster and its machines, and names a remedy for each problem.",
-      "It covers servers, replicas, clocks, disks, file limits, certificates, keys, zones, versions, quotas, the object store, backups, regions, consumers and load.",
+      "It covers servers, replicas, clocks, disks, file limits, certificates, keys, policies, zones, versions, quotas, the object store, backups, regions, consumers and load.",
       "It asks every process of a running cluster, also without a control plane leader. With --data or --local it checks only this machine, and needs no server."
     },
     footer = {

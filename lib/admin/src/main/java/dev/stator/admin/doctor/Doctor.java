@@ -29,6 +29,7 @@ public final class Doctor {
   private static final List<Finding.Check> FEATURE_CHECKS =
       List.of(
           Finding.Check.KEYS,
+          Finding.Check.POLICIES,
           Finding.Check.QUOTAS,
           Finding.Check.TABLES,
           Finding.Check.OBJECT_STORE,

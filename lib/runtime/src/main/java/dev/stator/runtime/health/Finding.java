@@ -34,6 +34,8 @@ public record Finding(
     CERTIFICATES,
     /** Encryption keys and Vault tokens. */
     KEYS,
+    /** Stored trust and resource-based policies that are unsafe. */
+    POLICIES,
     ZONES,
     VERSIONS,
     /** The limits on cluster properties and other metadata. */

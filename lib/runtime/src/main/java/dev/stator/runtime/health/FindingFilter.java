@@ -16,6 +16,7 @@ public final class FindingFilter {
               DISKS,
               FILES,
               CERTIFICATES,
+              POLICIES,
               ZONES,
               VERSIONS,
               QUOTAS,

@@ -48,6 +48,7 @@ record Problem(
       case FILES,
           CERTIFICATES,
           KEYS,
+          POLICIES,
           ZONES,
           VERSIONS,
           QUOTAS,

@@ -182,13 +182,15 @@ public final class Authorizer {
 
   static PolicyPrincipal policyPrincipal(String account, Identity identity) {
     var userId = identity.userId();
-    return identity.session() == null
+    var session = identity.session();
+    return session == null
         ? new PolicyPrincipal(account, identity.arn(), null, userId)
         : new PolicyPrincipal(
             account,
             identity.arn(),
             identity.principalArn(),
-            userId.substring(0, userId.indexOf(':')));
+            userId.substring(0, userId.indexOf(':')),
+            session.trustedProviders());
   }
 
   private static PolicySet policies(Identity identity, AccessCheck check) {

@@ -4,6 +4,7 @@ import dev.stator.router.security.policy.NamedPolicy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +46,14 @@ public record Identity(
    *
    * @param policies the session policies, one of which must also allow each request; null if the
    *     session was created without any
+   * @param trustedProviders the ARNs of the OpenID Connect providers that the role trusts
    */
   public record Session(
-      String name, Instant issuedAt, Instant expiresAt, @Nullable List<NamedPolicy> policies) {}
+      String name,
+      Instant issuedAt,
+      Instant expiresAt,
+      @Nullable List<NamedPolicy> policies,
+      Set<String> trustedProviders) {}
 
   /** Returns {@code aws:username}, which only users have. */
   public @Nullable String userName() {

@@ -80,7 +80,11 @@ public final class IdentityResolver {
         role.tags(),
         policies(image, role),
         new Identity.Session(
-            name, claims.issuedAt(), claims.expiresAt(), sessionPolicies(image, claims)));
+            name,
+            claims.issuedAt(),
+            claims.expiresAt(),
+            sessionPolicies(image, claims),
+            role.role().trustPolicy().policy().trustedProviders()));
   }
 
   /** Returns an entity's inline and attached policies, including those of a user's groups. */

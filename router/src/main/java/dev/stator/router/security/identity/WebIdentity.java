@@ -1,5 +1,6 @@
 package dev.stator.router.security.identity;
 
+import dev.stator.router.security.policy.ProviderNames;
 import java.util.List;
 import java.util.Map;
 
@@ -7,9 +8,12 @@ import java.util.Map;
  * The claims of a verified OpenID Connect token.
  *
  * @param provider the issuer's name in policies
- * @param audiences those of the token's audiences that the router accepts; not empty
+ * @param audiences the claim {@code azp}, or else the values of {@code aud} that the router
+ *     accepts; not empty
+ * @param originalAudiences the claim {@code aud}
  */
-public record WebIdentity(String provider, String subject, List<String> audiences) {
+public record WebIdentity(
+    String provider, String subject, List<String> audiences, List<String> originalAudiences) {
   /** Returns a caller that has no policies, so only a trust policy can allow it anything. */
   public Identity asCaller(String account) {
     var arn = "arn:aws:iam::" + account + ":oidc-provider/" + provider;
@@ -19,6 +23,9 @@ public record WebIdentity(String provider, String subject, List<String> audience
 
   /** Returns the values of the condition keys by name. */
   public Map<String, List<String>> conditionKeys() {
-    return Map.of(provider + ":sub", List.of(subject), provider + ":aud", audiences);
+    return Map.of(
+        ProviderNames.claimKey(provider, "sub"), List.of(subject),
+        ProviderNames.claimKey(provider, "aud"), audiences,
+        ProviderNames.claimKey(provider, "oaud"), originalAudiences);
   }
 }

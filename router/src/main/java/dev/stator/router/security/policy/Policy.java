@@ -28,9 +28,20 @@ public final class Policy {
   }
 
   /**
-   * @throws MalformedPolicyException if the policy is invalid or uses an unsupported feature
+   * Parses a new policy.
+   *
+   * @throws MalformedPolicyException if it is invalid or unsafe, or uses an unsupported feature
    */
   public static Policy parse(String json, PolicyKind kind) {
+    var policy = compile(json, kind);
+    var problems = policy.problems();
+    if (!problems.isEmpty()) {
+      throw new MalformedPolicyException(problems.getFirst());
+    }
+    return policy;
+  }
+
+  private static Policy compile(String json, PolicyKind kind) {
     if (json.length() > CHARS_MAX) {
       throw new MalformedPolicyException("The policy is longer than " + CHARS_MAX + " characters.");
     }
@@ -43,7 +54,7 @@ public final class Policy {
    */
   public static Policy parseStored(String json, PolicyKind kind) {
     try {
-      return parse(json, kind);
+      return compile(json, kind);
     } catch (MalformedPolicyException e) {
       return new Policy(json, kind, List.of(PolicyStatement.denyAll("UnreadablePolicy")), Map.of());
     }
@@ -56,6 +67,23 @@ public final class Policy {
 
   public PolicyKind kind() {
     return kind;
+  }
+
+  /** Returns the reasons why the policy is unsafe. Only a stored policy can have any. */
+  public List<String> problems() {
+    return PolicySafety.problems(statements, kind);
+  }
+
+  /** Returns the ARNs of the OpenID Connect providers in Allow statements. */
+  public Set<String> trustedProviders() {
+    var arns = new TreeSet<String>();
+    for (var statement : statements) {
+      var principals = statement.principals();
+      if (principals != null && !statement.denies()) {
+        arns.addAll(principals.providers());
+      }
+    }
+    return arns;
   }
 
   /** Returns the actions in Action and NotAction elements as they are written, in order. */
@@ -82,7 +110,7 @@ public final class Policy {
   }
 
   /**
-   * Returns this policy with its principals bound to unique IDs, so that it does not apply to a
+   * Returns this policy with its principals bound to unique IDs, so that it allows nothing to a
    * later user or role with the same name. An ARN without an ID matches by name.
    */
   public Policy boundTo(Map<String, String> uniqueIdsByArn) {

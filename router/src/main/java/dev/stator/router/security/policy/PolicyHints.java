@@ -26,7 +26,7 @@ public final class PolicyHints {
           var principals = each.principals();
           return allows(each, action)
               && principals != null
-              && principals.match(caller, policy.principalIds()).compareTo(Match.ROLE) >= 0;
+              && principals.match(caller, policy, false).compareTo(Match.ROLE) >= 0;
         });
   }
 

@@ -93,11 +93,11 @@ final class PolicyParser {
     }
     var principals = principals(members, denies);
     var resource = resource(members);
-    boolean relevant =
+    boolean concernsStator =
         actions.canMatch()
-            && (principals == null || principals.canMatch())
             && (resource == null
                 || ResourceElement.parse(resource.strings(), resource.negated(), false).canMatch());
+    boolean relevant = concernsStator && (principals == null || principals.canMatch());
     // A statement that can never match may use the keys and variables of other AWS services.
     var resources =
         resource == null
@@ -107,11 +107,8 @@ final class PolicyParser {
     var statement =
         new PolicyStatement(
             name, denies, relevant, actions, resources, principals, conditions(block, relevant));
-    if (!relevant
-        && kind == PolicyKind.TRUST
-        && principals != null
-        && !principals.providers().isEmpty()) {
-      return webIdentityStatement(statement, principals, block);
+    if (!relevant && concernsStator && principals != null && principals.otherTypesCanMatch(kind)) {
+      return federatedStatement(statement, principals, resource, block);
     }
     return !relevant
             && kind == PolicyKind.IDENTITY
@@ -144,15 +141,22 @@ final class PolicyParser {
   }
 
   /**
-   * Activates a trust statement that concerns only web identities. Stored policies may use any
-   * claim, so an unsupported key is not an error: an Allow then grants nothing, and a Deny applies
-   * without its conditions.
+   * Activates a statement without "AWS" principals. Stored policies may use any claim, so an
+   * unsupported key is not an error: an Allow then grants nothing, and a Deny applies without the
+   * element that has it.
    */
-  private PolicyStatement webIdentityStatement(
-      PolicyStatement ignored, PrincipalElement principals, Object block) {
+  private PolicyStatement federatedStatement(
+      PolicyStatement ignored,
+      PrincipalElement principals,
+      @Nullable Element resource,
+      Object block) {
+    var resources = ResourceElement.ANY;
     List<PolicyCondition> conditions = List.of();
     try {
-      conditions = conditions(block, true, principals::hasClaim);
+      if (resource != null) {
+        resources = ResourceElement.parse(resource.strings(), resource.negated(), variables);
+      }
+      conditions = conditions(block, true, key -> resource == null && principals.hasClaim(key));
     } catch (InvalidValueException e) {
       if (!ignored.denies()) {
         return ignored;
@@ -163,7 +167,7 @@ final class PolicyParser {
         ignored.denies(),
         true,
         ignored.actions(),
-        ignored.resources(),
+        resources,
         principals,
         conditions);
   }
@@ -207,7 +211,7 @@ final class PolicyParser {
       throw new MalformedPolicyException(
           "NotPrincipal is allowed only with \"Effect\": \"Deny\" in a resource-based policy.");
     }
-    return PrincipalElement.parse(principal.value(), principal.negated());
+    return PrincipalElement.parse(principal.value(), principal.negated(), denies);
   }
 
   private @Nullable Element resource(Map<String, Object> members) {
@@ -237,12 +241,17 @@ final class PolicyParser {
                 if (relevant) {
                   conditions.add(
                       isClaim.test(key)
-                          ? PolicyCondition.onClaim(operator, key, values, variables)
+                          ? PolicyCondition.onClaim(operator, claimKey(key), values, variables)
                           : PolicyCondition.parse(operator, key, values, variables));
                 }
               });
         });
     return List.copyOf(conditions);
+  }
+
+  private static String claimKey(String key) {
+    int colon = key.lastIndexOf(':');
+    return ProviderNames.claimKey(key.substring(0, colon), key.substring(colon + 1));
   }
 
   private static String conditionValue(Object value, String key) {

@@ -112,7 +112,7 @@ record PolicyStatement(
     var caller = request.principal();
     return caller.isWebIdentity()
         ? principals.matchWebIdentity(caller, denies)
-        : principals.match(caller, policy.principalIds());
+        : principals.match(caller, policy, denies);
   }
 
   private boolean matchesResource(AccessRequest request) {

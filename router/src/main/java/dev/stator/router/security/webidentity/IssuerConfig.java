@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * An OpenID Connect issuer that a router trusts.
  *
  * @param issuer the exact value of the claim {@code iss}
- * @param audiences a token must have one of them
+ * @param audiences one of them must be in the claim {@code azp}, or without that in {@code aud}
  * @param keys the URL or {@code file:} URI of the JSON Web Key Set; null to use discovery
  * @param caFile null for the system's certificate authorities
  * @param tokenFile has the bearer token that the issuer requires for reading its keys

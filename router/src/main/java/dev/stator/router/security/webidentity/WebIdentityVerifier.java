@@ -93,13 +93,27 @@ public final class WebIdentityVerifier implements AutoCloseable {
       throw invalid("Missing a required claim: sub");
     }
     var config = issuer.config();
-    var audiences = config.audiences().stream().filter(claims.getAudience()::contains).toList();
-    if (audiences.isEmpty()) {
+    return new WebIdentity(
+        config.provider(),
+        subject,
+        acceptedAudiences(claims, config),
+        claims.getAudience().stream().filter(Objects::nonNull).toList());
+  }
+
+  /** As in AWS, the authorized party takes the place of the audience. */
+  private static List<String> acceptedAudiences(JWTClaimsSet claims, IssuerConfig config) {
+    var party = claims.getClaim("azp");
+    List<?> claimed = party == null ? claims.getAudience() : List.of(party);
+    var accepted = config.audiences().stream().filter(claimed::contains).toList();
+    if (accepted.isEmpty()) {
       throw invalid(
-          "Incorrect token audience. Request a token for the audience %s."
-              .formatted(String.join(" or ", config.audiences())));
+          party == null
+              ? "Incorrect token audience. Request a token for the audience %s."
+                  .formatted(String.join(" or ", config.audiences()))
+              : "Incorrect token audience. The claim azp takes the place of aud. To accept this client, add audience=%.255s to the routers' web-identity setting."
+                  .formatted(party));
     }
-    return new WebIdentity(config.provider(), subject, audiences);
+    return accepted;
   }
 
   private IssuerKeys issuer(JWTClaimsSet claims) {

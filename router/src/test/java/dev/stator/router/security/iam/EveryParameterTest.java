@@ -149,7 +149,8 @@ class EveryParameterTest {
       return admin;
     }
     var identity =
-        new WebIdentity("issuer", "subject", List.of("stator")).asCaller(admin.account());
+        new WebIdentity("issuer", "subject", List.of("stator"), List.of("stator"))
+            .asCaller(admin.account());
     return new Principal(
         admin.account(),
         "",

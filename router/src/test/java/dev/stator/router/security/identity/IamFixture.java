@@ -14,8 +14,13 @@ import dev.stator.router.security.auth.RequestOrigin;
 import dev.stator.router.security.iam.IamApi;
 import dev.stator.router.security.iam.QueryReply;
 import dev.stator.router.security.iam.QueryRequest;
+import dev.stator.router.security.identity.entity.Details;
+import dev.stator.router.security.identity.entity.EntityCodec;
+import dev.stator.router.security.identity.entity.EntityKind;
 import dev.stator.router.security.identity.entity.Identifiers;
+import dev.stator.router.security.identity.entity.PolicyDocument;
 import dev.stator.router.security.identity.store.IdentityStore;
+import dev.stator.router.security.policy.PolicyKind;
 import dev.stator.router.support.property.PropertyStore;
 import dev.stator.runtime.security.MasterKey;
 import java.io.ByteArrayInputStream;
@@ -120,6 +125,15 @@ public final class IamFixture {
 
   public void role(String name, String trustStatement) {
     ok("CreateRole", "RoleName=" + name, "AssumeRolePolicyDocument=" + policy(trustStatement));
+  }
+
+  /** Replaces a role's trust policy without checking it, as an earlier release could. */
+  public void storeTrustPolicy(String name, String document) {
+    var image = router.directory.store().image();
+    var role = Objects.requireNonNull(image.find(EntityKind.ROLE, name));
+    var trust = PolicyDocument.stored(document, PolicyKind.TRUST);
+    var changed = role.with(new Details.Role(trust, Map.of(), "", role.role().sessionSecondsMax()));
+    setProperty(image.keys().entity(EntityKind.ROLE, name), EntityCodec.encode(changed));
   }
 
   public void setProperty(String key, @Nullable String value) {

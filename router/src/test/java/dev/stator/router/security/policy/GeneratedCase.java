@@ -36,7 +36,7 @@ record GeneratedCase(
   }
 
   private static NamedPolicy parse(String document, PolicyKind kind) {
-    return new NamedPolicy(kind.name(), Policy.parse(document, kind));
+    return new NamedPolicy(kind.name(), Policy.parseStored(document, kind));
   }
 
   /** Returns one line for simulate.mjs. No generated text needs escaping. */

@@ -130,6 +130,33 @@ class AssumeRoleWithWebIdentityTest {
   }
 
   @Test
+  void theAuthorizedPartyTakesThePlaceOfTheAudience() throws Exception {
+    token = sign(issuer.claims(iam.now).claim("azp", "other"), issuer.key);
+    assertEquals("InvalidIdentityToken", code(_ -> {}));
+    token = sign(issuer.claims(iam.now).claim("azp", "stator").audience("reports"), issuer.key);
+    assertTrust("OK", ALLOW + when("StringEquals", "ISSUER:aud", "stator"));
+    assertTrust("AccessDenied", ALLOW + when("StringEquals", "ISSUER:aud", "reports"));
+    assertTrust("OK", ALLOW + when("StringEquals", "ISSUER:oaud", "reports"));
+    assertTrust("AccessDenied", ALLOW + when("StringEquals", "ISSUER:oaud", "stator"));
+  }
+
+  @Test
+  void aStoredDenyAppliesHoweverItNamesTheProvider() {
+    String otherAccount = "arn:aws:iam::999999999999:oidc-provider/ISSUER";
+    for (String name :
+        List.of("*", "ISSUER", "https://ISSUER/", ARN + "oidc-provider/*", "arn:*", otherAccount)) {
+      String deny = "'Effect':'Deny','Action':'sts:*','Principal':{'Federated':'" + name + "'}";
+      assertStored("AccessDenied", deny);
+      assertStored("AccessDenied", deny + when("StringEquals", "ISSUER:sub", SUBJECT));
+      assertStored("AccessDenied", deny + when("StringEquals", "https://ISSUER/:sub", SUBJECT));
+      assertStored("AccessDenied", deny + when("StringEquals", "ISSUER:email", "x"));
+      assertStored("OK", deny + when("StringEquals", "ISSUER:sub", "other"));
+    }
+    assertStored("OK", DENY.replace("ISSUER", "other.example.com"));
+    assertStored("OK", "'Effect':'Deny','Action':'sts:*','Principal':{'Service':'*'}");
+  }
+
+  @Test
   void anUnsupportedConditionCanBeSavedAndGrantsNothing() {
     for (var key : List.of("ISSUER:email", "misspelt:sub", "")) {
       assertTrust("AccessDenied", ALLOW + when("StringNotEquals", key, "x"));
@@ -249,6 +276,12 @@ class AssumeRoleWithWebIdentityTest {
   private void assertTrust(String expected, String... statements) {
     var document = policy(statements).replace("ISSUER", issuer.config().provider());
     iam.ok("UpdateAssumeRolePolicy", "RoleName=app", "PolicyDocument=" + document);
+    assertEquals(expected, code(_ -> {}), document);
+  }
+
+  private void assertStored(String expected, String deny) {
+    var document = policy(ALLOW, deny).replace("ISSUER", issuer.config().provider());
+    iam.storeTrustPolicy("app", document);
     assertEquals(expected, code(_ -> {}), document);
   }
 

@@ -43,7 +43,9 @@ public enum ConditionKey {
   EXTERNAL_ID("sts:ExternalId"),
   ROLE_SESSION_NAME("sts:RoleSessionName"),
   POLICY_ARN("iam:PolicyARN"),
-  /** ISSUER:sub or ISSUER:aud. The name depends on the issuer, so it is passed as the tag key. */
+  /**
+   * A claim, such as ISSUER:sub. The name depends on the issuer, so it is passed as the tag key.
+   */
   WEB_IDENTITY_CLAIM("");
 
   private final String keyName;

@@ -78,6 +78,18 @@ public final class PolicyCondition {
     };
   }
 
+  /** Whether the condition admits only some values of a claim, by IAM's rule for shared issuers. */
+  public boolean restrictsClaim(String keyName) {
+    boolean comparesText =
+        switch (operator.comparison()) {
+          case STRING_EQUALS, STRING_EQUALS_IGNORE_CASE, STRING_LIKE -> !operator.negated();
+          default -> false;
+        };
+    return comparesText
+        && key.toString().equalsIgnoreCase(keyName)
+        && values.stream().noneMatch(value -> value.chars().allMatch(c -> c == '*' || c == '?'));
+  }
+
   /** Whether the condition depends only on the caller, and does not require a specific one. */
   public boolean mayHoldForUnknownCallers() {
     return switch (key()) {
