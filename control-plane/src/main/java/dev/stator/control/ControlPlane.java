@@ -301,6 +301,11 @@ public final class ControlPlane implements AutoCloseable {
     return log.fault();
   }
 
+  /** Whether the directory is known to lack votes or entries, and is not repaired yet. */
+  boolean isOldCopy() {
+    return counters.isOutdated();
+  }
+
   /** Stops this member's replica, as a failed write does. */
   void stopReplica(Throwable cause) {
     member.leadership().stop(cause);

@@ -140,20 +140,6 @@ final class MemberAdmission {
     }
   }
 
-  /**
-   * Asks the leader to record this member's directory. Makes one attempt, because this member may
-   * become the leader.
-   */
-  void register() throws IOException, InterruptedException {
-    for (var greeting : greetings(false)) {
-      if (greeting.leads()) {
-        refuseLost(greeting);
-        return;
-      }
-    }
-    Thread.sleep(POLL_INTERVAL);
-  }
-
   /** A leader of an earlier release can record a new directory without taking the vote away. */
   private boolean isLearner(Greeting greeting) {
     return knows(greeting) && !greeting.votes();

@@ -271,6 +271,17 @@ final class MemberFolder implements AutoCloseable {
     return Boolean.parseBoolean(lines.get("joins"));
   }
 
+  /** Whether every other directory that was ever recorded for this member is a later one. */
+  synchronized boolean isFirstOfMember() {
+    return !joins() && !lines.containsKey("returned");
+  }
+
+  /** Records that this directory has replaced one that the member used in the meantime. */
+  synchronized void noteReturned() throws IOException {
+    lines.put("returned", "true");
+    write();
+  }
+
   synchronized void noteJoins() throws IOException {
     lines.put("joins", "true");
     write();

@@ -74,6 +74,9 @@ final class MemberLog {
   /** Opens the log now if it may, and runs the steps that wait for others in the background. */
   void start(MemberStartup startup) throws IOException {
     if (startup.mayOpenLog()) {
+      if (startup.wasReplaced()) {
+        counters.markOutdated(); // INV-9
+      }
       openUnlessDamaged();
     }
     var joining =

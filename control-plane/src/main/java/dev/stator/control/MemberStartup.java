@@ -24,6 +24,7 @@ import dev.stator.runtime.grpc.GrpcChannels;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class MemberStartup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberStartup.class);
   private static final Duration JOIN_RETRY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration REGISTER_INTERVAL = Duration.ofMillis(100);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final ControlPlaneConfig config;
@@ -43,6 +45,8 @@ final class MemberStartup {
   private final GrpcChannels channels;
   private final MemberProbe probe;
   private final MemberAdmission admission;
+  private final MemberClient ownClient;
+  private volatile boolean replaced;
 
   MemberStartup(
       ControlPlaneConfig config,
@@ -60,6 +64,7 @@ final class MemberStartup {
     this.metadata = metadata;
     this.channels = channels;
     this.probe = probe;
+    this.ownClient = new MemberClient(config.memberId(), this::ownChannel);
     this.admission =
         new MemberAdmission(
             folder,
@@ -80,6 +85,42 @@ final class MemberStartup {
   /** Whether the log may be opened without {@link #awaitAdmission}. */
   boolean mayOpenLog() {
     return admission.granted();
+  }
+
+  /**
+   * Asks the running members whether this member has used another directory since this one, for
+   * example because it rejoined while its disk was not mounted. This directory then lacks the votes
+   * and entries of the other one, as an old copy does. Call it before the log opens.
+   */
+  boolean wasReplaced() {
+    if (!folder.started()) {
+      return false;
+    }
+    try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      directory.others().forEach(other -> executor.execute(() -> askWhetherReplaced(other)));
+    }
+    if (replaced) {
+      LOG.warn(
+          "Member {} has run with another data directory since it last used {}. It catches up from the other members",
+          config.memberId(),
+          folder.path());
+    }
+    return replaced;
+  }
+
+  /** A follower's record may be out of date, so it counts only if it cannot be an earlier one. */
+  private void askWhetherReplaced(Peer other) {
+    try {
+      var greeting = ownClient.askFolder(other, folder.folderId(), MemberContext.PROBE_TIMEOUT);
+      String known = greeting.knownFolderId();
+      if (!known.isEmpty()
+          && !known.equals(folder.folderId())
+          && (greeting.leads() || folder.isFirstOfMember())) {
+        replaced = true;
+      }
+    } catch (IOException e) {
+      LOG.debug("No greeting from {}: {}", other.id(), e.getMessage());
+    }
   }
 
   /**
@@ -146,9 +187,12 @@ final class MemberStartup {
 
   /** With the log open: gets a learner its vote, and binds the directory to the cluster. */
   void finish(Runnable wakeReconcilers) throws IOException, InterruptedException {
-    if (folder.joins()) {
+    boolean joins = folder.joins();
+    if (folder.rejoining()) {
       admission.awaitVote(leadership::serving);
       folder.noteRejoined();
+    } else if (joins) {
+      recordDirectory();
     }
     while (metadata.get().image().clusterId().isEmpty()) {
       if (leadership.serving()) {
@@ -158,7 +202,7 @@ final class MemberStartup {
       Thread.sleep(POLL_INTERVAL);
     }
     folder.noteCluster(metadata.get().image().clusterId());
-    if (directory.peers().size() > 1) {
+    if (!joins) {
       recordDirectory();
     }
     warnOfOtherCluster();
@@ -172,7 +216,7 @@ final class MemberStartup {
             config.join(), each -> !each.clusterId().isEmpty() && !each.clusterId().equals(own));
     if (other != null) {
       LOG.warn(
-          "Ignoring --join: {} belongs to cluster {}, but member {} at a --join address belongs to cluster {}. To join that cluster, start with an empty --data.",
+          "Ignoring --join: {} belongs to cluster {}, but member {} at a --join address belongs to cluster {}. Check that the right disk is mounted. To join that cluster, move the directory aside.",
           folder.path(),
           own,
           other.memberId(),
@@ -180,18 +224,48 @@ final class MemberStartup {
     }
   }
 
+  /** Waits until a leader has recorded this directory, in place of any other, and lets it vote. */
   private void recordDirectory() throws IOException, InterruptedException {
-    while (!folder.folderId().equals(metadata.get().members().get(config.memberId()))) {
-      if (leadership.serving()) {
-        try {
-          leadership.propose(
-              ANY_TERM, Bytes.EMPTY, new AdmitMember(config.memberId(), folder.folderId(), ""));
-        } catch (DeposedException e) {
-          LOG.debug("Not admitted yet: {}", e.getMessage());
+    if (!folder.joins() && directory.others().isEmpty()) {
+      return;
+    }
+    while (!(leadership.serving() ? recordSelf() : register())) {
+      Thread.sleep(REGISTER_INTERVAL);
+    }
+    if (replaced) {
+      folder.noteReturned();
+    }
+  }
+
+  private boolean recordSelf() throws InterruptedException {
+    String known = metadata.get().members().getOrDefault(config.memberId(), "");
+    if (known.equals(folder.folderId())) {
+      return true;
+    }
+    try {
+      leadership.propose(
+          ANY_TERM, Bytes.EMPTY, new AdmitMember(config.memberId(), folder.folderId(), known));
+    } catch (DeposedException e) {
+      LOG.debug("Not admitted yet: {}", e.getMessage());
+    }
+    return false;
+  }
+
+  private boolean register() throws InterruptedException {
+    for (var other : directory.others()) {
+      try {
+        var greeting = ownClient.registerFolder(other, folder.folderId());
+        if (greeting.leads()) {
+          if (!greeting.knownFolderId().equals(folder.folderId())) {
+            Thread.sleep(JOIN_RETRY_INTERVAL); // A leader of an earlier release keeps its record.
+            return false;
+          }
+          return greeting.votes();
         }
-      } else {
-        admission.register();
+      } catch (IOException e) {
+        LOG.debug("No greeting from {}: {}", other.id(), e.getMessage());
       }
     }
+    return false;
   }
 }

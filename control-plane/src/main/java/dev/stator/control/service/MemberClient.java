@@ -52,17 +52,30 @@ public final class MemberClient implements StateSource {
   public Greeting greet(
       Peer member, String folderId, boolean rejoins, boolean automatic, boolean wantsVote)
       throws IOException {
+    return greet(
+        member,
+        request(folderId).setRejoins(rejoins).setAutomatic(automatic).setWantsVote(wantsVote),
+        GREET_DEADLINE);
+  }
+
+  /** Asks which folder is recorded for this member. It never replaces a recorded folder. */
+  public Greeting askFolder(Peer member, String folderId, Duration deadline) throws IOException {
+    return greet(member, request(folderId), deadline);
+  }
+
+  /** Asks a leader to record a folder whose log is open, and to let it vote. */
+  public Greeting registerFolder(Peer member, String folderId) throws IOException {
+    return greet(member, request(folderId).setHasLog(true).setWantsVote(true), GREET_DEADLINE);
+  }
+
+  private GreetRequest.Builder request(String folderId) {
+    return GreetRequest.newBuilder().setMemberId(memberId).setFolderId(folderId);
+  }
+
+  private Greeting greet(Peer member, GreetRequest.Builder request, Duration deadline)
+      throws IOException {
     try {
-      var reply =
-          stub(member, GREET_DEADLINE)
-              .greet(
-                  GreetRequest.newBuilder()
-                      .setMemberId(memberId)
-                      .setFolderId(folderId)
-                      .setRejoins(rejoins)
-                      .setAutomatic(automatic)
-                      .setWantsVote(wantsVote)
-                      .build());
+      var reply = stub(member, deadline).greet(request.build());
       return new Greeting(
           reply.getFresh(),
           reply.getLeads(),

@@ -68,7 +68,7 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
   /**
    * Admits a member, and returns whether it is a voter. A member that lost its folder has forgotten
    * its votes. It is first removed from the voters, then its new folder is recorded, and only then
-   * may it join and become a voter again.
+   * may it join and become a voter again. A folder that returns with its log keeps its vote.
    */
   private boolean admit(GreetRequest request) throws InterruptedException {
     long term = leadership.servingTerm();
@@ -87,8 +87,8 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
     if (lost && !leadership.setVoter(term, id, /* votes= */ false, members.get())) {
       throw new DeposedException("the lost member is still a voter");
     }
-    leadership.propose(
-        term, Bytes.EMPTY, new AdmitMember(id, request.getFolderId(), lost ? known : ""));
+    String replaced = lost || request.getHasLog() ? known : "";
+    leadership.propose(term, Bytes.EMPTY, new AdmitMember(id, request.getFolderId(), replaced));
     boolean votes = leadership.status().voters().contains(id);
     boolean here = request.getFolderId().equals(state.metadata().members().get(id));
     return votes

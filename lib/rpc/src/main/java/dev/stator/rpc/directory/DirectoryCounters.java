@@ -193,7 +193,7 @@ public final class DirectoryCounters implements AutoCloseable {
   }
 
   /** Restricts all votes, without raising a counter. */
-  synchronized void markOutdated() {
+  public synchronized void markOutdated() {
     repairedRounds = 0;
     if (!outdated) {
       outdated = true;
@@ -205,6 +205,10 @@ public final class DirectoryCounters implements AutoCloseable {
     if (voters != null) {
       voters.setLogsOutdated(true);
     }
+  }
+
+  public boolean isOutdated() {
+    return outdated;
   }
 
   /** Raises the counters that have been compared, and saves all changes. */
