@@ -11,6 +11,7 @@ import dev.stator.control.ControlPlane;
 import dev.stator.control.ControlPlaneConfig;
 import dev.stator.control.MemberSupervisor;
 import dev.stator.deploy.role.check.DataDirectory;
+import dev.stator.deploy.role.check.MemberRecord;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ObjectStoreSettings;
 import dev.stator.deploy.role.options.StartupSettings;
@@ -87,12 +88,14 @@ final class ControlPlaneRole implements Role {
 
   private final Environment environment;
   private final Setting<Path> data;
+  private final Setting<Path> memberRecord;
   private final ObjectStoreSettings objectStore;
 
   ControlPlaneRole(Environment environment) {
     this.environment = environment;
     this.objectStore = ObjectStoreSettings.forServer(environment);
     this.data = DataDirectory.setting(environment, "control-plane", "member");
+    this.memberRecord = MemberRecord.setting(environment);
   }
 
   @Override
@@ -113,6 +116,7 @@ final class ControlPlaneRole implements Role {
                 JOIN,
                 REJOIN,
                 AWAIT_RESTORE,
+                memberRecord,
                 INITIAL_NODES,
                 INITIAL_ZONES,
                 INITIAL_PARTITIONS,
@@ -213,7 +217,16 @@ final class ControlPlaneRole implements Role {
     VersionFile.requireSupported(config.data());
     DataDirectory.requireWritable(config.data());
     process.checkSecurity(config.data(), warnings);
-    return () -> start(config, settings.get(AWAIT_RESTORE), foundingDelay, process);
+    boolean awaitsRestore = settings.get(AWAIT_RESTORE);
+    var record = settings.find(memberRecord).map(file -> new MemberRecord(file, config.data()));
+    if (record.isPresent()) {
+      record.get().check(!awaitsRestore && !config.rejoins() && config.join().isEmpty());
+    }
+    return () -> {
+      var supervisor = start(config, awaitsRestore, foundingDelay, process);
+      record.ifPresent(each -> each.writeOnceUsed(supervisor.member().joined()));
+      return supervisor;
+    };
   }
 
   private static MemberSupervisor start(

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role;
 
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsException;
 import dev.stator.replication.Peer;
@@ -69,8 +70,23 @@ record MemberPlan(String id, String members, List<String> join, boolean awaitsRe
               : peers.size() == 3 || (peers.size() == 1 && awaitsRestore),
           "A new cluster needs three servers in --join. To add a server without a member, leave it out of the list. To add a control plane member, list the others too and give it a new --id. For one machine, use 'stator local'.");
     }
+    if (storedId.isPresent() && !directory.hasMembership()) {
+      rejectOtherServersDisk(peers, self, storedId.get(), directory);
+    }
     String id = givenId.or(() -> storedId).orElseGet(() -> idIn(peers, self));
     return new MemberPlan(id, members, peers.isEmpty() ? others : List.of(), awaitsRestore);
+  }
+
+  private static void rejectOtherServersDisk(
+      List<Peer> peers, String self, String storedId, ServerDirectory directory) {
+    for (var peer : peers) {
+      if (peer.serviceAddress().equalsIgnoreCase(self) && !peer.id().equals(storedId)) {
+        throw new StartException(
+            "%s holds member %s, but this server, %s, runs member %s."
+                .formatted(directory.root(), storedId, self, peer.id()),
+            "Mount this server's own disk, or correct --host. Nothing was changed.");
+      }
+    }
   }
 
   /** Once the member has run, a change of {@code --join} does not change its group. */

@@ -14,6 +14,7 @@ import dev.stator.client.support.http.ClientSecurity;
 import dev.stator.client.support.http.DynamoClient;
 import dev.stator.client.support.sizing.MemorySetting;
 import dev.stator.client.support.sizing.ServerKind;
+import dev.stator.deploy.role.check.StartException;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.sizing.ProcessSizing;
@@ -74,9 +75,14 @@ class ServerRoleTest {
   @AfterEach
   void stopAll() {
     threads.shutdownNow();
+    closeAll();
+  }
+
+  private void closeAll() {
     try (var closing = Executors.newCachedThreadPool()) {
       running.values().forEach(process -> closing.execute(process::close));
     }
+    running.clear();
   }
 
   @Test
@@ -94,6 +100,79 @@ class ServerRoleTest {
     assertTrue(refusal.getMessage().contains("add --rejoin"), refusal.toString());
     assertFalse(Files.exists(directory.resolve("2/storage-node")));
     assertNothingLost(client(0));
+  }
+
+  @Test
+  void unmountedServersFormNoClusterAndServeAgainWithTheirDisks() throws Exception {
+    awaitReady(recordedServers());
+    createTable();
+    write(client(0));
+    closeAll();
+
+    for (int i = 0; i < 3; i++) {
+      int machine = i;
+      move(i + "", "disk" + i);
+      var refusal = assertThrows(StartException.class, () -> recordedServer(machine));
+      assertTrue(refusal.remedy().startsWith("Mount"), refusal.remedy());
+      assertFalse(Files.exists(directory.resolve(i + "")), "nothing is written");
+    }
+    closeAll();
+
+    move("disk1", "0");
+    var swapped = assertThrows(StartException.class, () -> recordedServer(0));
+    assertTrue(swapped.getMessage().contains("c-127.0.0.1-" + port(1, 0)), swapped.getMessage());
+    closeAll();
+    move("0", "disk1");
+
+    for (int i = 0; i < 3; i++) {
+      move("disk" + i, i + "");
+    }
+    awaitReady(recordedServers());
+    assertNothingLost(client(2));
+  }
+
+  @Test
+  @Soak
+  void theDisksReturnOneAtATimeAfterAnotherClusterHasFormed() throws Exception {
+    keys = SecurityDirectory.create(directory.resolve("keys"));
+    awaitReady(List.of(server(0, ""), server(1, ""), server(2, "")));
+    createTable();
+    write(client(0));
+    closeAll();
+    for (int i = 0; i < 3; i++) {
+      move(i + "", "disk" + i);
+    }
+    awaitReady(List.of(server(0, ""), server(1, ""), server(2, "")));
+    createTable();
+
+    for (int i = 0; i < 3; i++) {
+      running.remove("server" + i).close();
+      move(i + "", "mistake" + i);
+      move("disk" + i, i + "");
+      server(i, "").get();
+      if (i == 0) {
+        var first = running.get("server0");
+        Await.until(
+            "the node meets the other cluster",
+            () -> first.health.notReadyBecause().toString().contains("cluster"));
+      }
+    }
+    // A service manager restarts the servers that the other cluster has refused.
+    closeAll();
+    awaitReady(List.of(server(0, ""), server(1, ""), server(2, "")));
+    assertNothingLost(client(0));
+  }
+
+  private List<Future<String>> recordedServers() throws IOException {
+    return List.of(recordedServer(0), recordedServer(1), recordedServer(2));
+  }
+
+  private Future<String> recordedServer(int machine) throws IOException {
+    return server(machine, "--initial-partitions 1 --member-record record" + machine);
+  }
+
+  private void move(String from, String to) throws IOException {
+    Files.move(directory.resolve(from), directory.resolve(to));
   }
 
   @Test

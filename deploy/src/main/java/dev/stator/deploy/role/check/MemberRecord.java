@@ -1,0 +1,86 @@
+package dev.stator.deploy.role.check;
+
+import dev.stator.deploy.settings.Environment;
+import dev.stator.deploy.settings.Setting;
+import dev.stator.deploy.settings.SettingsException;
+import dev.stator.runtime.file.DurableFile;
+import dev.stator.runtime.file.MirroredFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file outside the data disk which shows that a control plane member has run on this machine.
+ * Without it, members whose disks are not mounted look like the first start of a new cluster. Only
+ * its existence counts; its text is for the operator.
+ *
+ * @param data the member's data directory
+ */
+public record MemberRecord(Path file, Path data) {
+  public static Setting<Path> setting(Environment environment) {
+    return Setting.of(
+        "member-record",
+        "FILE",
+        environment::path,
+        "A file outside the data disk that the member creates. While it exists, an empty --data forms no new cluster.");
+  }
+
+  /**
+   * Refuses a start on the wrong disk, before anything is written to it.
+   *
+   * @param mayFormCluster whether the settings let an empty member form a cluster
+   */
+  public void check(boolean mayFormCluster) {
+    if (file.normalize().startsWith(data.normalize())) {
+      throw new SettingsException("--member-record must be outside --data, on another disk.");
+    }
+    if (mayFormCluster && Files.exists(file) && isUnused()) {
+      throw new StartException(
+          "%s has no data, but %s shows that a control plane member has run on this machine."
+              .formatted(data, file),
+          "Mount the data disk, or correct --data. If the disk is lost for good, see docs/operate/recovery/disks.md. To start a new, empty cluster, delete %s."
+              .formatted(file));
+    }
+  }
+
+  /** A damaged member file counts as used, so that the member reports the damage. */
+  private boolean isUnused() {
+    return !MirroredFile.of(data.resolve("member")).exists()
+        || (DataDirectory.recorded(data, "started").orElse("").equals("false")
+            && DataDirectory.recorded(data, "joins").isEmpty()
+            && DataDirectory.recorded(data, "generation").isEmpty());
+  }
+
+  /** Creates the file now if the directory has been used, and otherwise when its log is open. */
+  public void writeOnceUsed(CompletionStage<?> logOpened) {
+    if (isUnused()) {
+      logOpened.thenRun(this::write);
+    } else {
+      write();
+    }
+  }
+
+  private void write() {
+    if (Files.exists(file)) {
+      return;
+    }
+    String text =
+        "A Stator control plane member keeps its data in %s.\nWhile this file exists, it forms no new cluster if that directory is empty.\n"
+            .formatted(data);
+    try {
+      var parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+      DurableFile.createDirectories(parent, /* fsync= */ true);
+      DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      LoggerFactory.getLogger(MemberRecord.class)
+          .warn(
+              "Cannot create {}, so a start without the data disk may form a new cluster. Correct --member-record and restart: {}",
+              file,
+              e.toString());
+    }
+  }
+}

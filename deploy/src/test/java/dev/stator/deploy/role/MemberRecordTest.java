@@ -1,0 +1,85 @@
+package dev.stator.deploy.role;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.deploy.role.check.MemberRecord;
+import dev.stator.testing.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MemberRecordTest extends RoleFixture {
+  private static final String MEMBERS =
+      "control-plane --data d --members c1=127.0.0.1:7101:7100,c2=127.0.0.1:7111:7110,c3=127.0.0.1:7121:7120";
+  private static final String SERVER =
+      "server --data d --az A --host 127.0.0.1 --join 127.0.0.1,127.0.0.1:7110,127.0.0.1:7120";
+
+  @ParameterizedTest
+  @ValueSource(strings = {MEMBERS, SERVER})
+  void anEmptyDirectoryNeedsADecision(String command) throws IOException {
+    variables.put("STATOR_MEMBER_RECORD", "record");
+    assertEquals(0, check(command).exitCode());
+
+    write("record", "");
+    check(command).assertMessage(1, "Mount the data disk");
+    for (String flag : List.of(" --rejoin", " --await-restore")) {
+      assertEquals(0, check(command + flag).exitCode(), flag);
+    }
+  }
+
+  @Test
+  void onlyAMemberThatCouldFormAClusterIsRefused() throws IOException {
+    variables.put("STATOR_MEMBER_RECORD", "record");
+    write("record", "");
+    assertEquals(0, check("control-plane --data d --id c4 --join 127.0.0.1:7110").exitCode());
+    assertEquals(0, check(SERVER + " --id c4").exitCode());
+    assertEquals(0, check(SERVER + " --internal-port 7130").exitCode());
+
+    write("d/member", "member=c1\nstarted=false\n");
+    check("control-plane --data d").assertMessage(1, "Mount the data disk");
+    for (String used :
+        List.of("started=true", "started=false\njoins=true", "started=false\ngeneration=7")) {
+      write("d/member", "member=c1\n" + used + "\n");
+      assertEquals(0, check("control-plane --data d").exitCode(), used);
+    }
+    check("control-plane --data d --member-record d/record").assertMessage(2, "outside --data");
+  }
+
+  @Test
+  void theRecordIsWrittenOnceTheDirectoryIsUsed() throws IOException {
+    var record = new MemberRecord(directory.resolve("machine/record"), directory.resolve("d"));
+    var opened = new CompletableFuture<Void>();
+    record.writeOnceUsed(opened);
+    assertFalse(Files.exists(record.file()));
+    opened.complete(null);
+    Files.delete(record.file());
+
+    write("d/member", "started=true\n");
+    record.writeOnceUsed(new CompletableFuture<Void>());
+    assertTrue(Files.exists(record.file()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"server", "control-plane"})
+  void theUnitKeepsTheRecordInAWritableDirectoryOutsideTheDataDisk(String role) throws IOException {
+    String unit =
+        Files.readString(Checkout.ROOT.resolve("deploy/systemd/stator-" + role + ".service"));
+    var variable = Pattern.compile("(?m)^Environment=(\\w+)=(.+)$").matcher(unit);
+    assertTrue(variable.find());
+    variables.put(variable.group(1), variable.group(2));
+
+    var file = Path.of(check(role.equals("server") ? SERVER : MEMBERS).value("member-record"));
+
+    assertFalse(file.startsWith("/var/lib/stator"));
+    var state = Path.of("/var/lib").relativize(file.getParent());
+    assertTrue(Pattern.compile("(?m)^StateDirectory=.* " + state + "$").matcher(unit).find());
+  }
+}
