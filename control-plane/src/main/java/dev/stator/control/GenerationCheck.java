@@ -97,7 +97,7 @@ final class GenerationCheck {
     if (generation > folder.generation()) {
       replaced.completeExceptionally(
           new IOException(
-              "This member's data is from before a metadata restore, as %s reports. To use this machine again, start it with an empty --data and --rejoin or --join."
+              "This member's data is from before a metadata restore, as %s reports. To use this machine again, move the directory aside, and start it with --rejoin or --join. Keep the directory: it may have changes that the restore lacks. See docs/operate/recovery/disks.md."
                   .formatted(source)));
     }
   }

@@ -88,7 +88,7 @@ final class MemberAdmission {
       var others = directory.others();
       if (others.isEmpty()) {
         throw new IOException(
-            "%s has not finished joining a control plane. Start it with --join, or with an empty --data."
+            "%s has not finished joining a control plane. Check that the right disk is mounted, and start it with --join."
                 .formatted(folder.path()));
       }
       var greetings = greetings(false);
@@ -111,7 +111,7 @@ final class MemberAdmission {
       }
       if (round % 50 == 0 && round > 0 && calling != null) {
         LOG.warn(
-            "{} has no data, and forms no cluster while processes of cluster {} call it. Start the other members. If most members have lost their data, see docs/operate/recovery/metadata.md. To start a new cluster, stop those processes.",
+            "{} has no data, and forms no cluster while processes of cluster {} call it. Mount the members' disks, and start the other members. If most members have lost their data, see docs/operate/recovery/metadata.md. To start a new cluster, stop those processes.",
             memberId,
             calling);
       } else if (round % 50 == 0) {
@@ -179,7 +179,7 @@ final class MemberAdmission {
     }
     if (!rejoins) {
       throw new IOException(
-          "The data directory %s is new or was emptied, but member %s has run before. Start it with its previous data: --data DIR. If that is lost, add --rejoin."
+          "The data directory %s is new or was emptied, but member %s has run before. Mount its disk, or correct --data. If the disk is lost, and 'stator cluster members' shows a leader, add --rejoin."
               .formatted(folder.path(), memberId));
     }
   }

@@ -108,7 +108,7 @@ final class MemberFolder implements AutoCloseable {
               + lines.get("member")
               + ", not "
               + config.memberId()
-              + ". Start that member, or name another folder: --data DIR.");
+              + ". Mount this member's own disk, or correct --id or --data.");
     }
     lines.put("raft-port", String.valueOf(port("raft-port", config.raftPort(), config.bind())));
     lines.put(

@@ -41,14 +41,14 @@ final class NewControlPlane {
       admin.throwIfTlsRefused();
       throw new CommandFailure(
           "No control plane member answers at " + String.join(", ", addresses) + ".",
-          "Start the new members with an empty --data and --await-restore.");
+          "Move the old members' directories aside, and start the new members with --await-restore.");
     }
     for (var member : found.members().active()) {
       var state = member.id().equals(found.memberId()) ? found : describe(member.serviceAddress());
       if (state == null) {
         throw new CommandFailure(
             "Member %s does not answer at %s.".formatted(member.id(), member.serviceAddress()),
-            "Start it with an empty --data and --await-restore.");
+            "Move its directory aside, and start it with --await-restore.");
       }
       members.add(state);
     }
@@ -78,7 +78,7 @@ final class NewControlPlane {
                     member.clusterId().isEmpty()
                         ? ""
                         : ": it has the data of cluster " + member.clusterId()),
-            "Nothing was changed. Start it with an empty --data and --await-restore, and without --join or --rejoin.");
+            "Nothing was changed. If 'stator cluster members' shows a leader of your cluster, no restore is needed. Otherwise move the member's directory aside, and start it with --await-restore and without --join or --rejoin.");
       }
     }
   }
@@ -109,7 +109,7 @@ final class NewControlPlane {
       if (System.nanoTime() - deadline > 0) {
         throw new CommandFailure(
             "The metadata is restored, but the cluster is still waiting for " + missing + ".",
-            "Check the logs, and that every process's --control-plane names the new members. If the control plane has lost its majority since the restore, start all members with an empty --data and restore again.");
+            "Check the logs, and that every process's --control-plane names the new members. If the control plane has lost its majority since the restore, move all members' directories aside and restore again.");
       }
       if (!missing.equals(shown)) {
         System.out.println("Waiting for " + missing + " ...");

@@ -41,14 +41,14 @@ record MemberPlan(String id, String members, List<String> join, boolean awaitsRe
     if (directory.memberWasRemoved()) {
       require(
           givenId.isEmpty() || givenId.equals(storedId),
-          "%s holds a removed member. Delete that directory to add a new member."
+          "%s holds a removed member. Move that directory aside to add a new member."
               .formatted(directory.member()));
       return null;
     }
     if (others.size() == listed.size()) {
       require(
           storedId.isEmpty(),
-          "%s holds a control plane member, but --join does not list this server, %s. List it. If the member was removed, delete that directory."
+          "%s holds a control plane member, but --join does not list this server, %s. Check that the right disk is mounted, and list this server. If 'stator cluster members' shows that the member was removed, move that directory aside."
               .formatted(directory.member(), self));
       require(givenId.isEmpty(), "--id needs this server, %s, in --join.".formatted(self));
       return null;

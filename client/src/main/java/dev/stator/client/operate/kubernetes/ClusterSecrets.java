@@ -72,7 +72,7 @@ final class ClusterSecrets {
           "This release has volumes, such as %s, but no Secret %s. No keys were generated."
               .formatted(
                   claims.getFirst().at("/metadata/name").asText(), secretName(ROLES.getFirst())),
-          "Restore the Secrets from your backup. To discard the data instead, delete the volume claims.");
+          "Restore the Secrets from your backup: the volumes may hold the only copy of the data. To start an empty cluster instead, use another release name.");
     }
   }
 

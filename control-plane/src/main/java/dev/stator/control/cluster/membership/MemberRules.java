@@ -18,7 +18,7 @@ final class MemberRules {
   private MemberRules() {}
 
   static String removedMessage(String memberId) {
-    return "Member %s was removed from the control plane and cannot rejoin. To add this machine as a new member, start it with a new --id, an empty --data and --join."
+    return "Member %s was removed from the control plane and cannot rejoin. To add this machine as a new member, move its directory aside, and start it with a new --id and --join. See docs/operate/recovery/disks.md."
         .formatted(memberId);
   }
 
@@ -28,7 +28,7 @@ final class MemberRules {
    * the log.
    */
   static String lostDataMessage(String memberId) {
-    return "Member %s has run before, but its data directory is new or was emptied. Start it with its previous data. If that is lost, run 'stator cluster members remove %s', and start a member with a new --id, an empty --data and --join."
+    return "Member %s has run before, but its data directory is new or was emptied. Mount its disk, or correct --data. If the disk is lost, run 'stator cluster members remove %s', and start a member with a new --id, an empty --data and --join."
         .formatted(memberId, memberId);
   }
 

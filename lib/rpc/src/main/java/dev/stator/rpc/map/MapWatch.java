@@ -372,7 +372,7 @@ public final class MapWatch implements AutoCloseable {
     if (!ignoredCluster.equals(other.clusterId())) {
       ignoredCluster = other.clusterId();
       LOG.warn(
-          "Ignoring the map of cluster {}: this process belongs to cluster {}. To change clusters, start it with an empty --data.",
+          "Ignoring the map of cluster {}: this process belongs to cluster {}. Check --control-plane, and that the members and this process have the right disks. To change clusters, move the data directory aside. See docs/operate/recovery/disks.md.",
           other.clusterId(),
           ownCluster);
     }
