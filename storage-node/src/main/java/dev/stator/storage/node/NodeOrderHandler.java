@@ -132,8 +132,8 @@ public final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public OrderResult removeReplica(FencingToken token, long partitionId) {
-    return lifecycle.remove(token, partitionId);
+  public OrderResult removeReplica(FencingToken token, long partitionId, boolean keepsFiles) {
+    return lifecycle.remove(token, partitionId, keepsFiles);
   }
 
   @Override

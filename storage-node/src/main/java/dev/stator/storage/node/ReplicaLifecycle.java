@@ -60,9 +60,9 @@ final class ReplicaLifecycle {
     }
   }
 
-  OrderResult remove(FencingToken token, long partitionId) {
+  OrderResult remove(FencingToken token, long partitionId, boolean keepsFiles) {
     synchronized (replicas.lifecycleLock()) {
-      return removeLocked(token, partitionId);
+      return removeLocked(token, partitionId, keepsFiles);
     }
   }
 
@@ -137,12 +137,15 @@ final class ReplicaLifecycle {
         partition.partitionId(), token.term(), token.step(), partition, peers, hasBase);
   }
 
-  private OrderResult removeLocked(FencingToken token, long partitionId) {
+  private OrderResult removeLocked(FencingToken token, long partitionId, boolean keepsFiles) {
     var refused = tokens.check(token, partitionId);
     if (refused != null) {
       return refused;
     }
     try {
+      if (keepsFiles) {
+        replicas.setAside(partitionId);
+      }
       var tombstone =
           new CatalogEntry(partitionId, token.term(), token.step(), null, List.of(), false);
       replicas.catalog().put(tombstone);

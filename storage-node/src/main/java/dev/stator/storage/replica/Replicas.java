@@ -12,6 +12,7 @@ import dev.stator.replication.Faults;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.Replication;
+import dev.stator.replication.ratis.disk.GroupFolders;
 import dev.stator.replication.ratis.disk.LogMarker;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
@@ -279,14 +280,16 @@ public final class Replicas implements ItemExchange, AutoCloseable {
 
   /**
    * Deletes the logs and stores that the catalog does not list. An interrupted creation or removal
-   * leaves them.
+   * leaves them. One that has had a log and has no tombstone is set aside, because the catalog may
+   * be wrong.
    */
   public void removeUnlisted() throws IOException {
     if (catalog.entries().isEmpty() && !replication.unopened().isEmpty()) {
       throw new DamagedFileException(
           partitionsFolder.resolveSibling("catalog"),
-          "it is missing, but the node has replicas. Replace the node: see docs/operate/recovery/damage.md.");
+          "it is missing, but the node has replicas. Keep the directory, and see docs/operate/recovery/damage.md.");
     }
+    setAsideUnknown();
     var listed = new ArrayList<UUID>();
     var listedFolders = new ArrayList<Path>();
     for (var entry : catalog.entries()) {
@@ -310,6 +313,39 @@ public final class Replicas implements ItemExchange, AutoCloseable {
         }
       }
     }
+  }
+
+  private void setAsideUnknown() throws IOException {
+    if (!Files.isDirectory(partitionsFolder)) {
+      return;
+    }
+    try (var folders = Files.newDirectoryStream(partitionsFolder)) {
+      for (Path each : folders) {
+        String name = String.valueOf(each.getFileName());
+        if (name.matches("\\d{1,18}")
+            && catalog.get(Long.parseLong(name)) == null
+            && Files.exists(each.resolve("has-log"))) {
+          keepFiles(Long.parseLong(name), "unlisted-" + UUID.randomUUID());
+        }
+      }
+    }
+  }
+
+  /** Closes a replica, and keeps its files in a directory that its removal does not delete. */
+  public synchronized void setAside(long partitionId) throws IOException {
+    var entry = catalog.get(partitionId);
+    if (entry != null && !entry.isTombstone()) {
+      closeReplica(partitionId);
+      unopenable.put(partitionId, new IOException("the replica was abandoned"));
+      keepFiles(partitionId, entry.tokenTerm() + "-" + entry.tokenStep());
+    }
+  }
+
+  private void keepFiles(long partitionId, String suffix) throws IOException {
+    AbandonedFiles.keep(
+        folderOf(partitionId).root(),
+        GroupFolders.find(raftFolder, groupId(partitionId)),
+        partitionsFolder.resolveSibling("abandoned").resolve(partitionId + "-" + suffix));
   }
 
   /** Opens a replica of the catalog, unless it is already open. */

@@ -30,7 +30,10 @@ public interface NodeOrders {
   OrderResult createReplica(
       FencingToken token, PartitionRecord partition, List<PeerAddress> peers, boolean campaign);
 
-  OrderResult removeReplica(FencingToken token, long partitionId);
+  /**
+   * @param keepsFiles whether the replica's files are set aside instead of deleted
+   */
+  OrderResult removeReplica(FencingToken token, long partitionId, boolean keepsFiles);
 
   /** Stops a replica that has diverged. It serves nothing until it is rebuilt. */
   OrderResult stopReplica(FencingToken token, long partitionId, String why);

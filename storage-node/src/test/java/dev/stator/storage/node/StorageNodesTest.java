@@ -9,15 +9,19 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.NodeSurveyClient;
+import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.storage.fixture.Commands;
+import dev.stator.storage.replica.Catalog;
+import dev.stator.storage.replica.CatalogEntry;
 import dev.stator.storage.store.Tamper;
 import dev.stator.storage.store.file.ReplicaFolder;
 import dev.stator.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -137,6 +141,41 @@ class StorageNodesTest extends StorageNodesFixture {
             ? true
             : null);
     assertTrue(!await(() -> fault(damaged)).isEmpty());
+  }
+
+  @Test
+  void anAbandonedOrUnlistedReplicaKeepsItsFiles() throws Exception {
+    createPartition();
+    assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(Commands.TABLE)));
+    put("only-copy", 1);
+    assertVerifiedEqual(1, 3);
+
+    var token = token("na");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertEquals(new OrderResult.Done(), client("na").setAsideReplica(token, 1));
+    }
+    assertEquals("removed", fault("na"));
+    assertTrue(Files.notExists(root.resolve("A/partitions/1")));
+    assertKeptOnce("A");
+
+    stopNode("nb");
+    var catalog = root.resolve("B/catalog");
+    MirroredFile.of(catalog).delete();
+    Catalog.open(catalog).put(new CatalogEntry(9, 1, 1, null, List.of(), false));
+    startNode("B");
+    assertKeptOnce("B");
+
+    assertEquals(new OrderResult.Done(), client("nc").removeReplica(token("nc"), 1));
+    assertTrue(Files.notExists(root.resolve("C/abandoned")));
+  }
+
+  private void assertKeptOnce(String zone) throws Exception {
+    try (var kept = Files.walk(root.resolve(zone).resolve("abandoned"))) {
+      var names = kept.map(file -> file.getFileName().toString()).toList();
+      assertEquals(1, Collections.frequency(names, "replica"), names.toString());
+      assertTrue(names.stream().anyMatch(name -> name.startsWith("MANIFEST")), names.toString());
+      assertTrue(names.stream().anyMatch(name -> name.startsWith("log_")), names.toString());
+    }
   }
 
   @Test

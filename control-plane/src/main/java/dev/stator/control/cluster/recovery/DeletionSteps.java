@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes abandoned replicas. They are the only other copies if the survivor is lost, so none is
- * deleted while the partition has no leader. While it has a single voter, one is deleted only if
- * its node is needed for the second.
+ * Removes abandoned replicas; their nodes keep the files. They are the only other replicas if the
+ * survivor is lost, so none is removed while the partition has no leader. While it has a single
+ * voter, one is removed only if its node is needed for the second.
  */
 final class DeletionSteps {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionSteps.class);
@@ -79,10 +79,10 @@ final class DeletionSteps {
     }
     var remaining = new ArrayList<>(recovery.abandoned());
     for (var node : nodes) {
-      if (context.orders().removeReplica(node, recovery.partitionId())
+      if (context.orders().setAsideReplica(node, recovery.partitionId())
           instanceof OrderResult.Done) {
         LOG.warn(
-            "Deleted the abandoned replica of partition {} on {}",
+            "Removed the abandoned replica of partition {} on {}. The node's log says where its files are kept",
             recovery.partitionId(),
             node.nodeId());
         remaining.remove(node.nodeId());

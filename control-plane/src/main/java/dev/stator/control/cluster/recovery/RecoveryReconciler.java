@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes each recorded recovery through its phases, and deletes its abandoned replicas. Every step
+ * Takes each recorded recovery through its phases, and removes its abandoned replicas. Every step
  * is idempotent, so a new control plane leader continues from the record.
  */
 final class RecoveryReconciler implements Reconciler {
@@ -129,7 +129,7 @@ final class RecoveryReconciler implements Reconciler {
     var node = image.nodes().get(recovery.survivor());
     return node == null
         ? new OrderResult.Refused("There is no node " + recovery.survivor() + ".")
-        : context.orders().removeReplica(node, recovery.partitionId());
+        : context.orders().setAsideReplica(node, recovery.partitionId());
   }
 
   private static OrderResult create(

@@ -127,7 +127,7 @@ final class RefillPlanner {
             ? reason
                 + "\nEvery running node has an old replica. The one on "
                 + target
-                + " is deleted first."
+                + " is set aside first."
             : reason,
         null,
         List.copyOf(holders),

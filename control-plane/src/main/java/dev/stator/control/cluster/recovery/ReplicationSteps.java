@@ -98,7 +98,7 @@ final class ReplicationSteps {
     // The target may have a leftover replica with entries that the recovery lost.
     return target != null
         && (voters.contains(target.nodeId())
-            || context.orders().removeReplica(target, partition.partitionId())
+            || context.orders().setAsideReplica(target, partition.partitionId())
                 instanceof OrderResult.Done)
         && save(
             context,

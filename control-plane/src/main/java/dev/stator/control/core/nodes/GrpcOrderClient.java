@@ -68,6 +68,11 @@ public final class GrpcOrderClient implements OrderClient {
   }
 
   @Override
+  public OrderResult setAsideReplica(NodeRecord node, long partitionId) {
+    return client(node, CREATE_DEADLINE).setAsideReplica(token(node), partitionId);
+  }
+
+  @Override
   public OrderResult resumeSurvivor(NodeRecord node, ResumeOrder order) {
     return new ReplicaRecoveryClient(channels.apply(node.serviceAddress()), PROMOTE_DEADLINE)
         .resumeSurvivor(token(node), order);

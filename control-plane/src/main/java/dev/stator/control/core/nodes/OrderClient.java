@@ -38,8 +38,14 @@ public interface OrderClient {
   /** Stops a replica that differs from the majority, so that it is rebuilt. */
   OrderResult stopReplica(NodeRecord node, long partitionId, String why);
 
-  /** Deletes the node's replica. The node never bootstraps that group again. */
+  /**
+   * Deletes the node's replica. The node never bootstraps that group again. The caller must know
+   * that a majority without it holds all its acknowledged writes (INV-13).
+   */
   OrderResult removeReplica(NodeRecord node, long partitionId);
+
+  /** Like {@link #removeReplica} where that is not known: the node keeps the files. */
+  OrderResult setAsideReplica(NodeRecord node, long partitionId);
 
   /** Makes the node's replica the only voter, as the recovery with this Raft term orders. */
   OrderResult promoteSurvivor(NodeRecord node, long partitionId, long recoveryTerm);

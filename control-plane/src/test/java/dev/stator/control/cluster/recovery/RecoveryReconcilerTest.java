@@ -56,6 +56,7 @@ class RecoveryReconcilerTest extends ControlPlaneFixture {
     assertEquals(Phase.DONE, recovery().phase());
     assertEquals(List.of(), recovery().abandoned());
     assertEquals(List.of(), nodes.broken());
+    assertEquals(0, nodes.deletions, "the abandoned replicas may have the only copy of a write");
   }
 
   @Test

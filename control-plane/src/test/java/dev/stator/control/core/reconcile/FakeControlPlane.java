@@ -228,6 +228,11 @@ public final class FakeControlPlane implements ReconcileContext {
       }
 
       @Override
+      public OrderResult setAsideReplica(NodeRecord node, long partitionId) {
+        return effect(() -> nodes.setAsideReplica(node, partitionId));
+      }
+
+      @Override
       public Verification verify(NodeRecord node, long partitionId, long verifyId) {
         return effect(() -> nodes.verify(node, partitionId, verifyId));
       }

@@ -42,6 +42,9 @@ public final class FakeNodes implements OrderClient {
   /** Whether an earlier order splits the partition just after the leader has refused a split. */
   public boolean lateOrderSplits;
 
+  /** How many orders to delete a replica's files have been given. */
+  public int deletions;
+
   /** The Raft term that every replica reports. */
   public long term = 1;
 
@@ -253,6 +256,12 @@ public final class FakeNodes implements OrderClient {
 
   @Override
   public synchronized OrderResult removeReplica(NodeRecord node, long partitionId) {
+    deletions++;
+    return setAsideReplica(node, partitionId);
+  }
+
+  @Override
+  public synchronized OrderResult setAsideReplica(NodeRecord node, long partitionId) {
     if (!up(node.nodeId())) {
       return new OrderResult.Unreachable("down");
     }

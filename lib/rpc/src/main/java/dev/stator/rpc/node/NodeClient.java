@@ -91,8 +91,18 @@ public final class NodeClient {
   }
 
   public OrderResult removeReplica(FencingToken token, long partitionId) {
+    return remove(token, partitionId, /* keepsFiles= */ false);
+  }
+
+  /** Removes a replica, but keeps its files. A node of an earlier release deletes them. */
+  public OrderResult setAsideReplica(FencingToken token, long partitionId) {
+    return remove(token, partitionId, /* keepsFiles= */ true);
+  }
+
+  private OrderResult remove(FencingToken token, long partitionId, boolean keepsFiles) {
     var request =
         RemoveReplicaRequest.newBuilder()
+            .setKeepsFiles(keepsFiles)
             .setToken(NodeCodec.encode(token))
             .setPartitionId(partitionId)
             .build();

@@ -19,9 +19,9 @@ final class RecoveryText {
         - Acknowledged writes that did not reach the survivor, and their stream records.
           Deleted items can reappear.
         - Parts of transactions, which can leave other partitions with the rest.
-      The abandoned replicas are deleted when their nodes run. Make sure that the lost nodes are
-      stopped, not just unreachable. If one of them can be restarted with its data, do that
-      instead: it loses nothing.
+      The abandoned replicas are set aside when their nodes run, and never serve again. Make sure
+      that the lost nodes are stopped, not just unreachable, and that their disks are not just
+      unmounted. If one of them can be restarted with its data, do that instead: it loses nothing.
       """;
 
   static final String REFILL_WARNING =
