@@ -5,6 +5,7 @@ import dev.stator.client.support.discovery.RouterRegistry;
 import dev.stator.client.support.discovery.RunningRouter;
 import dev.stator.deploy.local.PartsMetrics;
 import dev.stator.deploy.role.check.KeyFileChecks;
+import dev.stator.deploy.role.check.MountWatch;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;
@@ -163,6 +164,7 @@ final class RoleProcess implements AutoCloseable {
   /** Starts the role that owns a data directory, and closes it with this process. */
   <T extends AutoCloseable> T start(Path data, SecuredData.Start<T> role) throws IOException {
     T started = SecuredData.start(data, security, () -> closing.add(connect(role)));
+    closing.add(new MountWatch(data, RoleProcess::halt).start());
     if (!roleStarted) {
       roleStarted = true;
       metrics.watchDisk(data);
@@ -229,6 +231,12 @@ final class RoleProcess implements AutoCloseable {
         lifecycle.fail(1);
       }
     });
+  }
+
+  /** Ends the process without the writes of an orderly shutdown. */
+  private static void halt(String reason) {
+    System.err.println("stator: " + reason);
+    Runtime.getRuntime().halt(1);
   }
 
   /** Adds the files of this process to the support bundle. */
