@@ -143,7 +143,8 @@ final class ReplicaLifecycle {
       return refused;
     }
     try {
-      if (keepsFiles) {
+      // An abandoned replica is also removed as a stray, once its partition has been merged.
+      if (keepsFiles || replicas.isBlocked(partitionId)) {
         replicas.setAside(partitionId);
       }
       var tombstone =

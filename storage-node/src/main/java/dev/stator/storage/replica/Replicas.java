@@ -257,6 +257,10 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     blocked = Map.copyOf(reasons);
   }
 
+  public boolean isBlocked(long partitionId) {
+    return blocked.containsKey(partitionId);
+  }
+
   /** Returns the faults of the replicas that have stopped or failed to open, by partition. */
   public Map<Long, Throwable> faults() {
     var faults = new HashMap<>(unopenable);

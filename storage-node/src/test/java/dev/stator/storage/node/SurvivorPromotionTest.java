@@ -45,6 +45,7 @@ import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.GlobalSongs;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.testing.Await;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +109,9 @@ class SurvivorPromotionTest extends StorageNodesFixture {
     assertEquals(kept, get("kept"));
     put("new", 2);
     assertEquals(List.of("na"), client("na").status().replicas().getFirst().voters());
+
+    assertEquals(new OrderResult.Done(), client("nb").removeReplica(token("nb"), 1));
+    assertTrue(Files.isDirectory(root.resolve("B/abandoned")), "any order keeps the files");
   }
 
   @Test
