@@ -2,6 +2,7 @@ package dev.stator.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.service.MemberClient;
@@ -105,6 +106,32 @@ class ReturnedDirectoryTest {
     // A lagging member may still name the other directory, which no longer restricts this one.
     control.stop("c1");
     assertEquals("true", MemberFile.read(folder.resolve("c1")).get("returned"));
+  }
+
+  @Test
+  @Soak
+  void theDirectoriesReturnOneAtATimeAfterAnotherClusterHasFormed() throws Exception {
+    String node = registerNode();
+    String cluster = control.member("c1").image().clusterId();
+    ALL.forEach(control::stop);
+    for (String id : ALL) {
+      control.start(id, folder.resolve(id + "-empty"));
+    }
+    awaitVoters();
+    assertNotEquals(cluster, control.member("c1").image().clusterId());
+
+    for (String id : ALL) {
+      control.stop(id);
+      control.start(id);
+      control.awaitLeader();
+    }
+    awaitVoters();
+    for (String id : ALL) {
+      var member = control.member(id);
+      Await.until("the node", () -> member.image().nodes().containsKey(node));
+      assertEquals(cluster, member.image().clusterId());
+      assertFalse(member.isOldCopy());
+    }
   }
 
   private void rejoinEmpty(String id) throws Exception {

@@ -133,7 +133,7 @@ class ServerRoleTest {
 
   @Test
   @Soak
-  void theDisksReturnOneAtATimeAfterAnotherClusterHasFormed() throws Exception {
+  void theDisksReturnAfterAnotherClusterHasFormed() throws Exception {
     keys = SecurityDirectory.create(directory.resolve("keys"));
     awaitReady(List.of(server(0, ""), server(1, ""), server(2, "")));
     createTable();
@@ -145,20 +145,12 @@ class ServerRoleTest {
     awaitReady(List.of(server(0, ""), server(1, ""), server(2, "")));
     createTable();
 
+    closeAll();
+
     for (int i = 0; i < 3; i++) {
-      running.remove("server" + i).close();
       move(i + "", "mistake" + i);
       move("disk" + i, i + "");
-      server(i, "").get();
-      if (i == 0) {
-        var first = running.get("server0");
-        Await.until(
-            "the node meets the other cluster",
-            () -> first.health.notReadyBecause().toString().contains("cluster"));
-      }
     }
-    // A service manager restarts the servers that the other cluster has refused.
-    closeAll();
     awaitReady(List.of(server(0, ""), server(1, ""), server(2, "")));
     assertNothingLost(client(0));
   }
