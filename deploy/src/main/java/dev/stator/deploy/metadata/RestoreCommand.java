@@ -34,9 +34,10 @@ import picocli.CommandLine.Parameters;
     description = "Restores the metadata into a new control plane, updated from the storage nodes.",
     footer = {
       "",
-      "Stop the old members, keep the storage nodes running, and start the new members with an",
-      "empty --data and --await-restore. The command shows what changed since the backup and what",
-      "is lost, and asks for confirmation. It is safe to interrupt and to repeat.",
+      "If the members' disks still exist, mount them instead. Otherwise stop the old members, move",
+      "their directories aside, keep the storage nodes running, and start the new members with",
+      "--await-restore. The command shows what changed since the backup and what is lost, and asks",
+      "for confirmation. It is safe to interrupt and to repeat.",
       "",
       "Examples:",
       "  stator metadata restore metadata.backup --control-plane db1:7100 --dry-run",

@@ -102,7 +102,9 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         node ->
             NodeCodec.encode(
                 node.removeReplica(
-                    NodeCodec.decode(request.getToken()), request.getPartitionId(), request.getKeepsFiles())));
+                    NodeCodec.decode(request.getToken()),
+                    request.getPartitionId(),
+                    request.getKeepsFiles())));
   }
 
   @Override

@@ -134,6 +134,7 @@ class VmGuideTest {
         "stator\nName:\tjava",
         "NoNewPrivs:\t1",
         "Seccomp:\t2");
+    machines.run("db1", "ls /var/lib/stator-machine/member");
   }
 
   /** Warnings are expected, because the machines share a disk and have no time service. */

@@ -44,7 +44,10 @@ final class RemoveMemberCommand implements Callable<Integer> {
             "The removal of " + memberId + " is still in progress.",
             "It needs a majority of the other voters, and waits for any member that is catching up. See 'stator cluster members'.");
       }
-      options.say("Member " + memberId + " is removed. Keep its data directory until 'stator cluster members' shows that all others vote.");
+      options.say(
+          "Member "
+              + memberId
+              + " is removed. Keep its data directory until 'stator cluster members' shows that all others vote.");
       return 0;
     }
   }

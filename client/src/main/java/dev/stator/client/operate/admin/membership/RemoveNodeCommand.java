@@ -42,7 +42,10 @@ public final class RemoveNodeCommand implements Callable<Integer> {
             nodeId + " was not removed. " + result.why(),
             "Check 'stator cluster status' and repeat the command.");
       }
-      options.say("Node " + nodeId + " is removed. Keep its data directory until 'stator cluster status' reports no failure.");
+      options.say(
+          "Node "
+              + nodeId
+              + " is removed. Keep its data directory until 'stator cluster status' reports no failure.");
       return 0;
     }
   }
