@@ -41,7 +41,8 @@ class ReplacedDirectoryTest {
           }
         };
     try (var server =
-        GrpcServer.start("127.0.0.1", 0, GenerationHeader.rejectOlder(() -> peerGeneration, peer))) {
+        GrpcServer.start(
+            "127.0.0.1", 0, GenerationHeader.rejectOlder(() -> peerGeneration, peer))) {
       var c1 = TestControlPlane.newPeer("c1");
       var c2 = new Peer("c2", "127.0.0.1:" + TestPorts.reserve(), "127.0.0.1:" + server.port());
       var members = List.of(c1, c2, TestControlPlane.newPeer("c3"));
