@@ -32,6 +32,8 @@ final class ManualCompaction {
     database.users().enter();
     try (var options = new CompactRangeOptions()) {
       options.setExclusiveManualCompaction(false);
+      // The Java binding attaches the flag at the first call, and compactRange copies the options.
+      options.setCanceled(false);
       options.setBottommostLevelCompaction(
           CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
       try {
