@@ -190,7 +190,9 @@ class MigrateTest {
     source.put(1, "second");
     String arn = source.describe().latestStreamArn();
     var marks = new ArrayList<Boolean>();
-    for (var shard : streams.describeStream(r -> r.streamArn(arn)).streamDescription().shards()) {
+    var described = streams.describeStream(r -> r.streamArn(arn));
+    assertTrue(described.sdkHttpResponse().firstMatchingHeader("X-Stator-Time").isPresent());
+    for (var shard : described.streamDescription().shards()) {
       var start =
           streams.getShardIterator(
               r -> r.streamArn(arn).shardId(shard.shardId()).shardIteratorType("TRIM_HORIZON"));

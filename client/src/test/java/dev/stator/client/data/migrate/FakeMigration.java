@@ -68,7 +68,7 @@ abstract class FakeMigration {
             clock));
   }
 
-  private static <C extends SdkClient> Endpoints<C> endpoints(String role, C client) {
+  static <C extends SdkClient> Endpoints<C> endpoints(String role, C client) {
     return new Endpoints<>(role, List.of(new HostPort("127.0.0.1", 1)), _ -> client, _ -> {});
   }
 }

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -64,6 +65,13 @@ final class FakeServer implements AutoCloseable {
 
   volatile Function<String, Fault> faultOfOperation = _ -> Fault.NONE;
   volatile String serverName = "Server";
+
+  /** Additional header lines by operation. */
+  volatile Function<String, String> headersOfOperation = _ -> "";
+
+  /** The error of the Date header, which a proxy takes from its own clock. */
+  volatile Duration dateError = Duration.ZERO;
+
   volatile List<Map<String, String>> vectorIndexes = List.of();
 
   /** The access key and the region of each signature, as "KEY REGION". */
@@ -162,7 +170,8 @@ final class FakeServer implements AutoCloseable {
         members.put("VectorIndexes", vectorIndexes);
         result = Map.of("Table", members);
       }
-      return response(200, fault == Fault.WRONG_CHECKSUM ? "x-amz-crc32: 1\r\n" : "", result);
+      String checksum = fault == Fault.WRONG_CHECKSUM ? "x-amz-crc32: 1\r\n" : "";
+      return response(200, checksum + headersOfOperation.apply(operation), result);
     } catch (InvocationTargetException e) {
       return e.getCause() instanceof DynamoDbException refusal
           ? error(400, refusal.getClass().getSimpleName())
@@ -179,7 +188,8 @@ final class FakeServer implements AutoCloseable {
   private String response(int status, String headers, Object content) throws IOException {
     String body = JSON.writeValueAsString(plain(content));
     String date =
-        DateTimeFormatter.RFC_1123_DATE_TIME.format(table.stream.now().atOffset(ZoneOffset.UTC));
+        DateTimeFormatter.RFC_1123_DATE_TIME.format(
+            table.stream.now().plus(dateError).atOffset(ZoneOffset.UTC));
     return "HTTP/1.1 %d -\r\nServer: %s\r\nDate: %s\r\nContent-Length: %d\r\n%s\r\n%s"
         .formatted(status, serverName, date, body.length(), headers, body);
   }

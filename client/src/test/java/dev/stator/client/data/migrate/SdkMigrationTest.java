@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.data.migrate.FakeServer.Fault;
+import dev.stator.client.data.migrate.stream.SourceStream;
 import dev.stator.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
@@ -103,16 +106,38 @@ class SdkMigrationTest extends FakeMigration {
     assertTrue(clock.since(start).toSeconds() < 2);
   }
 
-  @Test
-  void failsIfStatorTrimmedAChildShardBeforeItWasListed() {
-    server.serverName = "Stator";
+  @ParameterizedTest
+  @ValueSource(strings = {"0.4.0", "0.4.0 behind a proxy", "behind a proxy"})
+  void failsIfStatorTrimmedAChildShardBeforeItWasListed(String kindOfSource) {
     crashInScan();
+    switch (kindOfSource) {
+      case "0.4.0" -> server.serverName = "Stator";
+      case "0.4.0 behind a proxy" ->
+          server.headersOfOperation =
+              operation ->
+                  operation.equals("GetShardIterator") ? "X-Stator-Sequence-Number: 1\r\n" : "";
+      default -> sendTimeHeader();
+    }
     source.stream.roll();
     source.put("b", 1);
     source.put("c", 1);
     source.stream.trimOpenShard();
     var failure = assertThrows(CommandFailure.class, () -> migrate(table, stream));
     assertTrue(failure.getMessage().contains(source.stream.shardId(1)), failure.getMessage());
+  }
+
+  @Test
+  void theTimeOfStatorDoesNotComeFromAProxy() throws Exception {
+    server.dateError = Duration.ofHours(1);
+    sendTimeHeader();
+    var sourceStream = new SourceStream(endpoints("stream", stream), "arn", clock);
+    assertTrue(sourceStream.isEnabled());
+    assertEquals(source.stream.now().toEpochMilli(), sourceStream.nowMillis());
+  }
+
+  private void sendTimeHeader() {
+    server.headersOfOperation =
+        _ -> "X-Stator-Time: " + source.stream.now().toEpochMilli() + "\r\n";
   }
 
   @Test

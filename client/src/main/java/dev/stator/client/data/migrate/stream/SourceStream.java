@@ -9,6 +9,7 @@ import dev.stator.client.support.table.Endpoints;
 import dev.stator.model.stream.SequenceNumber;
 import dev.stator.runtime.concurrent.Parallel;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +42,14 @@ public final class SourceStream {
   /** Limits the time for skipping old records where calls are rate-limited. */
   private static final Duration SKIP_TIMEOUT = Duration.ofMinutes(1);
 
+  private static final String POSITION_HEADER = "X-Stator-Sequence-Number";
+
   private final Endpoints<DynamoDbStreamsClient> endpoints;
   private final String arn;
   private final MigrationClock clock;
   private volatile long clockOffsetMillis;
   private volatile boolean stator;
+  private volatile boolean probed;
 
   public SourceStream(
       Endpoints<DynamoDbStreamsClient> endpoints, String arn, MigrationClock clock) {
@@ -136,7 +140,7 @@ public final class SourceStream {
     long latestMillis = nowMillis();
     var end = iterator(shard.shardId(), ShardIteratorType.LATEST, null);
     String latest = end.shardIterator();
-    var endNumber = header(end, "X-Stator-Sequence-Number");
+    var endNumber = header(end, POSITION_HEADER);
     if (endNumber.isPresent()) {
       return position.at(endNumber.get(), latestMillis).with(new Cursor(latest, latestMillis));
     }
@@ -203,7 +207,23 @@ public final class SourceStream {
       page = describe(page.lastEvaluatedShardId());
       shards.addAll(page.shards());
     }
+    if (!stator && !probed && !shards.isEmpty()) {
+      probe(shards.getLast());
+    }
     return shards;
+  }
+
+  /** Recognizes release 0.4.0 behind a proxy. It marks only the response with a LATEST iterator. */
+  private void probe(Shard shard) throws InterruptedException {
+    try {
+      var latest = iterator(shard.shardId(), ShardIteratorType.LATEST, null);
+      if (header(latest, POSITION_HEADER).isPresent()) {
+        stator = true;
+      }
+      probed = true;
+    } catch (TrimmedDataAccessException | ResourceNotFoundException e) {
+      // The shard has just expired. The next listing tries again.
+    }
   }
 
   private StreamDescription describe(@Nullable String after) throws InterruptedException {
@@ -212,8 +232,16 @@ public final class SourceStream {
             client -> client.describeStream(r -> r.streamArn(arn).exclusiveStartShardId(after)));
     var http = response.sdkHttpResponse();
     if (http != null) {
-      stator = http.firstMatchingHeader("Server").orElse("").equals("Stator");
-      ClockSkew.getServerTime(http)
+      var statorTime =
+          header(response, "X-Stator-Time")
+              .filter(text -> text.matches("[0-9]{1,18}"))
+              .map(text -> Instant.ofEpochMilli(Long.parseLong(text)));
+      // Releases before 0.5.0 have only the standard headers, which a proxy can replace.
+      if (statorTime.isPresent() || header(response, "Server").orElse("").equals("Stator")) {
+        stator = true;
+      }
+      statorTime
+          .or(() -> ClockSkew.getServerTime(http))
           .map(time -> time.toEpochMilli() - clock.millis())
           .ifPresent(offset ->
               clockOffsetMillis = Math.abs(offset) > CLOCK_TOLERANCE.toMillis() ? offset : 0);

@@ -11,10 +11,17 @@ import dev.stator.router.request.plan.StreamPlan;
 import dev.stator.router.request.table.TableStream;
 import dev.stator.router.request.validation.Members;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** DescribeStream: describes a stream and a page of its shards. */
 public final class DescribeStream implements OperationHandler {
+  /**
+   * The router's time in milliseconds since 1970. Proxies replace the headers Server and Date, so
+   * {@code stator migrate} takes the kind of its source and the time from this one.
+   */
+  private static final String TIME_HEADER = "X-Stator-Time";
+
   @Override
   public Reply handle(Call call) {
     var request = call.members();
@@ -29,7 +36,8 @@ public final class DescribeStream implements OperationHandler {
     var out = new JsonOutput(1024).beginObject().name("StreamDescription").beginObject();
     describe(out, stream);
     shards(out, more ? shards.subList(0, limit) : shards, more);
-    return Reply.ok(out.endObject().endObject());
+    return new Reply(
+        null, out.endObject().endObject(), Map.of(TIME_HEADER, Long.toString(call.nowMillis())));
   }
 
   private static @Nullable String requestedParent(@Nullable Members filter) {
