@@ -7,6 +7,7 @@ import dev.stator.archive.task.TaskFailures;
 import dev.stator.runtime.health.Finding;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -25,8 +26,16 @@ public final class ObjectStoreProbe {
   /** The S3 client can retry for longer than this before it fails. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(35);
 
-  /** Versioning can be turned on at any time, and can change how a service lists. */
-  private static final Duration LISTING_INTERVAL = Duration.ofHours(6);
+  /** A service can be upgraded at any time, and versioning can change how it lists. */
+  private static final Duration DEFECTS_INTERVAL = Duration.ofHours(6);
+
+  private static final Duration DEFECTS_RETRY_INTERVAL = Duration.ofMinutes(10);
+
+  private static final Finding IGNORED_CONDITIONS =
+      OBJECT_STORE.warning(
+          List.of(),
+          "The object store ignores conditional writes (If-None-Match). A change of the control plane's leader can damage point-in-time archives.",
+          "Upgrade the service, or use one that supports conditional writes. Until then, do not rely on point-in-time recovery. See docs/operate/backup/object-store.md.");
 
   private static final Finding INCOMPLETE_LISTINGS =
       OBJECT_STORE.warning(
@@ -39,7 +48,8 @@ public final class ObjectStoreProbe {
   private final LongSupplier nanoTime;
   private volatile @Nullable Result latest;
   private volatile boolean incompleteListings;
-  private long listingDueNanos;
+  private volatile boolean ignoredConditions;
+  private long defectsDueNanos;
 
   /**
    * @param error empty if the store answered
@@ -50,7 +60,7 @@ public final class ObjectStoreProbe {
     this.stores = stores;
     this.leads = leads;
     this.nanoTime = nanoTime;
-    this.listingDueNanos = nanoTime.getAsLong();
+    this.defectsDueNanos = nanoTime.getAsLong();
   }
 
   /** Probes once if this member leads, and returns the delay until the next round. */
@@ -65,7 +75,7 @@ public final class ObjectStoreProbe {
     String error = "";
     try {
       stores.probe();
-      probeListings();
+      probeDefects();
     } catch (IOException e) {
       error = TaskFailures.describe(e);
     }
@@ -73,15 +83,24 @@ public final class ObjectStoreProbe {
     return INTERVAL;
   }
 
-  private void probeListings() {
-    if (stores.isInUse() && nanoTime.getAsLong() - listingDueNanos >= 0) {
-      try {
-        incompleteListings = !stores.hasCompleteListings();
-      } catch (IOException e) {
-        LOG.info("The object store's listings were not tested: {}", TaskFailures.describe(e));
-      }
-      listingDueNanos = nanoTime.getAsLong() + LISTING_INTERVAL.toNanos();
+  private void probeDefects() {
+    if (!stores.isInUse() || nanoTime.getAsLong() - defectsDueNanos < 0) {
+      return;
     }
+    var interval = DEFECTS_INTERVAL;
+    try {
+      ignoredConditions = !stores.enforcesConditionalWrites();
+    } catch (IOException e) {
+      LOG.info(
+          "The object store's conditional writes were not tested: {}", TaskFailures.describe(e));
+      interval = DEFECTS_RETRY_INTERVAL;
+    }
+    try {
+      incompleteListings = !stores.hasCompleteListings();
+    } catch (IOException e) {
+      LOG.info("The object store's listings were not tested: {}", TaskFailures.describe(e));
+    }
+    defectsDueNanos = nanoTime.getAsLong() + interval.toNanos();
   }
 
   public List<Finding> findings() {
@@ -89,7 +108,14 @@ public final class ObjectStoreProbe {
     if (result == null
         || (result.error().isEmpty()
             && nanoTime.getAsLong() - result.nanos() <= SILENCE_MAX.toNanos())) {
-      return incompleteListings ? List.of(INCOMPLETE_LISTINGS) : List.of();
+      var defects = new ArrayList<Finding>();
+      if (ignoredConditions) {
+        defects.add(IGNORED_CONDITIONS);
+      }
+      if (incompleteListings) {
+        defects.add(INCOMPLETE_LISTINGS);
+      }
+      return defects;
     }
     return List.of(
         OBJECT_STORE.failure(

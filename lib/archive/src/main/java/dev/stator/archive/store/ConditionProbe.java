@@ -17,20 +17,21 @@ final class ConditionProbe {
 
   private volatile @Nullable Boolean enforced;
 
-  /** Writes the probe object twice on the first call. The service must refuse one of the writes. */
+  /** Returns the result of the last {@link #test}, and runs one if there is none. */
   boolean isEnforcedBy(S3Store store) throws IOException {
     var known = enforced;
-    if (known != null) {
-      return known;
-    }
-    boolean refused;
     try {
-      boolean created = write(store);
-      refused = !created || !write(store);
+      return known != null ? known : test(store);
     } catch (ObjectStoreException e) {
       // A bucket policy can refuse the probe object and allow the caller's.
       return false;
     }
+  }
+
+  /** Writes the probe object twice, and returns whether the service has refused a write. */
+  boolean test(S3Store store) throws IOException {
+    boolean created = write(store);
+    boolean refused = !created || !write(store);
     if (!refused) {
       LOG.error(
           "The object store ignores If-None-Match: a conditional write replaced {}. A change of the control plane's leader can damage point-in-time archives. Upgrade the service, or use one that supports conditional writes.",

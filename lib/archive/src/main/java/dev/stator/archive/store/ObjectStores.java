@@ -187,6 +187,11 @@ public final class ObjectStores implements AutoCloseable {
     return !config.usesS3() || s3Archive().listsPastDeletedObjects();
   }
 
+  /** Tests whether a conditional write can replace an object. In S3, it writes an empty object. */
+  public boolean enforcesConditionalWrites() throws IOException {
+    return !config.usesS3() || s3.probe().test(s3Archive());
+  }
+
   private String readMarker() throws IOException {
     byte[] marker = archive().read(MARKER, MARKER_BYTES_MAX);
     markerSeen = true;
