@@ -10,14 +10,21 @@ import dev.stator.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the tarball far from where it was built. Every process must accept the AOT cache. */
 @Slow
 class TarballTest {
   private static final String REQUIRE_AOT = "export STATOR_JAVA_OPTS=-XX:AOTMode=on; ";
+
+  /** MaxRAM gives the JVM the same figure as the memory limit of a container. */
+  private static final String SMALL_CONTAINER =
+      "export STATOR_JAVA_OPTS='-XX:AOTMode=on -XX:MaxRAM=256m'; ";
 
   private static UnprivilegedUser user;
 
@@ -34,8 +41,22 @@ class TarballTest {
   @Test
   void runsLocalMode() {
     try (var local = LocalStator.start(user.command(REQUIRE_AOT + "exec stator local --port 0"))) {
-      user.run(REQUIRE_AOT + "stator load --items 20 --verify --endpoint " + local.endpoint());
+      for (String command : List.of("load --items 20 --verify", "sql 'SHOW TABLES'", "doctor")) {
+        user.run(SMALL_CONTAINER + "stator " + command + " --endpoint " + local.endpoint());
+      }
     }
+  }
+
+  /** One command for each choice of JVM options in the launcher. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--version",
+        "migrate --help",
+        "router --control-plane 127.0.0.1:1 --check-config"
+      })
+  void commandsStartInASmallContainer(String command) {
+    user.run(SMALL_CONTAINER + "stator " + command);
   }
 
   @Soak
