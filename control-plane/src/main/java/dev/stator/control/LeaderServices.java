@@ -49,6 +49,7 @@ import dev.stator.control.service.KeyEndpoint;
 import dev.stator.control.service.Leadership;
 import dev.stator.control.service.MembershipEndpoint;
 import dev.stator.control.service.RecoveryEndpoint;
+import dev.stator.control.service.ReplacementEndpoint;
 import dev.stator.control.service.ScrubEndpoint;
 import dev.stator.control.service.ScrubPeerClient;
 import dev.stator.control.service.TermContext;
@@ -267,6 +268,7 @@ final class LeaderServices {
                 memberChanges.describe().with(member.clock().status(), latency.get(), config.az()),
             new NodeRemover(leadership, member::metadata, reports, reconcilers::wake)),
         new RecoveryEndpoint(responder, recoveries),
+        new ReplacementEndpoint(responder, replacement),
         new ScrubEndpoint(responder, comparison, compared),
         new KeyEndpoint(responder, leadership, member::image, keys),
         new HeatEndpoint(responder, heat, member::image),

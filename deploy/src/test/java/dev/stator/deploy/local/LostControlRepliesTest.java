@@ -45,6 +45,7 @@ import dev.stator.rpc.control.KeysClient;
 import dev.stator.rpc.control.MembershipClient;
 import dev.stator.rpc.control.PropertiesClient;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.rpc.control.ReplacementClient;
 import dev.stator.rpc.control.ScrubClient;
 import dev.stator.rpc.node.NodeUnreachableException;
 import dev.stator.runtime.pki.SecurityDirectory;
@@ -86,6 +87,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
     "MembershipService/JoinMember",
     "MembershipService/RemoveMember",
     "MemberService/Greet",
+    "ReplacementService/ReinstateCluster",
     "MemberCounterService/ExchangeCounters",
     "set_table",
     "drop_table"
@@ -96,6 +98,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
     Await.until("three reports", () -> cluster.client.members().reports().size() == 3);
     addAndRemoveTrigger(cluster, cluster.createTable());
     tagAndDeleteTable(cluster);
+    new ReplacementClient(cluster.client).reinstate(/* force= */ false);
     var change = PropertyChange.replace("setting/test", null, "once");
     assertTrue(
         new PropertiesClient(cluster.client).change(List.of(change), Await.TIMEOUT).isPresent());

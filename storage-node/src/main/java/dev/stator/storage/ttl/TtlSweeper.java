@@ -1,5 +1,6 @@
 package dev.stator.storage.ttl;
 
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.fault.StrictMode;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
@@ -92,7 +93,9 @@ public final class TtlSweeper implements FeatureService {
         var backfill = sweep.backfillStep(itemsMax);
         boolean backfilled = backfill != null && step(replica, term, backfill);
         // In strict mode, expired items stay until a test calls DeleteExpiredItems.
-        var due = StrictMode.isOn(node.replicas().map()) ? null : sweep.due(itemsMax);
+        // A replaced cluster keeps its items for the operator.
+        var map = node.replicas().map();
+        var due = StrictMode.isOn(map) || ReplacedProperty.isSet(map) ? null : sweep.due(itemsMax);
         lags.put(replica, measured(sweep.lag()));
         boolean moreDue = due != null && step(replica, term, due) && !sweep.isExhausted();
         if (!backfilled && !moreDue) {

@@ -1,5 +1,7 @@
 package dev.stator.storage.node;
 
+import dev.stator.model.clusterbackup.ReplacedProperty;
+import dev.stator.model.cluster.ClusterProperties;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.Bytes;
@@ -83,6 +85,29 @@ class ExpiryTest extends StorageNodesFixture {
         .samples
         .getFirst()
         .value;
+  }
+
+  @Test
+  void aReplacedClusterKeepsExpiredItems() {
+    createPartition();
+    var replaced = ClusterProperties.EMPTY.with(ReplacedProperty.KEY, ReplacedProperty.VALUE);
+    publish(replaced);
+    String id = leader();
+    var replicas = ((StorageNodeProcess) nodes.get(id)).serving().replicas();
+    Await.until("the leader has the map", () -> ReplacedProperty.isSet(replicas.map()));
+    assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(Commands.TABLE)));
+    var expiring = Commands.TABLE.changed(new Derived(List.of(), null, "n"));
+    put("expired", System.currentTimeMillis() / 1_000 - 600);
+    assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(expiring)));
+
+    String[] labels = {"node", "partition"};
+    Await.until(
+        "sweeps have seen the item for two seconds",
+        () -> metrics.get(id).getSampleValue(LAG, labels, new String[] {id, "1"}) > 601);
+    assertEquals(1, count(1, Bytes.EMPTY).items());
+
+    publish(ClusterProperties.EMPTY);
+    Await.until("the item is deleted", () -> count(1, Bytes.EMPTY).items() == 0);
   }
 
   @Test

@@ -5,11 +5,17 @@ import static dev.stator.api.clusterbackup.RestoreSourcesTest.items;
 import static dev.stator.api.clusterbackup.RestoreSourcesTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.api.dax.JavaDaxClient;
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.proto.trigger.ShownTrigger;
+import dev.stator.runtime.file.DurableFile;
 import dev.stator.testing.Await;
 import dev.stator.testing.SeaweedFs;
+import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
+import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestClient;
 import java.io.IOException;
@@ -23,13 +29,59 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster is restored from a bucket with Object Lock, and the old one then starts again. */
-@Soak
+/** A cluster is replaced by a restore, and then starts again. */
+@Slow
 class ReplacedClusterTest {
   @TempDir Path directory;
 
   @Test
-  void theOldClusterStopsUntilItsMarkerIsDeleted() throws Exception {
+  void theOldClusterIsReadOnlyUntilItIsReinstated() throws Exception {
+    var store = directory.resolve("store");
+    var data = directory.resolve("old");
+    String clusterId;
+    try (var old = Site.open(data, store)) {
+      createTable(old.client(), "orders", false);
+      put(old.client(), "orders", "early");
+      old.client().command(0, "cluster", "backup", "create");
+      clusterId = old.image().clusterId();
+    }
+    // Without heartbeats, the restore does not wait to see whether the old cluster has stopped.
+    DurableFile.delete(store.resolve("archive/cluster-backups/clusters/" + clusterId));
+    try (var replacement = Site.open(directory.resolve("new"), store)) {
+      replacement.client().command(0, "cluster", "restore", "--backup=latest", "--replace");
+      put(replacement.client(), "orders", "new");
+    }
+
+    int daxPort = TestPorts.reserve();
+    var command =
+        TestProcess.stator(
+            "local",
+            "--port=0",
+            "--data=" + data,
+            "--object-store=" + store,
+            "--dax-port=" + daxPort);
+    try (var old = Site.local(command, data, null);
+        var dax = JavaDaxClient.connect("dax://127.0.0.1:" + daxPort)) {
+      String item = "{\"TableName\":\"orders\",\"Item\":{\"k\":{\"S\":\"lost\"}}}";
+      Await.until(
+          "the router knows of the replacement",
+          () -> ReplacedProperty.isSet(old.image()) && status(old, "/ready") == 503);
+      assertEquals("AccessDeniedException", old.client().attempt("PutItem", item).errorCode());
+      var answer = dax.call("PutItem", item);
+      assertEquals("AccessDeniedException", answer.error(), answer.message());
+      assertTrue(answer.message().contains("stator cluster reinstate"), answer.message());
+      assertEquals(Map.of("orders", Set.of("early")), items(old));
+
+      old.client().command(0, "cluster", "reinstate", "--force");
+      Await.until("readiness passes", () -> status(old, "/ready") == 200);
+      put(old.client(), "orders", "late");
+      assertEquals(Map.of("orders", Set.of("early", "late")), items(old));
+    }
+  }
+
+  @Soak
+  @Test
+  void onABucketWithObjectLockTheOldClusterStopsUntilItsMarkerIsDeleted() throws Exception {
     try (var s3 = SeaweedFs.start(directory.resolve("s3"))) {
       s3.createLockedBucket("backups");
       try (var old = start("old", s3)) {
@@ -57,7 +109,9 @@ class ReplacedClusterTest {
 
       String versions = s3.s3api("list-object-versions", "--bucket=backups", "--prefix=pitr/");
       try (var old = start("old", s3)) {
-        put(old.client(), "orders", "after-replacement");
+        // The cluster accepts this write unless it has already read its marker.
+        old.client()
+            .attempt("PutItem", "{`TableName`:`orders`,`Item`:{`k`:{`S`:`after-replacement`}}}");
         Await.until("readiness fails", () -> status(old, "/ready") == 503);
       }
       try (var old = start("old", s3)) {
@@ -74,11 +128,9 @@ class ReplacedClusterTest {
             versions, s3.s3api("list-object-versions", "--bucket=backups", "--prefix=pitr/"));
         assertFalse(isDelivered("after-replacement"));
 
-        s3.s3api(
-            "delete-object",
-            "--bucket=backups",
-            "--key=cluster-backups/replaced/" + old.image().clusterId() + ".json");
+        old.client().command(0, "cluster", "reinstate");
         Await.until("readiness passes", () -> status(old, "/ready") == 200);
+        put(old.client(), "orders", "after-replacement");
         Await.until("the trigger runs", () -> isDelivered("after-replacement"));
         old.awaitArchived();
       }

@@ -3,6 +3,7 @@ package dev.stator.client.operate.admin;
 import dev.stator.client.operate.admin.balancer.BalancerCommand;
 import dev.stator.client.operate.admin.clusterbackup.ClusterBackupCommand;
 import dev.stator.client.operate.admin.clusterbackup.ClusterRestoreCommand;
+import dev.stator.client.operate.admin.clusterbackup.ReinstateCommand;
 import dev.stator.client.operate.admin.membership.MembersCommand;
 import dev.stator.client.operate.admin.membership.RemoveNodeCommand;
 import dev.stator.client.operate.admin.recovery.RecoverCommand;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Spec;
       StartCommand.class,
       ClusterBackupCommand.class,
       ClusterRestoreCommand.class,
+      ReinstateCommand.class,
       SplitCommand.class,
       MergeCommand.class,
       MoveCommand.class,

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 public final class HeartbeatWriter implements ControlService {
   public static final Duration INTERVAL = Duration.ofSeconds(5);
 
+  /** A cluster has stopped if its heartbeat does not change for this long. */
+  public static final Duration TIMEOUT = INTERVAL.multipliedBy(2).plusSeconds(2);
+
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatWriter.class);
   private static final int ROTATES_SINCE_VERSION = 4;
   private static final Duration FAILURE_DURATION_MAX = Duration.ofMinutes(1);

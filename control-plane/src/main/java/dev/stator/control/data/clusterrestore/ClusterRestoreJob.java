@@ -51,8 +51,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterRestoreJob implements DataJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRestoreJob.class);
-  private static final Duration HEARTBEAT_TIMEOUT =
-      HeartbeatWriter.INTERVAL.multipliedBy(2).plusSeconds(2);
   private static final Duration ROUTER_TIMEOUT = Duration.ofSeconds(15);
 
   private final Security security;
@@ -279,7 +277,7 @@ public final class ClusterRestoreJob implements DataJobHandler {
       context.progress(
           new JobProgress("checking that the old cluster has stopped", 0, 0, 0, 0, ""));
       // The heartbeat's own time is of another cluster's clock, so only a change counts.
-      var poll = Poll.of(HEARTBEAT_TIMEOUT, Duration.ofMillis(500));
+      var poll = Poll.of(HeartbeatWriter.TIMEOUT, Duration.ofMillis(500));
       while (poll.pause()) {
         requireUnchanged(services, clusterId, first);
       }

@@ -1,18 +1,23 @@
 package dev.stator.control.data.replacement;
 
 import dev.stator.archive.store.ObjectStores;
+import dev.stator.archive.task.TaskFailures;
 import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.ReconcileLoop;
+import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.clusterbackup.HeartbeatWriter;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.datajob.ObjectStoreProperty;
+import dev.stator.rpc.control.RefusedException;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.retry.Poll;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops this cluster's triggers, backups and retention while the object store has its {@link
- * ReplacementMarker}. Thread-safe.
+ * Stops this cluster's writes, triggers, backups and retention while the object store has its
+ * {@link ReplacementMarker}. Thread-safe.
  *
  * <p>A cluster that returns does not know yet whether it was replaced. Every change of the archive
  * therefore needs a recent reading of the marker, and triggers wait for the member's first reading.
  * Followers read it too, so that a failover during an outage of the store does not stop the
  * triggers.
  *
- * <p>The leader copies the result to the {@link ReplacedProperty}, which fails the routers'
- * readiness and outlasts restarts and outages.
+ * <p>The leader copies the result to the {@link ReplacedProperty}, which makes routers refuse
+ * writes and fail their readiness, and outlasts restarts and outages.
  */
 public final class ReplacementFence {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacementFence.class);
@@ -46,6 +51,9 @@ public final class ReplacementFence {
   private final LongSupplier nanoTime;
   private final long startedNanos;
   private volatile @Nullable Reading latest;
+
+  /** Keeps a round from publishing a reading that it took before {@link #reinstate}. */
+  private final ReentrantLock publishing = new ReentrantLock();
 
   /** Whether this member has led the cluster while it had nothing to be restored from. */
   private volatile boolean ledWithoutBackups;
@@ -108,13 +116,74 @@ public final class ReplacementFence {
   /** Reads the marker if there can be one, and returns the delay until the next round. */
   public Duration runRound() throws InterruptedException {
     if (stores.isConfigured() && (isReplaced() || HeartbeatWriter.isNeeded(map.get()))) {
+      publishing.lockInterruptibly();
       try {
         publish(read());
       } catch (IOException | ReconcileContext.DeposedException e) {
         LOG.debug("The check for a replacement will be retried: {}", e.getMessage());
+      } finally {
+        publishing.unlock();
       }
     }
     return awaitsFirstReading() || isReplaced() ? SHORT_INTERVAL : INTERVAL;
+  }
+
+  /**
+   * @throws RefusedException if the replacement's heartbeat changes within the timeout, or the
+   *     store fails
+   */
+  public void requireReplacementStopped(Duration timeout) throws InterruptedException {
+    if (!stores.isConfigured()) {
+      return;
+    }
+    try {
+      var marker = ReplacementMarker.find(stores.archive(), map.get().clusterId());
+      if (marker == null) {
+        return;
+      }
+      var objects = new ClusterObjects(stores.archive());
+      var first = objects.heartbeats(marker.replacedBy());
+      var poll = Poll.of(timeout, Duration.ofMillis(500));
+      while (!first.isEmpty() && poll.pause()) {
+        if (!first.equals(objects.heartbeats(marker.replacedBy()))) {
+          throw new RefusedException(
+              "The replacement, cluster %s, is still running. Stop it first, or use --force to have two clusters that accept writes and run triggers."
+                  .formatted(marker.replacedBy()));
+        }
+      }
+    } catch (IOException e) {
+      throw storeFailure(e);
+    }
+  }
+
+  /**
+   * Deletes the marker and the property. Only the leader may call it. Can be repeated.
+   *
+   * @throws RefusedException if the store fails
+   */
+  public void reinstate() throws InterruptedException {
+    publishing.lockInterruptibly();
+    try {
+      // Reading first detects a directory that is not mounted.
+      if (stores.isConfigured() && read()) {
+        var fenced = (FencedStore) stores.archive();
+        fenced.store().delete(ReplacementMarker.name(map.get().clusterId()));
+      }
+      publish(stores.isConfigured() && read());
+    } catch (IOException e) {
+      throw storeFailure(e);
+    } finally {
+      publishing.unlock();
+    }
+    if (isReplaced()) {
+      throw new ReconcileContext.DeposedException("the cluster is still marked as replaced");
+    }
+  }
+
+  private static RefusedException storeFailure(IOException cause) {
+    return new RefusedException(
+        "The cluster cannot be reinstated without its object store. Repair the store, or restart the control plane with another one, and try again. "
+            + TaskFailures.describe(cause));
   }
 
   private boolean read() throws IOException {
@@ -138,7 +207,8 @@ public final class ReplacementFence {
     latest = reading;
     boolean wasReplaced = previous != null && previous.replaced();
     if (reading.replaced() && !wasReplaced) {
-      LOG.error("A restore has replaced this cluster. Triggers, backups and retention stop.");
+      LOG.error(
+          "A restore has replaced this cluster. Writes, triggers, backups and retention stop.");
     } else if (wasReplaced && !reading.replaced()) {
       LOG.info("This cluster is no longer marked as replaced");
     }
@@ -179,9 +249,8 @@ public final class ReplacementFence {
         ? List.of(
             Finding.Check.MEMBERS.failure(
                 List.of(),
-                "A restore has replaced this cluster, so its triggers, backups and retention have stopped.",
-                "Stop this cluster. To use it again instead, stop its replacement and delete %s from the object store's archive."
-                    .formatted(ReplacementMarker.name(map.get().clusterId()))))
+                "A restore has replaced this cluster, so it refuses writes, and its triggers, backups and retention have stopped.",
+                "Send applications to the replacement. To use this cluster again instead, stop the replacement and run 'stator cluster reinstate'."))
         : List.of();
   }
 }

@@ -2,20 +2,29 @@ package dev.stator.control.data.replacement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.store.ObjectStore;
+import dev.stator.archive.store.ObjectStoreConfig;
+import dev.stator.archive.store.ObjectStores;
+import dev.stator.control.data.clusterbackup.ClusterObjects;
 import dev.stator.control.data.datajob.DataServices;
 import dev.stator.control.data.datajob.FakeLeader;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.clusterbackup.ClusterBackup;
 import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.datajob.ObjectStoreProperty;
+import dev.stator.rpc.control.RefusedException;
+import dev.stator.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,7 +68,7 @@ class ReplacementFenceTest {
     fence.runRound();
     assertFalse(fence.allowsTriggers());
     assertTrue(ReplacedProperty.isSet(services.image()));
-    assertTrue(fence.findings().getFirst().advice().contains("replaced/cluster.json"));
+    assertTrue(fence.findings().getFirst().advice().contains("stator cluster reinstate"));
 
     unfenced.delete(ReplacementMarker.name("cluster"));
     fence.runRound();
@@ -111,6 +120,63 @@ class ReplacementFenceTest {
     fence.runRound();
     assertTrue(fence.isReplaced());
     assertFalse(ReplacedProperty.isSet(services.image()));
+  }
+
+  @Test
+  void reinstatingNeedsTheStoreAndCanBeRepeated() throws Exception {
+    replace();
+    fence.runRound();
+    Files.move(directory.resolve("store"), directory.resolve("unmounted"));
+    restart();
+    assertThrows(RefusedException.class, fence::reinstate);
+    assertTrue(ReplacedProperty.isSet(services.image()));
+
+    Files.move(directory.resolve("unmounted"), directory.resolve("store"));
+    fence.reinstate();
+    assertFalse(ReplacedProperty.isSet(services.image()));
+    fence.reinstate();
+    fence.runRound();
+    assertTrue(fence.allowsTriggers());
+  }
+
+  @Test
+  void aClusterWithoutAStoreCanBeReinstated() throws Exception {
+    replace();
+    fence.runRound();
+    try (var none = new ObjectStores(ObjectStoreConfig.NONE)) {
+      fence = ReplacementFence.install(none, services::image, () -> leader, nanos::get);
+      fence.requireReplacementStopped(Await.TIMEOUT);
+      fence.reinstate();
+    }
+    assertFalse(ReplacedProperty.isSet(services.image()));
+  }
+
+  @Test
+  void aRunningReplacementIsDetected() throws Exception {
+    replace();
+    writeHeartbeat();
+    fence.requireReplacementStopped(Duration.ofMillis(1));
+
+    var check =
+        new FutureTask<Void>(() -> {
+          fence.requireReplacementStopped(Await.TIMEOUT);
+          return null;
+        });
+    Thread.ofVirtual().start(check);
+    Await.until(
+        "the check has ended",
+        () -> {
+          writeHeartbeat();
+          return check.isDone();
+        });
+    assertInstanceOf(RefusedException.class, check.exceptionNow());
+  }
+
+  private void writeHeartbeat() throws IOException {
+    ManifestFiles.write(
+        unfenced,
+        "cluster-backups/clusters/new/heartbeat.json",
+        new ClusterObjects.Heartbeat(nanos.incrementAndGet(), 0, List.of()));
   }
 
   private void restart() {

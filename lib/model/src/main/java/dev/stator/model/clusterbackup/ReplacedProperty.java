@@ -3,8 +3,8 @@ package dev.stator.model.clusterbackup;
 import dev.stator.model.cluster.ClusterImage;
 
 /**
- * The cluster property by which the control plane tells routers that a restore has replaced this
- * cluster.
+ * The cluster property by which the control plane tells routers and storage nodes that a restore
+ * has replaced this cluster, which is then read-only.
  */
 public final class ReplacedProperty {
   public static final int SINCE_VERSION = 4;

@@ -109,6 +109,7 @@ public final class RpcRules {
         .audited("FetchSavedMetadata", ADMIN)
         .allow("DescribeRestore", CONTROL_PLANE, ADMIN)
         .audited("RestoreMetadata", ADMIN);
+    new Service(rules, "ReplacementService", CONTROL_PLANE).audited("ReinstateCluster", ADMIN);
     new Service(rules, "ScrubService", CONTROL_PLANE)
         .allow("CompareMembers", ADMIN)
         .allow("MemberDigest", CONTROL_PLANE)

@@ -85,6 +85,7 @@ import dev.stator.router.request.operation.transaction.TransactWriteItems;
 import dev.stator.router.request.operation.vector.SearchVectors;
 import dev.stator.router.request.validation.ApiModel;
 import dev.stator.router.request.validation.Shape;
+import dev.stator.router.security.audit.AuditedOperation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,15 @@ public final class Catalogue {
       return operation.isAuthorizedOnPlans()
           || name.equals("GetRecords")
           || name.equals("GetShardIterator");
+    }
+
+    /** Whether it changes tables or backups, or starts a job. The pipeline detects item writes. */
+    boolean changesTables() {
+      return (api == Api.DYNAMODB || api == Api.AUTO_SCALING)
+          && !isData()
+          && !name.equals("CancelBulkOperation")
+          && AuditedOperation.control(api.signingName(), name).kind()
+              == AuditedOperation.Kind.CONTROL_WRITE;
     }
   }
 

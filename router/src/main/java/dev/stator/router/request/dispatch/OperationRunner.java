@@ -275,6 +275,9 @@ public final class OperationRunner {
         }
         if (!entry.isData()) {
           abandoned.check(request);
+          if (entry.changesTables()) {
+            services.tables().requireWritable();
+          }
         }
         return entry.operation().handle(parsed);
       } catch (RequestException e) {

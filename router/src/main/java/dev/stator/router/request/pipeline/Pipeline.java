@@ -143,6 +143,7 @@ public final class Pipeline {
    */
   public long deleteExpired(TableRecord table, long atMillis, RequestContext request) {
     tables.keys().requireAccessible(table);
+    tables.requireWritable();
     return expired.delete(table, atMillis, request.memory());
   }
 
@@ -160,6 +161,9 @@ public final class Pipeline {
   @SuppressWarnings("unchecked") // Each case produces the result type that its plan declares.
   public <R> R execute(Plan<R> plan, RequestContext request) {
     var deniedParts = authorizer.authorize(plan, request.access());
+    if (writes(plan)) {
+      tables.requireWritable();
+    }
     nameIndex(plan, request);
     var requestFaults = request.faults();
     if (requestFaults != null) {
@@ -218,6 +222,17 @@ public final class Pipeline {
           case SearchPlan search -> search(search, request);
         };
     return (R) result;
+  }
+
+  private static boolean writes(Plan<?> plan) {
+    return switch (plan) {
+      case DataPlan<?> single -> single instanceof WritePlan;
+      case BatchPlan.Write _, TransactPlan.Write _ -> true;
+      case IndependentBatchPlan(var parts) -> parts.values().stream().anyMatch(Pipeline::writes);
+      // An invalid transaction is cancelled, or returns the result of an earlier write.
+      case BatchPlan.Get _, TransactPlan.Get _, TransactPlan.Invalid<?> _ -> false;
+      case StreamPlan<?> _, TableStatsPlan _, SearchPlan _ -> false;
+    };
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.stator.router.request.table;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.EndedStream;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.security.auth.Principal;
@@ -24,6 +25,15 @@ public final class Tables {
 
   public TableKeyChecks keys() {
     return keys;
+  }
+
+  /** Refuses a write if a restore has replaced this cluster. SDKs do not retry the error. */
+  public void requireWritable() {
+    if (ReplacedProperty.isSet(map.get())) {
+      throw new RequestException(
+          ErrorCode.ACCESS_DENIED,
+          "This cluster is read-only, because a restore has replaced it. Send writes to its replacement. To use this cluster again, an operator must run 'stator cluster reinstate'.");
+    }
   }
 
   /** Returns the table if it exists and its items can be read and written. */

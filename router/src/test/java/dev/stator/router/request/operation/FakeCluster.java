@@ -2,6 +2,7 @@ package dev.stator.router.request.operation;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.index.IndexDelta;
 import dev.stator.model.index.SecondaryIndex;
@@ -64,6 +65,7 @@ public final class FakeCluster implements ItemExchange, ItemExchanges, TableChan
   private int lastTableId = 0x01000000;
   private long version;
   private int clusterVersion = ClusterVersion.LATEST;
+  private ClusterProperties properties = ClusterProperties.EMPTY;
   private @Nullable Shard shard;
   private volatile ClusterImage image = ClusterImage.EMPTY;
 
@@ -95,7 +97,13 @@ public final class FakeCluster implements ItemExchange, ItemExchanges, TableChan
             tables,
             image.apply(replaceTables).endedStreams(),
             STREAM_RETENTION_MILLIS)
-        .withClusterVersion(clusterVersion);
+        .withClusterVersion(clusterVersion)
+        .withProperties(properties);
+  }
+
+  public synchronized void setProperty(String key, String value) {
+    properties = properties.with(key, value);
+    image = imageNow();
   }
 
   public synchronized void clusterVersion(int clusterVersion) {
