@@ -1,6 +1,7 @@
 package dev.stator.control;
 
 import dev.stator.replication.Faults;
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.retry.Backoff;
@@ -120,7 +121,7 @@ public final class MemberSupervisor implements AutoCloseable {
     }
     stoppedBecause = fault;
     stableChecks = 0;
-    gaveUp = !Faults.isLackOfSpace(fault) && ++failures >= FAILURES_MAX;
+    gaveUp = !SystemError.NO_SPACE.isIn(fault) && ++failures >= FAILURES_MAX;
     return backoff.next();
   }
 

@@ -1,9 +1,10 @@
 package dev.stator.replication;
 
+import dev.stator.runtime.diagnostics.SystemError;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.util.regex.Pattern;
+import java.util.List;
 
 /** Describes and classifies the failures that stop a replica. */
 public final class Faults {
@@ -14,9 +15,26 @@ public final class Faults {
     }
   }
 
-  private static final Pattern IO_ERROR =
-      Pattern.compile(
-          "Input/output error|Read-only file system|Disk quota exceeded|File too large|Too many open files|Cannot allocate memory|Stale file handle|No such device|Permission denied|Operation not permitted|Transport endpoint is not connected");
+  /** A file of a replica's log has a format that only a newer release can read. */
+  public static final class NewerFormatException extends IOException {
+    public NewerFormatException(String message) {
+      super(message);
+    }
+  }
+
+  private static final List<SystemError> IO_ERRORS =
+      List.of(
+          SystemError.IO,
+          SystemError.READ_ONLY_FILE_SYSTEM,
+          SystemError.QUOTA_EXCEEDED,
+          SystemError.FILE_TOO_LARGE,
+          SystemError.TOO_MANY_OPEN_FILES,
+          SystemError.OUT_OF_MEMORY,
+          SystemError.STALE_FILE_HANDLE,
+          SystemError.NO_SUCH_DEVICE,
+          SystemError.PERMISSION_DENIED,
+          SystemError.NOT_PERMITTED,
+          SystemError.NOT_CONNECTED);
 
   private Faults() {}
 
@@ -39,16 +57,7 @@ public final class Faults {
   }
 
   /**
-   * Whether a fault, as described here, is a full disk. The JDK passes on only the text of that. In
-   * a locale that translates the text, a full disk counts as an {@linkplain #isIoError I/O error}.
-   */
-  public static boolean isLackOfSpace(String fault) {
-    return fault.contains("No space left on device");
-  }
-
-  /**
    * Whether a failure is an error of the operating system that says nothing about the stored data.
-   * The text depends on the locale, so it is only a fallback for errors that have lost their type.
    */
   public static boolean isIoError(Throwable failure) {
     for (var cause = failure; cause != null; cause = cause.getCause()) {
@@ -56,7 +65,7 @@ public final class Faults {
         return true;
       }
     }
-    return IO_ERROR.matcher(describe(failure)).find();
+    return IO_ERRORS.stream().anyMatch(error -> error.isCauseOf(failure));
   }
 
   /** The JDK has no type for a failed read, write or fsync, but throws it from a native method. */

@@ -8,6 +8,7 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.proto.json.JsonMappers;
 import dev.stator.proto.json.JsonTree;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -40,12 +41,26 @@ public final class GlobalTableCodec {
               .put("status", replica.status().name())
               .put("removal", replica.removal().name())
               .put("adopted", replica.adoptedTableUuid())
-              .put("failure", replica.failure())
+              .put("failure", encodeFailure(replica))
               .put("applied", replica.appliedClock());
       write(entry.putObject("overrides"), replica.overrides());
     }
     write(root.putObject("settings"), table.settings());
     return root.toString();
+  }
+
+  /** One field stores the failure or the state of a removed copy. */
+  private static String encodeFailure(Replica replica) {
+    return replica.removedCopy() == Replica.RemovedCopy.NONE
+        ? replica.failure()
+        : replica.removedCopy().storedText();
+  }
+
+  private static Replica.RemovedCopy decodeRemovedCopy(String failure) {
+    return Arrays.stream(Replica.RemovedCopy.values())
+        .filter(copy -> copy.storedText().equals(failure))
+        .findFirst()
+        .orElse(Replica.RemovedCopy.NONE);
   }
 
   private static void write(ObjectNode out, Map<String, Setting> settings) {
@@ -60,6 +75,8 @@ public final class GlobalTableCodec {
     var root = JsonTree.read(text);
     var replicas = new TreeMap<String, Replica>();
     for (var entry : root.objects("replicas")) {
+      String failure = entry.text("failure", "");
+      var removedCopy = decodeRemovedCopy(failure);
       var replica =
           new Replica(
               entry.text("region", ""),
@@ -67,7 +84,8 @@ public final class GlobalTableCodec {
               Replica.Status.valueOf(entry.text("status", "")),
               Replica.Removal.valueOf(entry.text("removal", "")),
               entry.text("adopted", ""),
-              entry.text("failure", ""),
+              removedCopy == Replica.RemovedCopy.NONE ? failure : "",
+              removedCopy,
               entry.number("applied"),
               settings(entry.object("overrides")));
       replicas.put(replica.region(), replica);

@@ -9,17 +9,31 @@ import dev.stator.model.version.UnsupportedVersionException;
 public final class UnreadableMessageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean unknownKind;
+
   public UnreadableMessageException(String message) {
+    this(message, /* unknownKind= */ false);
+  }
+
+  private UnreadableMessageException(String message, boolean unknownKind) {
     super(message);
+    this.unknownKind = unknownKind;
   }
 
   public UnreadableMessageException(String message, Throwable cause) {
     super(message, cause);
+    this.unknownKind = false;
   }
 
   static UnreadableMessageException unknownKind(String what) {
     return new UnreadableMessageException(
         "The kind of %s is unknown to this version: it %s"
-            .formatted(what, UnsupportedVersionException.NEEDS_NEWER_RELEASE));
+            .formatted(what, UnsupportedVersionException.NEEDS_NEWER_RELEASE),
+        /* unknownKind= */ true);
+  }
+
+  /** Whether the message is intact, and from a newer release. */
+  public boolean needsNewerRelease() {
+    return unknownKind;
   }
 }

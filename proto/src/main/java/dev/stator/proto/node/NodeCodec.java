@@ -2,6 +2,7 @@ package dev.stator.proto.node;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ReplicasPerNode;
+import dev.stator.model.recovery.FaultCause;
 import dev.stator.proto.cluster.WireBytes;
 import dev.stator.proto.upgrade.VersionCodec;
 import dev.stator.proto.wire.HeartbeatRequest;
@@ -128,6 +129,9 @@ public final class NodeCodec {
     if (progress.lagMillis() >= 0) {
       message.setLagMillis(progress.lagMillis());
     }
+    if (!replica.cause().equals(FaultCause.OTHER)) {
+      message.setFaultCause(FaultCauseCodec.encode(replica.cause()));
+    }
     return message
         .setPartitionId(replica.partitionId())
         .setRole(replica.role())
@@ -186,7 +190,8 @@ public final class NodeCodec {
         new ReplicaProgress(
             message.hasLagMillis() ? message.getLagMillis() : -1,
             message.getVoteRestricted(),
-            message.getAwaitedVotersList()));
+            message.getAwaitedVotersList()),
+        FaultCauseCodec.decode(message.getFaultCause(), message.getFault()));
   }
 
   private static ReplicaStatus.Snapshot encode(SnapshotProgress snapshot) {

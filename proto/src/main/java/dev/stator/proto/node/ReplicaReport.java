@@ -1,9 +1,8 @@
 package dev.stator.proto.node;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.encryption.KeyUnavailableException;
+import dev.stator.model.recovery.FaultCause;
 import dev.stator.model.version.ClusterVersion;
-import dev.stator.model.version.UnsupportedVersionException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,8 @@ public record ReplicaReport(
     SnapshotProgress snapshot,
     int semanticsVersion,
     boolean verifyingVectors,
-    ReplicaProgress progress) {
+    ReplicaProgress progress,
+    FaultCause cause) {
   /** Role of a replica that the node should have and could not open. */
   public static final String NOT_OPEN = "CLOSED";
 
@@ -58,6 +58,54 @@ public record ReplicaReport(
 
   public ReplicaReport {
     voters = List.copyOf(voters);
+  }
+
+  /** A replica whose fault, if any, has no known cause. */
+  public ReplicaReport(
+      long partitionId,
+      String role,
+      @Nullable String leader,
+      boolean serving,
+      long term,
+      long committedIndex,
+      long appliedIndex,
+      List<String> voters,
+      long leaderContactMillis,
+      boolean alive,
+      long rangeEpoch,
+      Bytes start,
+      @Nullable Bytes end,
+      long commandsApplied,
+      long readsServed,
+      long indexLagMillis,
+      String fault,
+      SnapshotProgress snapshot,
+      int semanticsVersion,
+      boolean verifyingVectors,
+      ReplicaProgress progress) {
+    this(
+        partitionId,
+        role,
+        leader,
+        serving,
+        term,
+        committedIndex,
+        appliedIndex,
+        voters,
+        leaderContactMillis,
+        alive,
+        rangeEpoch,
+        start,
+        end,
+        commandsApplied,
+        readsServed,
+        indexLagMillis,
+        fault,
+        snapshot,
+        semanticsVersion,
+        verifyingVectors,
+        progress,
+        FaultCause.OTHER);
   }
 
   /** A replica of the oldest semantics version that is not receiving a snapshot. */
@@ -103,13 +151,39 @@ public record ReplicaReport(
         ReplicaProgress.UNKNOWN);
   }
 
+  public ReplicaReport withCause(FaultCause other) {
+    return new ReplicaReport(
+        partitionId,
+        role,
+        leader,
+        serving,
+        term,
+        committedIndex,
+        appliedIndex,
+        voters,
+        leaderContactMillis,
+        alive,
+        rangeEpoch,
+        start,
+        end,
+        commandsApplied,
+        readsServed,
+        indexLagMillis,
+        fault,
+        snapshot,
+        semanticsVersion,
+        verifyingVectors,
+        progress,
+        other);
+  }
+
   /** Whether the replica stopped at data of a newer release. Rebuilding it would not help. */
   public boolean needsNewerRelease() {
-    return UnsupportedVersionException.isCauseOf(fault);
+    return cause.needsNewerRelease();
   }
 
   /** Whether the replica waits for a data key. Its data is intact, and it resumes by itself. */
   public boolean needsKey() {
-    return KeyUnavailableException.isCauseOf(fault);
+    return cause.needsKey();
   }
 }

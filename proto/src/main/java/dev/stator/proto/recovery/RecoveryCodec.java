@@ -2,12 +2,14 @@ package dev.stator.proto.recovery;
 
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
+import dev.stator.model.recovery.FaultCause;
 import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryPlan;
 import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.UnfinishedTransaction;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.proto.cluster.WireBytes;
+import dev.stator.proto.node.FaultCauseCodec;
 import dev.stator.proto.wire.AbandonedReplicasReply;
 import dev.stator.proto.wire.FallbackMessage;
 import dev.stator.proto.wire.InspectTransactionsReply;
@@ -127,6 +129,9 @@ public final class RecoveryCodec {
             .setAppliedMillis(replica.appliedMillis())
             .setLeaderContactMillis(replica.leaderContactMillis())
             .setRangeEpoch(replica.rangeEpoch());
+    if (!replica.cause().equals(FaultCause.OTHER)) {
+      message.setFaultCause(FaultCauseCodec.encode(replica.cause()));
+    }
     var end = replica.end();
     if (end != null) {
       message.setEnd(WireBytes.out(end));
@@ -148,7 +153,8 @@ public final class RecoveryCodec {
         message.getAppliedMillis(),
         message.getLeaderContactMillis(),
         message.getRangeEpoch(),
-        message.hasEnd() ? WireBytes.in(message.getEnd()) : null);
+        message.hasEnd() ? WireBytes.in(message.getEnd()) : null,
+        FaultCauseCodec.decode(message.getFaultCause(), message.getFault()));
   }
 
   public static AbandonedReplicasReply encode(AbandonedReplicas abandoned) {

@@ -35,6 +35,31 @@ class GlobalTableMergeTest {
 
   private final Random random = new Random(Seeds.get());
 
+  /** Release 0.4.0 keeps the greater of two stored texts, and regions confirm only equal records. */
+  @Test
+  void failuresAndRemovedCopiesMergeAsInEarlierReleases() {
+    var texts =
+        List.of("", "A failure", "Removed while it was being created.", "Removed with a complete copy.", "The failure");
+    for (int i = 0; i < texts.size(); i++) {
+      for (int j = 0; j < texts.size(); j++) {
+        assertEquals(
+            leavingWith(texts.get(Math.max(i, j))),
+            leavingWith(texts.get(i)).merge(leavingWith(texts.get(j))));
+      }
+    }
+    assertEquals(
+        List.of(false, true, true, false, true),
+        texts.stream().map(text -> leavingWith(text).replicas().get("b").isIncomplete()).toList());
+  }
+
+  private static GlobalTable leavingWith(String failure) {
+    return GlobalTableCodec.decode(
+        """
+        {"id":"id","account":"1","name":"orders","created":1,"keys":[{"name":"p","type":"S"}],"settings":{},
+         "replicas":[{"region":"b","incarnation":1,"status":"DELETING","removal":"BY_PEER","failure":"%s","applied":0,"overrides":{}}]}
+        """.formatted(failure));
+  }
+
   @Test
   void mergesCommuteAndConvergeInAnyOrder() {
     for (int history = 0; history < 200; history++) {

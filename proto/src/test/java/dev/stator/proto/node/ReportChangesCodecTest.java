@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.recovery.FaultCause;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -91,6 +92,7 @@ class ReportChangesCodecTest {
         new SnapshotProgress(false, "s", values[18], 10, ""),
         values[19] == 0 ? 1 : 2,
         values[20] == 0,
-        new ReplicaProgress(values[1], values[21] == 0, List.of("n" + values[22])));
+        new ReplicaProgress(values[1], values[21] == 0, List.of("n" + values[22])),
+        values[22] == 0 ? FaultCause.OTHER : FaultCause.missingKey(7));
   }
 }

@@ -7,6 +7,7 @@ import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.net.Acceptor;
 import dev.stator.runtime.net.Hosts;
+import dev.stator.runtime.net.ListenException;
 import dev.stator.runtime.security.tls.ProcessTls;
 import java.io.Closeable;
 import java.io.IOException;
@@ -61,8 +62,7 @@ public final class DaxServer implements AutoCloseable {
     try {
       this.listener = new ServerSocket(port, BACKLOG, InetAddress.getByName(bind));
     } catch (IOException e) {
-      throw new IOException(
-          "cannot listen on " + Hosts.authority(bind, port) + ": " + e.getMessage(), e);
+      throw new ListenException(Hosts.authority(bind, port), e.getMessage(), e);
     }
   }
 

@@ -12,6 +12,7 @@ import dev.stator.storage.feature.FeatureService;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OpenReplica;
+import dev.stator.storage.replica.ReplicaFaults;
 import dev.stator.storage.replica.ReplicaMetrics;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.row.StoreException;
@@ -124,12 +125,11 @@ public final class EncryptionService implements FeatureService, KeyUsers {
     }
   }
 
-  private boolean isKeyLoaded(String fault) {
-    if (!KeyUnavailableException.isCauseOf(fault)) {
-      return false;
-    }
-    int keyId = KeyUnavailableException.keyIdIn(fault);
-    return keyId == KeyUnavailableException.CLUSTER_KEY || keys.key(keyId) != null;
+  private boolean isKeyLoaded(Throwable failure) {
+    var cause = ReplicaFaults.causeOf(failure);
+    return cause.needsKey()
+        && (cause.keyId() == KeyUnavailableException.CLUSTER_KEY
+            || keys.key(cause.keyId()) != null);
   }
 
   private LogCleaner cleaner(OpenReplica replica) {

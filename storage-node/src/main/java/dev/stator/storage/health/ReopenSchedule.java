@@ -2,6 +2,7 @@ package dev.stator.storage.health;
 
 import dev.stator.replication.DamagedLogException;
 import dev.stator.replication.Faults;
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.runtime.retry.Backoff;
 import dev.stator.storage.store.file.StoreFiles;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class ReopenSchedule {
       return true;
     }
     return (Faults.isIoError(fault) || StoreFiles.isIoError(fault))
-        && !Faults.isLackOfSpace(Faults.describe(fault));
+        && !SystemError.NO_SPACE.isCauseOf(fault);
   }
 
   /** Reopening would hide an unreadable block of a store until it is read again. */

@@ -15,6 +15,7 @@ import dev.stator.storage.health.ClockGuard;
 import dev.stator.storage.health.FirstContacts;
 import dev.stator.storage.planted.PlantedBug;
 import dev.stator.storage.replica.OpenReplica;
+import dev.stator.storage.replica.ReplicaFaults;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.vector.VectorHealth;
 import java.util.ArrayList;
@@ -70,10 +71,11 @@ public final class ReplicaReports {
       } else if (replicas.reopened()) {
         reports.add(
             absent(
-                entry.partitionId(),
-                ReplicaReport.NOT_OPEN,
-                partition.rangeEpoch(),
-                replicas.fault(entry.partitionId())));
+                    entry.partitionId(),
+                    ReplicaReport.NOT_OPEN,
+                    partition.rangeEpoch(),
+                    replicas.fault(entry.partitionId()))
+                .withCause(ReplicaFaults.causeOf(replicas.failure(entry.partitionId()))));
       }
     }
     firstContacts.update(
@@ -143,7 +145,8 @@ public final class ReplicaReports {
         replica.state().semanticsVersion(),
         VectorHealth.verifyingFor(replica.state(), map) != null,
         new ReplicaProgress(
-            lag == null ? -1 : lag.toMillis(), log.isVoteRestricted(), log.awaitedVoters()));
+            lag == null ? -1 : lag.toMillis(), log.isVoteRestricted(), log.awaitedVoters()),
+        ReplicaFaults.causeOf(log.failure()));
   }
 
   /** Reports a replica that is in the catalog but is not open. */

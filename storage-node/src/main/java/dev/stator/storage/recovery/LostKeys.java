@@ -3,8 +3,8 @@ package dev.stator.storage.recovery;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.encryption.EncryptionState;
-import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.encryption.TableKeys;
+import dev.stator.model.recovery.FaultCause;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.storage.partition.KeylessReplay;
 import dev.stator.storage.row.ValueCodec;
@@ -29,10 +29,9 @@ public record LostKeys(String nodeId, ValueCodec codec) {
   }
 
   /** Whether a replica has stopped for lack of such a key. */
-  boolean isCauseOf(String fault, ClusterImage map) {
-    int keyId = KeyUnavailableException.keyIdIn(fault);
-    return KeyUnavailableException.isCauseOf(fault)
-        && tables(map).stream().anyMatch(table -> table.ring().contains(keyId));
+  boolean isCauseOf(FaultCause cause, ClusterImage map) {
+    return cause.needsKey()
+        && tables(map).stream().anyMatch(table -> table.ring().contains(cause.keyId()));
   }
 
   private List<TableKeys> tables(ClusterImage map) {

@@ -8,7 +8,7 @@ import dev.stator.rpc.control.RecoveryClient;
 import dev.stator.rpc.control.RefusedException;
 import dev.stator.rpc.node.ReplicaRecoveryClient;
 import dev.stator.runtime.health.UnexpectedExceptions;
-import dev.stator.storage.replica.ReplicaStoppedException;
+import dev.stator.storage.replica.ReplicaFaults.BlockedException;
 import dev.stator.storage.replica.Replicas;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -87,7 +87,7 @@ public final class ReplicaFence {
   private void stopAbandoned() {
     for (var replica : replicas.all()) {
       if (known.contains(replica.partition().partitionId(), node.nodeId())) {
-        replica.partition().log().stop(new ReplicaStoppedException(FAULT));
+        replica.partition().log().stop(new BlockedException(FAULT));
       }
     }
   }
@@ -99,7 +99,7 @@ public final class ReplicaFence {
     synchronized (replicas) {
       stopAbandoned();
       if (checked.isDone()) {
-        replicas.revive(FAULT::equals);
+        replicas.revive(BlockedException.class::isInstance);
       }
     }
   }

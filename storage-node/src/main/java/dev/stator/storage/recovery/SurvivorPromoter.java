@@ -1,7 +1,6 @@
 package dev.stator.storage.recovery;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.PartitionRecovery;
@@ -9,7 +8,6 @@ import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.ReplicaState.Condition;
 import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.model.recovery.UnfinishedTransaction;
-import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
@@ -26,10 +24,12 @@ import dev.stator.proto.recovery.UsedVersions;
 import dev.stator.replication.Faults;
 import dev.stator.replication.GroupRecovery;
 import dev.stator.replication.LogPosition;
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.storage.partition.HybridClock;
 import dev.stator.storage.partition.PartitionStateMachine;
 import dev.stator.storage.replica.OpenReplica;
 import dev.stator.storage.replica.OrderTokens;
+import dev.stator.storage.replica.ReplicaFaults;
 import dev.stator.storage.replica.Replicas;
 import dev.stator.storage.row.StoredPosition;
 import dev.stator.storage.store.StoreResources;
@@ -136,14 +136,17 @@ public final class SurvivorPromoter {
   private ReplicaState inspect(long partitionId) {
     var replica = replicas.get(partitionId);
     if (replica == null) {
-      String fault = replicas.fault(partitionId);
-      return fault.isEmpty()
+      var failure = replicas.failure(partitionId);
+      return failure == null
           ? ReplicaState.closed(nodeId, partitionId, Condition.WAITING, "it is not open yet")
-          : ReplicaState.closed(nodeId, partitionId, stopped(partitionId, fault), fault);
+          : ReplicaState.closed(
+                  nodeId, partitionId, stopped(partitionId, failure), Faults.describe(failure))
+              .withCause(ReplicaFaults.causeOf(failure));
     }
     var status = replica.partition().log().status();
+    var failure = replica.partition().log().failure();
     var applied = replica.state().applied();
-    boolean keyLost = !status.alive() && stopped(partitionId, status.fault()) == Condition.KEY_LOST;
+    boolean keyLost = !status.alive() && stopped(partitionId, failure) == Condition.KEY_LOST;
     // Raft closes the store of a stopped replica, which can still be the survivor.
     var range = keyLost ? replica.state().lastRange() : replica.state().range();
     GroupRecovery.LogEnd end;
@@ -156,7 +159,7 @@ public final class SurvivorPromoter {
     return new ReplicaState(
         nodeId,
         partitionId,
-        status.alive() ? running : stopped(partitionId, status.fault()),
+        status.alive() ? running : stopped(partitionId, failure),
         status.fault(),
         status.voters(),
         Math.max(status.term(), end.last().term()),
@@ -166,7 +169,8 @@ public final class SurvivorPromoter {
         HybridClock.physicalMillis(applied.clock()),
         end.leaderContactMillis(),
         range == null ? 0 : range.rangeEpoch(),
-        range == null ? null : range.end());
+        range == null ? null : range.end(),
+        ReplicaFaults.causeOf(failure));
   }
 
   private GroupRecovery.LogEnd logEnd(long partitionId, StoredPosition applied) {
@@ -184,16 +188,17 @@ public final class SurvivorPromoter {
         groups.storedLogEnd(replicas.groupId(partitionId), position), 0);
   }
 
-  private Condition stopped(long partitionId, String fault) {
+  private Condition stopped(long partitionId, @Nullable Throwable failure) {
     if (fence.known().contains(partitionId, nodeId)) {
       return Condition.ABANDONED;
     }
-    if (lostKeys.isCauseOf(fault, replicas.map())) {
+    var cause = ReplicaFaults.causeOf(failure);
+    if (lostKeys.isCauseOf(cause, replicas.map())) {
       return Condition.KEY_LOST;
     }
-    return Faults.isLackOfSpace(fault)
-            || KeyUnavailableException.isCauseOf(fault)
-            || UnsupportedVersionException.isCauseOf(fault)
+    return (failure != null && SystemError.NO_SPACE.isCauseOf(failure))
+            || cause.needsKey()
+            || cause.needsNewerRelease()
         ? Condition.WAITING
         : Condition.STOPPED;
   }
@@ -234,9 +239,11 @@ public final class SurvivorPromoter {
       return failed(e);
     }
     var replica = replicas.get(partitionId);
-    String fault = replica == null ? "" : replica.partition().log().status().fault();
-    if (KeyUnavailableException.isCauseOf(fault) && !lostKeys.isCauseOf(fault, map)) {
-      return new OrderResult.Refused(fault + " Restore the key, or delete all its tables.");
+    var failure = replica == null ? null : replica.partition().log().failure();
+    var cause = ReplicaFaults.causeOf(failure);
+    if (failure != null && cause.needsKey() && !lostKeys.isCauseOf(cause, map)) {
+      return new OrderResult.Refused(
+          Faults.describe(failure) + " Restore the key, or delete all its tables.");
     }
     if (replicas.reopened() && (replica == null || !replica.partition().log().status().alive())) {
       replicas.restart(partitionId);

@@ -17,6 +17,7 @@ import dev.stator.replication.ratis.disk.LogMarker;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.concurrent.Scheduler;
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.PartitionStateMachine;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -199,27 +201,27 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   }
 
   private void reopen(long partitionId) {
-    reopen(partitionId, Faults::isLackOfSpace);
+    reopenIf(partitionId, SystemError.NO_SPACE::isCauseOf);
   }
 
   /** Opens a replica of the catalog, after closing it if its failure is {@code resolved}. */
   public void reopenIf(long partitionId, Predicate<Throwable> resolved) {
-    reopen(
-        partitionId,
-        _ -> {
-          var failure = failure(partitionId);
-          return failure != null && resolved.test(failure);
-        });
+    reopen(partitionId, () -> hasFailure(partitionId, resolved));
   }
 
-  private synchronized void reopen(long partitionId, Predicate<String> resolved) {
+  private boolean hasFailure(long partitionId, Predicate<Throwable> matches) {
+    var failure = failure(partitionId);
+    return failure != null && matches.test(failure);
+  }
+
+  private synchronized void reopen(long partitionId, BooleanSupplier closesFirst) {
     var entry = catalog.get(partitionId);
     if (closed || entry == null || entry.isTombstone()) {
       return;
     }
     try {
       String fault = currentFault(partitionId);
-      if (resolved.test(fault)) {
+      if (closesFirst.getAsBoolean()) {
         LOG.info(
             "Reopening the replica of partition {}, which had stopped: {}", partitionId, fault);
         closeReplica(partitionId);
@@ -235,21 +237,21 @@ public final class Replicas implements ItemExchange, AutoCloseable {
    * Their data is intact, and they may be a majority. Call it when the disk has room again.
    */
   public void revive() {
-    revive(Faults::isLackOfSpace);
+    revive(SystemError.NO_SPACE::isCauseOf);
   }
 
   /** Reopens the replicas whose data is intact and whose fault has been resolved. */
-  public void revive(Predicate<String> resolved) {
+  public void revive(Predicate<Throwable> resolved) {
     catalog.entries().stream()
         .map(CatalogEntry::partitionId)
         .filter(partitionId -> open.containsKey(partitionId) || !blocked.containsKey(partitionId))
-        .filter(partitionId -> resolved.test(currentFault(partitionId)))
-        .forEach(partitionId -> reopen(partitionId, resolved));
+        .filter(partitionId -> hasFailure(partitionId, resolved))
+        .forEach(partitionId -> reopenIf(partitionId, resolved));
   }
 
   /** Closes a replica and opens it again. A failure becomes its {@link #fault}. */
   public void restart(long partitionId) {
-    reopen(partitionId, _ -> true);
+    reopen(partitionId, () -> true);
   }
 
   /** Refuses to open these replicas, each for the given reason. Replaces the previous set. */
@@ -268,7 +270,8 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     return faults;
   }
 
-  private @Nullable Throwable failure(long partitionId) {
+  /** Returns why a replica has stopped or failed to open, or null. */
+  public @Nullable Throwable failure(long partitionId) {
     var replica = open.get(partitionId);
     return replica == null ? unopenable.get(partitionId) : replica.partition().log().failure();
   }
@@ -385,22 +388,22 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     if (closed) {
       throw new IOException("the node is closing");
     }
-    String reason = refusalToOpen(partitionId);
-    if (reason != null) {
+    var refused = refusalToOpen(partitionId);
+    if (refused != null) {
       preopened.discard(partitionId);
-      var refused = new IOException(reason);
       unopenable.put(partitionId, refused);
       throw refused;
     }
   }
 
-  private @Nullable String refusalToOpen(long partitionId) {
+  private @Nullable IOException refusalToOpen(long partitionId) {
     String reason = blocked.get(partitionId);
-    if (reason == null
-        && (unmarked.contains(partitionId) || Files.exists(folderOf(partitionId).outvoted()))) {
-      return "its rows differ from the majority's, so the control plane rebuilds it";
+    if (reason != null) {
+      return new ReplicaFaults.BlockedException(reason);
     }
-    return reason;
+    return unmarked.contains(partitionId) || Files.exists(folderOf(partitionId).outvoted())
+        ? new IOException("its rows differ from the majority's, so the control plane rebuilds it")
+        : null;
   }
 
   private PartitionStateMachine createState(CatalogEntry entry) {

@@ -121,8 +121,7 @@ class EncryptingCodecTest {
     keys.withhold(TABLE_KEY);
 
     var missing = assertThrows(KeyUnavailableException.class, () -> codec.decode(KEY, stored));
-    assertTrue(KeyUnavailableException.isCauseOf(missing.getMessage()));
-    assertEquals(TABLE_KEY, KeyUnavailableException.keyIdIn("stopped: " + missing.getMessage()));
+    assertEquals(TABLE_KEY, missing.keyId());
     assertFalse(codec.hasKeyOf(TABLE));
     assertArrayEquals(codec.decodeHeader(row), codec.decodeHeader(stored));
     assertEquals(300, RowFormat.size(codec.decodeHeader(stored)));

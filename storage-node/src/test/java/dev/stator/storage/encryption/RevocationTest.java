@@ -30,6 +30,7 @@ import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.FeedCommand;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCommand;
+import dev.stator.proto.node.FaultCauseCodec;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.storage.Features;
 import dev.stator.storage.fixture.Commands;
@@ -297,7 +298,7 @@ class RevocationTest {
     keys.withhold(TABLE_KEY);
     done(new LogCommand.Verify(1));
     Await.until("the pass has ended", () -> replica.current().verified(1) != null);
-    assertTrue(KeyUnavailableException.isCauseOf(replica.current().verified(1).broken()));
+    assertTrue(FaultCauseCodec.decode(replica.current().verified(1).broken()).needsKey());
     assertEquals(List.of(), replica.faults);
 
     assertThrows(

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.version.ClusterVersion;
-import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.wire.SnapshotChunk.SnapshotManifest;
@@ -21,6 +20,7 @@ import dev.stator.replication.Peer;
 import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.read.RowResult;
+import dev.stator.storage.replica.ReplicaFaults;
 import dev.stator.storage.split.SplitFeature;
 import dev.stator.testing.Await;
 import dev.stator.testing.FileDamage;
@@ -195,7 +195,7 @@ class SnapshotTest {
                       .build()
                   : chunk;
       var failure = assertThrows(IOException.class, transfer::fetch);
-      assertTrue(UnsupportedVersionException.isCauseOf(failure.toString()), failure::toString);
+      assertTrue(ReplicaFaults.causeOf(failure).needsNewerRelease(), failure::toString);
       try (var files = Files.list(target.folder().incoming())) {
         assertEquals(List.of(), files.toList());
       }

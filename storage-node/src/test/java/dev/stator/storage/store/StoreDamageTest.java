@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.Faults;
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.row.StoreException;
 import dev.stator.storage.row.StoredPosition;
@@ -97,7 +98,7 @@ class StoreDamageTest {
   @EnabledOnOs(OS.LINUX)
   void errorsOfRocksDbAreClassified() throws IOException {
     var full = failedWrite(Files.createSymbolicLink(root.resolve("1.sst"), Path.of("/dev/full")));
-    assertTrue(Faults.isLackOfSpace(Faults.describe(full)), full.toString());
+    assertTrue(SystemError.NO_SPACE.isCauseOf(full), full.toString());
 
     var loop = failedWrite(Files.createSymbolicLink(root.resolve("2.sst"), root.resolve("2.sst")));
     assertTrue(StoreFiles.isIoError(loop) && !StoreFiles.isDamage(loop), loop.toString());

@@ -18,6 +18,7 @@ import dev.stator.client.support.discovery.EndpointOptions;
 import dev.stator.client.support.progress.Progress;
 import dev.stator.client.support.table.TableClient;
 import dev.stator.client.support.table.TableClient.Description;
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.runtime.text.Figures;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -135,7 +136,7 @@ public final class ExportCommand implements Callable<Integer> {
         summarize(report, scan);
         return 0;
       } catch (IOException e) {
-        if ("Broken pipe".equals(e.getMessage())) {
+        if (SystemError.BROKEN_PIPE.isCauseOf(e)) {
           return EXIT_BROKEN_PIPE;
         }
         throw new CommandFailure(

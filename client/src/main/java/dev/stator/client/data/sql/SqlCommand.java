@@ -8,6 +8,7 @@ import dev.stator.client.data.sql.output.OutputFormat;
 import dev.stator.client.data.sql.script.ScriptDecoder;
 import dev.stator.client.data.sql.script.ScriptException;
 import dev.stator.client.support.discovery.EndpointOptions;
+import dev.stator.runtime.diagnostics.SystemError;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -208,7 +209,7 @@ public final class SqlCommand implements Callable<Integer> {
       err.println("stator: " + e.getMessage());
       return 1;
     } catch (IOException e) {
-      if ("Broken pipe".equals(e.getMessage())) {
+      if (SystemError.BROKEN_PIPE.isCauseOf(e)) {
         return EXIT_BROKEN_PIPE;
       }
       err.println("stator: Input or output failed: " + e.getMessage() + ".");

@@ -10,6 +10,7 @@ import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.encryption.KeyUnavailableException;
+import dev.stator.model.recovery.FaultCause;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.RecoveryOptions;
@@ -168,7 +169,9 @@ class RecoveryPlannerTest {
     String fault = new KeyUnavailableException(7).getMessage();
     var waiting =
         Stream.of("n1", "n2", "n3")
-            .map(node -> ReplicaState.closed(node, 1, Condition.WAITING, fault))
+            .map(node ->
+                ReplicaState.closed(node, 1, Condition.WAITING, fault)
+                    .withCause(FaultCause.missingKey(7)))
             .toArray(ReplicaState[]::new);
     var named = List.of(1L);
     assertEquals(Verdict.HAS_MAJORITY, planner("", waiting).plan(named).getFirst().verdict());

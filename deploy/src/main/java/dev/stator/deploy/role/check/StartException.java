@@ -1,6 +1,9 @@
 package dev.stator.deploy.role.check;
 
+import dev.stator.runtime.diagnostics.SystemError;
+import dev.stator.runtime.net.ListenException;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.FileSystemException;
 
 /** A failure to start a role, with the problem and its remedy. */
@@ -29,15 +32,24 @@ public final class StartException extends RuntimeException {
     if (end > 0) {
       return new StartException(problem.substring(0, end + 1), problem.substring(end + 2));
     }
-    if (problem.contains("cannot listen") || problem.contains("in use")) {
+    if (cannotListen(failure)) {
       return new StartException(problem + ".", portRemedy(portFlag));
     }
     problem = withCauses(failure);
-    if (problem.contains("No space left")) {
+    if (SystemError.NO_SPACE.isCauseOf(failure)) {
       return new StartException(problem + ".", "Free some disk space and start again.");
     }
     return new StartException(
         problem, "Correct the cause and start again. The log above may have details.");
+  }
+
+  private static boolean cannotListen(Throwable failure) {
+    for (var cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ListenException || cause instanceof BindException) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Libraries often name the file and the error only in a nested exception. */

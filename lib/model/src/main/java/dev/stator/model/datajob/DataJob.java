@@ -79,6 +79,10 @@ public record DataJob(
     public Failure {
       message = message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX));
     }
+
+    boolean isCancellation() {
+      return code.equals(CANCELLED.code);
+    }
   }
 
   public DataJob {
@@ -208,12 +212,15 @@ public record DataJob(
     return state != State.RUNNING ? this : with(State.ABORTING, 0, reason, progress, attributes);
   }
 
+  /** Whether an operator has cancelled the job, which may still be ABORTING. */
+  public boolean isCancelled() {
+    return failure != null && failure.isCancellation();
+  }
+
   /** Returns the job in its final state. */
   public DataJob end(@Nullable Failure reason, long nowMillis) {
     var last =
-        reason == null
-            ? State.SUCCEEDED
-            : reason.equals(Failure.CANCELLED) ? State.CANCELLED : State.FAILED;
+        reason == null ? State.SUCCEEDED : reason.isCancellation() ? State.CANCELLED : State.FAILED;
     return with(
         last, Math.max(nowMillis, startedMillis), reason, progress.waitingFor(""), attributes);
   }

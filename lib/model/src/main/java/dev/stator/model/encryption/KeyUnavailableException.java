@@ -1,14 +1,12 @@
 package dev.stator.model.encryption;
 
-import java.util.regex.Pattern;
-
 /**
  * A storage node lacks a data key. The data is not damaged, so it must be neither changed nor
  * rebuilt.
  */
 public final class KeyUnavailableException extends RuntimeException {
   /**
-   * Part of every message about a missing key. Other processes look for it, so it must not change.
+   * Part of every message about a missing key. Earlier releases look for it, so it must not change.
    */
   public static final String NEEDS_KEY = "needs a data key";
 
@@ -16,8 +14,8 @@ public final class KeyUnavailableException extends RuntimeException {
   public static final int CLUSTER_KEY = 0;
 
   private static final long serialVersionUID = 1L;
-  private static final Pattern KEY_ID =
-      Pattern.compile(NEEDS_KEY + " [^(]*\\(key ID (\\d{1,9})\\)");
+
+  private final int keyId;
 
   public KeyUnavailableException(int keyId) {
     super(
@@ -30,16 +28,11 @@ public final class KeyUnavailableException extends RuntimeException {
         null,
         false,
         false);
+    this.keyId = keyId;
   }
 
-  /** Returns whether a replica or a request failed for this reason. Faults are reported as text. */
-  public static boolean isCauseOf(String fault) {
-    return fault.contains(NEEDS_KEY);
-  }
-
-  /** Returns the ID of the key that such a fault names, or {@link #CLUSTER_KEY}. */
-  public static int keyIdIn(String fault) {
-    var matcher = KEY_ID.matcher(fault);
-    return matcher.find() ? Integer.parseInt(matcher.group(1)) : CLUSTER_KEY;
+  /** Returns the ID of the missing key, or {@link #CLUSTER_KEY}. */
+  public int keyId() {
+    return keyId;
   }
 }

@@ -11,8 +11,8 @@ import java.util.TreeMap;
  * @param incarnation counts how often the region was added. An entry replaces all entries with
  *     lower incarnations.
  * @param adoptedTableUuid the existing table that becomes the replica, or empty to create a table
- * @param failure why the replica could not be created, or the state of its copy if it was removed
- *     as CREATING. Empty otherwise
+ * @param failure why the replica could not be created, or empty
+ * @param removedCopy the state of its copy if it was removed as CREATING, and has no failure
  * @param appliedClock the {@link Setting#clock} up to which the region has applied the settings
  * @param overrides the settings that differ in this region
  */
@@ -23,13 +23,9 @@ public record Replica(
     Removal removal,
     String adoptedTableUuid,
     String failure,
+    RemovedCopy removedCopy,
     long appliedClock,
     NavigableMap<String, Setting> overrides) {
-
-  private static final String REMOVED_INCOMPLETE = "Removed while it was being created.";
-
-  /** Sorts after {@link #REMOVED_INCOMPLETE}, and so replaces it in a merge, in every release. */
-  private static final String REMOVED_COMPLETE = "Removed with a complete copy.";
 
   public Replica {
     overrides = Collections.unmodifiableNavigableMap(new TreeMap<>(overrides));
@@ -69,10 +65,37 @@ public record Replica(
     DETACH
   }
 
+  /** Whether a replica that was removed as CREATING has all items. The last one listed wins. */
+  public enum RemovedCopy {
+    /** The replica was not removed as CREATING. */
+    NONE(""),
+    INCOMPLETE("Removed while it was being created."),
+    COMPLETE("Removed with a complete copy.");
+
+    private final String storedText;
+
+    RemovedCopy(String storedText) {
+      this.storedText = storedText;
+    }
+
+    /** Returns the stored and transmitted form, which must not change. */
+    public String storedText() {
+      return storedText;
+    }
+  }
+
   public static Replica of(
       String region, long incarnation, Status status, String adoptedTableUuid) {
     return new Replica(
-        region, incarnation, status, Removal.NONE, adoptedTableUuid, "", 0, new TreeMap<>());
+        region,
+        incarnation,
+        status,
+        Removal.NONE,
+        adoptedTableUuid,
+        "",
+        RemovedCopy.NONE,
+        0,
+        new TreeMap<>());
   }
 
   /** Returns the replica in this status, unless it has passed it. */
@@ -82,14 +105,15 @@ public record Replica(
 
   /** Returns the replica as DELETING. A CREATING replica remains {@link #isIncomplete}. */
   public Replica leaving(Removal request) {
-    var reason = status == Status.CREATING ? REMOVED_INCOMPLETE : "";
+    var copy = status == Status.CREATING ? RemovedCopy.INCOMPLETE : RemovedCopy.NONE;
     return merge(
-        new Replica(region, incarnation, Status.DELETING, request, "", reason, 0, new TreeMap<>()));
+        new Replica(
+            region, incarnation, Status.DELETING, request, "", "", copy, 0, new TreeMap<>()));
   }
 
   /** Whether this member may lack items, because it is not known to have become ACTIVE. */
   public boolean isIncomplete() {
-    return status == Status.CREATING || !(failure.isEmpty() || failure.equals(REMOVED_COMPLETE));
+    return status == Status.CREATING || !failure.isEmpty() || removedCopy == RemovedCopy.INCOMPLETE;
   }
 
   /**
@@ -97,14 +121,15 @@ public record Replica(
    * it as CREATING. Only the replica's own region knows that.
    */
   public Replica confirmedComplete() {
-    return failure.equals(REMOVED_INCOMPLETE)
+    return removedCopy == RemovedCopy.INCOMPLETE
         ? new Replica(
             region,
             incarnation,
             status,
             removal,
             adoptedTableUuid,
-            REMOVED_COMPLETE,
+            failure,
+            RemovedCopy.COMPLETE,
             appliedClock,
             overrides)
         : this;
@@ -112,16 +137,28 @@ public record Replica(
 
   public Replica failed(String reason) {
     var failed = Status.CREATION_FAILED;
-    return merge(new Replica(region, incarnation, failed, removal, "", reason, 0, overrides));
+    return merge(
+        new Replica(
+            region, incarnation, failed, removal, "", reason, RemovedCopy.NONE, 0, overrides));
   }
 
   public Replica applied(long clock) {
-    return merge(new Replica(region, incarnation, status, removal, "", "", clock, overrides));
+    return merge(
+        new Replica(
+            region, incarnation, status, removal, "", "", RemovedCopy.NONE, clock, overrides));
   }
 
   Replica withOverrides(NavigableMap<String, Setting> other) {
     return new Replica(
-        region, incarnation, status, removal, adoptedTableUuid, failure, appliedClock, other);
+        region,
+        incarnation,
+        status,
+        removal,
+        adoptedTableUuid,
+        failure,
+        removedCopy,
+        appliedClock,
+        other);
   }
 
   Replica merge(Replica other) {
@@ -130,13 +167,19 @@ public record Replica(
     }
     var merged = new TreeMap<>(overrides);
     other.overrides.forEach((key, setting) -> merged.merge(key, setting, Setting::merge));
+    var copy = max(removedCopy, other.removedCopy);
+    String reason = max(failure, other.failure);
+    // A failed and an incomplete copy are equivalent, and only one is stored. Regions confirm only
+    // equal records, so this must choose the same one as earlier releases.
+    boolean keepsReason = reason.compareTo(copy.storedText) > 0;
     return new Replica(
         region,
         incarnation,
         max(status, other.status),
         max(removal, other.removal),
         max(adoptedTableUuid, other.adoptedTableUuid),
-        max(failure, other.failure),
+        keepsReason ? reason : "",
+        keepsReason ? RemovedCopy.NONE : copy,
         Math.max(appliedClock, other.appliedClock),
         merged);
   }

@@ -1,7 +1,6 @@
 package dev.stator.model.recovery;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.encryption.KeyUnavailableException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,8 @@ public record ReplicaState(
     long appliedMillis,
     long leaderContactMillis,
     long rangeEpoch,
-    @Nullable Bytes end) {
+    @Nullable Bytes end,
+    FaultCause cause) {
 
   /** Whether a replica runs, and if not, whether it will by itself. */
   public enum Condition {
@@ -49,6 +49,56 @@ public record ReplicaState(
     voters = List.copyOf(voters);
   }
 
+  /** A replica whose fault, if any, has no known cause. */
+  public ReplicaState(
+      String nodeId,
+      long partitionId,
+      Condition condition,
+      String fault,
+      List<String> voters,
+      long term,
+      long lastTerm,
+      long lastIndex,
+      long appliedIndex,
+      long appliedMillis,
+      long leaderContactMillis,
+      long rangeEpoch,
+      @Nullable Bytes end) {
+    this(
+        nodeId,
+        partitionId,
+        condition,
+        fault,
+        voters,
+        term,
+        lastTerm,
+        lastIndex,
+        appliedIndex,
+        appliedMillis,
+        leaderContactMillis,
+        rangeEpoch,
+        end,
+        FaultCause.OTHER);
+  }
+
+  public ReplicaState withCause(FaultCause other) {
+    return new ReplicaState(
+        nodeId,
+        partitionId,
+        condition,
+        fault,
+        voters,
+        term,
+        lastTerm,
+        lastIndex,
+        appliedIndex,
+        appliedMillis,
+        leaderContactMillis,
+        rangeEpoch,
+        end,
+        other);
+  }
+
   /** Describes a replica whose log and store are not open. */
   public static ReplicaState closed(
       String nodeId, long partitionId, Condition condition, String fault) {
@@ -58,7 +108,7 @@ public record ReplicaState(
 
   /** Whether it has stopped for lack of a key that is not known to be lost. */
   public boolean waitsForKey() {
-    return condition == Condition.WAITING && KeyUnavailableException.isCauseOf(fault);
+    return condition == Condition.WAITING && cause.needsKey();
   }
 
   /**

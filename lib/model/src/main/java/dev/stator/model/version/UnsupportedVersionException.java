@@ -35,9 +35,4 @@ public final class UnsupportedVersionException extends RuntimeException {
   public UnsupportedVersionException about(String subject) {
     return new UnsupportedVersionException(subject, reason);
   }
-
-  /** Returns whether a replica stopped for this reason. Faults are reported as text. */
-  public static boolean isCauseOf(String fault) {
-    return fault.contains(NEEDS_NEWER_RELEASE);
-  }
 }

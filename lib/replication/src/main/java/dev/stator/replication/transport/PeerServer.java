@@ -3,6 +3,7 @@ package dev.stator.replication.transport;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.runtime.lifecycle.EssentialTask;
 import dev.stator.runtime.net.Acceptor;
+import dev.stator.runtime.net.ListenException;
 import dev.stator.runtime.security.Security;
 import dev.stator.runtime.security.connection.PendingHandshakes;
 import dev.stator.runtime.security.connection.ThrottledWarning;
@@ -86,7 +87,7 @@ public final class PeerServer implements AutoCloseable {
       listener.bind(PeerClient.resolve(address), CONNECTIONS_MAX);
     } catch (IOException failed) {
       listener.close();
-      throw new IOException("cannot listen on " + address + ": " + failed.getMessage(), failed);
+      throw new ListenException(String.valueOf(address), failed.getMessage(), failed);
     }
     var server = new PeerServer(listener, service, memory, security);
     server.acceptor.start();

@@ -78,7 +78,7 @@ public final class ResourceRules {
           DISKS.failure(
               subject,
               "Cannot write to %s: %s.".formatted(disk.path(), disk.error()),
-              disk.error().startsWith("permission denied")
+              disk.permissionDenied()
                   ? "Give the directory to the user that runs Stator."
                   : "Check the path, the mount and the disk."));
     }

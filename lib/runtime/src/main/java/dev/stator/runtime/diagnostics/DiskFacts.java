@@ -23,6 +23,13 @@ public record DiskFacts(
   /** The start of the error of a test write that has not finished. Earlier releases send it too. */
   static final String TIMED_OUT = "the test write took over ";
 
+  /** The start of the error if the user may not write. Earlier releases send it too. */
+  static final String PERMISSION_DENIED = "permission denied for the user ";
+
+  public boolean permissionDenied() {
+    return error.startsWith(PERMISSION_DENIED);
+  }
+
   /** Whether the test write neither finished nor failed. */
   public boolean stalled() {
     return error.startsWith(TIMED_OUT);

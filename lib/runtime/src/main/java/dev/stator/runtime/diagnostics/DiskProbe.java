@@ -136,8 +136,7 @@ public final class DiskProbe {
 
   private static String explain(IOException failure) {
     return switch (failure) {
-      case AccessDeniedException _ ->
-          "permission denied for the user " + System.getProperty("user.name");
+      case AccessDeniedException _ -> DiskFacts.PERMISSION_DENIED + System.getProperty("user.name");
       case FileSystemException e when e.getReason() != null -> e.getReason();
       case FileSystemException _ -> "a file cannot be created there";
       default -> failure.toString();

@@ -1,5 +1,6 @@
 package dev.stator.runtime.grpc;
 
+import dev.stator.runtime.net.ListenException;
 import dev.stator.runtime.security.Security;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
@@ -113,7 +114,7 @@ public final class GrpcServer implements AutoCloseable {
     } catch (IOException e) {
       events.shutdownGracefully(0, 1, TimeUnit.SECONDS);
       executor.shutdown();
-      throw new IOException("cannot listen on " + host + ":" + port + ": " + rootMessage(e), e);
+      throw new ListenException(host + ":" + port, rootMessage(e), e);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.stator.runtime.observe;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.stator.runtime.admission.ControlExecutor;
+import dev.stator.runtime.net.ListenException;
 import dev.stator.runtime.security.Security;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.hotspot.DefaultExports;
@@ -44,7 +45,7 @@ public final class ObservabilityServer implements AutoCloseable {
       var address = new InetSocketAddress(host, port);
       server = tls == null ? HttpServer.create(address, BACKLOG) : tls.listen(address, BACKLOG);
     } catch (IOException e) {
-      throw new IOException("cannot listen on " + host + ":" + port + ": " + e.getMessage(), e);
+      throw new ListenException(host + ":" + port, e.getMessage(), e);
     }
     DefaultExports.register(registry);
     var metrics = new MetricsPage(registry);

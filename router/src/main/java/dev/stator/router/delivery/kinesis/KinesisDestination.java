@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id differs each time that a destination is enabled
  * @param feedVersion the version at which the feed consumer was registered; 0 while it is not
- * @param description why enabling failed, which changes were not delivered, or why delivery is
- *     delayed; otherwise empty
+ * @param notice why enabling failed, or which changes were not delivered; otherwise empty
+ * @param deliveryError why delivery is delayed, or null
  */
 public record KinesisDestination(
     String id,
@@ -24,7 +24,8 @@ public record KinesisDestination(
     Status status,
     Precision precision,
     long feedVersion,
-    String description) {
+    String notice,
+    @Nullable String deliveryError) {
   private static final String KEY_SUFFIX = "kinesis";
   private static final int DESCRIPTION_CHARS_MAX = 500;
   private static final String DELIVERY_ERROR = "Delivery is delayed. Last error: ";
@@ -51,7 +52,7 @@ public record KinesisDestination(
 
   public static KinesisDestination enabling(String streamArn, Precision precision) {
     return new KinesisDestination(
-        UUID.randomUUID().toString(), streamArn, Status.ENABLING, precision, 0, "");
+        UUID.randomUUID().toString(), streamArn, Status.ENABLING, precision, 0, "", null);
   }
 
   /** Returns null if the table never had a destination. */
@@ -76,38 +77,39 @@ public record KinesisDestination(
   }
 
   public KinesisDestination withStatus(Status other) {
-    return new KinesisDestination(id, streamArn, other, precision, feedVersion, description);
+    return new KinesisDestination(
+        id, streamArn, other, precision, feedVersion, notice, deliveryError);
   }
 
   public KinesisDestination withPrecision(Precision other) {
-    return new KinesisDestination(id, streamArn, status, other, feedVersion, description);
+    return new KinesisDestination(id, streamArn, status, other, feedVersion, notice, deliveryError);
   }
 
   KinesisDestination withFeedVersion(long other) {
-    return new KinesisDestination(id, streamArn, status, precision, other, description);
+    return new KinesisDestination(id, streamArn, status, precision, other, notice, deliveryError);
   }
 
   KinesisDestination withDescription(String text) {
-    return withWholeDescription(shortened(text));
+    return new KinesisDestination(
+        id, streamArn, status, precision, feedVersion, shortened(text), null);
+  }
+
+  /** Returns the DestinationStatusDescription, which is also the stored form of both texts. */
+  public String description() {
+    return deliveryError == null ? notice : (notice + " " + DELIVERY_ERROR + deliveryError).strip();
   }
 
   boolean hasDeliveryError() {
-    return description.contains(DELIVERY_ERROR);
+    return deliveryError != null;
   }
 
-  /** Replaces the delivery error, which follows any report of lost changes. */
   KinesisDestination withDeliveryError(String error) {
-    String rest = withoutDeliveryError().description;
-    return withWholeDescription((rest + " " + DELIVERY_ERROR + shortened(error)).strip());
+    return new KinesisDestination(
+        id, streamArn, status, precision, feedVersion, notice, shortened(error).strip());
   }
 
   KinesisDestination withoutDeliveryError() {
-    int start = description.indexOf(DELIVERY_ERROR);
-    return start < 0 ? this : withWholeDescription(description.substring(0, start).strip());
-  }
-
-  private KinesisDestination withWholeDescription(String text) {
-    return new KinesisDestination(id, streamArn, status, precision, feedVersion, text);
+    return new KinesisDestination(id, streamArn, status, precision, feedVersion, notice, null);
   }
 
   private static String shortened(String text) {
@@ -135,17 +137,19 @@ public record KinesisDestination(
         status.name(),
         precision.name(),
         Long.toString(feedVersion),
-        description);
+        description());
   }
 
   private static KinesisDestination decode(String text) {
     var fields = text.split(" ", 6);
+    int error = fields[5].indexOf(DELIVERY_ERROR);
     return new KinesisDestination(
         fields[0],
         fields[1],
         Status.valueOf(fields[2]),
         Precision.valueOf(fields[3]),
         Long.parseLong(fields[4]),
-        fields[5]);
+        error < 0 ? fields[5] : fields[5].substring(0, error).strip(),
+        error < 0 ? null : fields[5].substring(error + DELIVERY_ERROR.length()));
   }
 }

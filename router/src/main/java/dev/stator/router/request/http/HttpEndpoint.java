@@ -4,6 +4,7 @@ import dev.stator.router.request.dispatch.OperationRunner;
 import dev.stator.runtime.diagnostics.MachineFacts;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.runtime.net.ListenException;
 import dev.stator.runtime.observe.Health;
 import dev.stator.runtime.security.tls.ProcessTls;
 import io.helidon.service.registry.ServiceRegistry;
@@ -135,11 +136,11 @@ public final class HttpEndpoint implements AutoCloseable {
     try {
       listener = RetryingListener.start(server, connections);
     } catch (RuntimeException e) {
-      throw new IOException("cannot listen on " + host + ":" + port + ": " + bindFailure(e), e);
+      throw new ListenException(host + ":" + port, bindFailure(e), e);
     }
     // If the port is in use, the web server only logs an error.
     if (listener == null) {
-      throw new IOException("cannot listen on " + host + ":" + port + ": Address already in use");
+      throw new ListenException(host + ":" + port, "Address already in use", null);
     }
     registry.register(connections);
     return new HttpEndpoint(server, listener, connections);

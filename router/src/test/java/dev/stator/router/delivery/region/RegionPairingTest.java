@@ -103,7 +103,15 @@ class RegionPairingTest {
 
   private static Replica replica(String region) {
     return new Replica(
-        region, 1, Replica.Status.ACTIVE, Replica.Removal.NONE, "", "", 0, new TreeMap<>());
+        region,
+        1,
+        Replica.Status.ACTIVE,
+        Replica.Removal.NONE,
+        "",
+        "",
+        Replica.RemovedCopy.NONE,
+        0,
+        new TreeMap<>());
   }
 
   private static void assertRefused(String expected, Executable change) {

@@ -1,7 +1,6 @@
 package dev.stator.storage.merge.leader;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.proto.log.LogCommand;
@@ -71,8 +70,7 @@ final class MergeRun {
     try {
       return runSteps(work);
     } catch (JobAttemptException e) {
-      if (e.result() instanceof OrderResult.Working(var why)
-          && KeyUnavailableException.isCauseOf(why)) {
+      if (e.needsKey()) {
         cancelForMissingKey();
       }
       throw e;
@@ -180,6 +178,9 @@ final class MergeRun {
       }
       replica.state().scheduler().sleep(FREEZE_RETRY);
       throw JobAttemptException.retry("waits for the neighbour, which " + why);
+    }
+    if (NeighbourReplicas.isRefusedForKey(frozen)) {
+      throw JobAttemptException.missingKey(right.partitionId());
     }
     if (!(frozen instanceof OrderResult.Done)) {
       throw JobAttemptException.retry(

@@ -2,14 +2,13 @@ package dev.stator.storage.merge.leader;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
-import dev.stator.model.encryption.KeyUnavailableException;
+import dev.stator.proto.node.FaultCauseCodec;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.rpc.node.LeaderSearch;
 import dev.stator.rpc.node.NodeClient;
 import dev.stator.rpc.node.NodeClient.Copied;
 import dev.stator.rpc.node.NodeUnreachableException;
 import dev.stator.runtime.concurrent.Scheduler;
-import dev.stator.storage.merge.MergeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,16 +70,19 @@ final class NeighbourReplicas {
           }
         } catch (NodeUnreachableException e) {
           // Another replica may answer.
-          needsKey |= KeyUnavailableException.isCauseOf(String.valueOf(e.getMessage()));
+          needsKey |= FaultCauseCodec.decode(String.valueOf(e.getMessage())).needsKey();
         }
         Collections.rotate(nodeIds, -1);
       }
       scheduler.sleep(PAUSE);
     } while (scheduler.nanoTime() < deadline);
-    throw JobAttemptException.retry(
-        (needsKey ? KeyUnavailableException.NEEDS_KEY + " for" : "waits for a replica of")
-            + " partition "
-            + neighbour.partitionId());
+    throw needsKey
+        ? JobAttemptException.missingKey(neighbour.partitionId())
+        : JobAttemptException.retry("waits for a replica of partition " + neighbour.partitionId());
+  }
+
+  static boolean isRefusedForKey(OrderResult result) {
+    return result instanceof OrderResult.Refused(var why) && FaultCauseCodec.decode(why).needsKey();
   }
 
   /**
@@ -101,7 +103,7 @@ final class NeighbourReplicas {
         last = order.apply(node);
         if (last instanceof OrderResult.Done
             || last instanceof OrderResult.Working
-            || last.equals(new OrderResult.Refused(MergeSource.INACCESSIBLE_TABLE))) {
+            || isRefusedForKey(last)) {
           return last;
         }
         if (last instanceof OrderResult.NotLeader(var leader)) {

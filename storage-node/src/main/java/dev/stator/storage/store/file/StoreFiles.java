@@ -1,5 +1,6 @@
 package dev.stator.storage.store.file;
 
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.runtime.file.DamagedFileException;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
@@ -61,7 +62,7 @@ public final class StoreFiles {
   private static boolean isDamageStatus(@Nullable Status status) {
     return status != null
         && (DAMAGE_CODES.contains(status.getCode())
-            || String.valueOf(status.getState()).contains("No such file"));
+            || SystemError.NO_SUCH_FILE.isIn(status.getState()));
   }
 
   /** Whether a directory has SST files. Every store has them from its first flush. */

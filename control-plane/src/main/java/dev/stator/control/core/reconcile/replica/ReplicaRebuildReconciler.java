@@ -202,8 +202,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
   /** Whether a stopped replica only waits for a newer release or a key, and then needs its data. */
   private boolean isIntact(ClusterImage image, ReplicaReport replica) {
     return replica.needsNewerRelease()
-        || (replica.needsKey()
-            && !isWithdrawn(image, KeyUnavailableException.keyIdIn(replica.fault())));
+        || (replica.needsKey() && !isWithdrawn(image, replica.cause().keyId()));
   }
 
   /**

@@ -26,6 +26,7 @@ import dev.stator.model.encryption.TableKeys;
 import dev.stator.model.encryption.WrappedKey;
 import dev.stator.model.version.UnsupportedVersionException;
 import dev.stator.model.version.VersionRange;
+import dev.stator.proto.node.FaultCauseCodec;
 import dev.stator.proto.node.NodeReport;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.ReplicaReport;
@@ -220,23 +221,24 @@ class ReplicaRebuildReconcilerTest extends ControlPlaneFixture {
     report();
     var stopped =
         new ReplicaReport(
-            1,
-            "FOLLOWER",
-            null,
-            false,
-            1,
-            1,
-            1,
-            List.of(),
-            0,
-            false,
-            1,
-            Bytes.EMPTY,
-            null,
-            0,
-            0,
-            0,
-            fault);
+                1,
+                "FOLLOWER",
+                null,
+                false,
+                1,
+                1,
+                1,
+                List.of(),
+                0,
+                false,
+                1,
+                Bytes.EMPTY,
+                null,
+                0,
+                0,
+                0,
+                fault)
+            .withCause(FaultCauseCodec.decode(fault));
     control.reports().reported(new NodeReport("n3", 0, List.of(stopped)));
     assertEquals(List.of(), reconciler.due(control.metadata()));
     pass(Duration.ofMinutes(1));

@@ -1,5 +1,6 @@
 package dev.stator.replication.ratis.disk;
 
+import dev.stator.replication.Faults;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import java.io.ByteArrayInputStream;
@@ -76,7 +77,8 @@ record ReplicaState(
   static ReplicaState decode(byte[] bytes) throws IOException {
     var in = new DataInputStream(new ByteArrayInputStream(bytes));
     if (in.readByte() != FORMAT) {
-      throw new IOException("The state of a Raft group needs a newer release of Stator.");
+      throw new Faults.NewerFormatException(
+          "The state of a Raft group needs a newer release of Stator.");
     }
     var founders = new ArrayList<Peer>();
     for (int left = in.readInt(); left > 0; left--) {

@@ -1,6 +1,7 @@
 package dev.stator.replication.ratis.monitor;
 
 import dev.stator.replication.transport.Connection;
+import dev.stator.runtime.diagnostics.SystemError;
 import dev.stator.runtime.net.HostResolver;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.Security;
@@ -114,7 +115,8 @@ public final class PeerWatch implements AutoCloseable {
           wasThere = true;
           readUntilClosed(connection);
         } catch (ConnectException refusal) {
-          refused = String.valueOf(refusal.getMessage()).contains("refused");
+          // A timeout of the kernel is a ConnectException too.
+          refused = SystemError.CONNECTION_REFUSED.isCauseOf(refusal);
           if (refused && wasThere && !closed && !stopped) {
             wasThere = false;
             Thread.ofVirtual().name("lost-" + id).start(() -> died.accept(id));

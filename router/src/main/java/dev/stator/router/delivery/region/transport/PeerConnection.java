@@ -12,6 +12,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -113,10 +114,12 @@ final class PeerConnection implements AutoCloseable {
     if (timedOut) {
       return "no response within " + PROBE_TIMEOUT.toSeconds() + " s";
     }
-    String reason = RegionTls.reason(failure);
-    if (reason.startsWith("not an SSL/TLS record")) {
-      return "it is not a region port";
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof NotSslRecordException) {
+        return "it is not a region port";
+      }
     }
+    String reason = RegionTls.reason(failure);
     if (reason.contains("Received fatal alert")) {
       return "it refused this region's certificate, so the pairing is incomplete";
     }

@@ -5,6 +5,7 @@ import dev.stator.router.delivery.region.store.RegionDirectory;
 import dev.stator.runtime.audit.AuditLog;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.net.Hosts;
+import dev.stator.runtime.net.ListenException;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -68,11 +69,8 @@ final class RegionServer implements AutoCloseable {
               .start();
     } catch (IOException e) {
       var _ = events.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-      throw new IOException(
-          "cannot listen on %s: %s"
-              .formatted(
-                  Hosts.authority(address.getHostString(), address.getPort()), RegionTls.reason(e)),
-          e);
+      throw new ListenException(
+          Hosts.authority(address.getHostString(), address.getPort()), RegionTls.reason(e), e);
     }
   }
 

@@ -67,8 +67,7 @@ final class BulkOperations {
   static String status(DataJob job) {
     return switch (job.state()) {
       case RUNNING -> "IN_PROGRESS";
-      case ABORTING ->
-          DataJob.Failure.CANCELLED.equals(job.failure()) ? "CANCELLING" : "IN_PROGRESS";
+      case ABORTING -> job.isCancelled() ? "CANCELLING" : "IN_PROGRESS";
       case SUCCEEDED -> BulkPutCounts.of(job).failed() == 0 ? "COMPLETED" : "COMPLETED_WITH_ERRORS";
       case FAILED -> "FAILED";
       case CANCELLED -> "CANCELLED";

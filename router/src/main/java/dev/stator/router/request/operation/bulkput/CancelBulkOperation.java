@@ -23,7 +23,7 @@ public final class CancelBulkOperation implements OperationHandler {
   /** A repeated request succeeds, because its first reply may have been lost. */
   private static PropertyStore.Edit<DataJob> cancel(Call call, ClusterImage image) {
     var job = BulkOperations.find(call, image);
-    if (DataJob.Failure.CANCELLED.equals(job.failure())) {
+    if (job.isCancelled()) {
       return new PropertyStore.Edit<>(List.of(), job);
     }
     if (job.state() != DataJob.State.RUNNING) {

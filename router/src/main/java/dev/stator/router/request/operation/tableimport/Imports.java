@@ -106,8 +106,7 @@ final class Imports {
   private static String status(DataJob job) {
     return switch (job.state()) {
       case RUNNING -> "IN_PROGRESS";
-      case ABORTING ->
-          DataJob.Failure.CANCELLED.equals(job.failure()) ? "CANCELLING" : "IN_PROGRESS";
+      case ABORTING -> job.isCancelled() ? "CANCELLING" : "IN_PROGRESS";
       case SUCCEEDED -> "COMPLETED";
       case FAILED -> "FAILED";
       case CANCELLED -> "CANCELLED";

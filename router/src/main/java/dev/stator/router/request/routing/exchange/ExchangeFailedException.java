@@ -1,5 +1,6 @@
 package dev.stator.router.request.routing.exchange;
 
+import dev.stator.runtime.diagnostics.SystemError;
 import java.net.ConnectException;
 
 /** A node could not be reached, or the connection broke before it answered. */
@@ -38,7 +39,7 @@ public final class ExchangeFailedException extends RuntimeException {
     // A connect timeout is a ConnectException too, but does not show that the process has exited.
     boolean refused =
         error.getCause() instanceof ConnectException cause
-            && String.valueOf(cause.getMessage()).contains("refused");
+            && SystemError.CONNECTION_REFUSED.isCauseOf(cause);
     return new ExchangeFailedException(address, String.valueOf(error.getMessage()), refused);
   }
 

@@ -178,6 +178,7 @@ class ReplicaReconcilerTest {
             source.removal(),
             "",
             source.failure(),
+            source.removedCopy(),
             0,
             new TreeMap<>()));
     step(image());
