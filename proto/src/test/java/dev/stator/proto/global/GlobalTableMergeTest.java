@@ -35,11 +35,18 @@ class GlobalTableMergeTest {
 
   private final Random random = new Random(Seeds.get());
 
-  /** Release 0.4.0 keeps the greater of two stored texts, and regions confirm only equal records. */
+  /**
+   * Release 0.4.0 keeps the greater of two stored texts, and regions confirm only equal records.
+   */
   @Test
   void failuresAndRemovedCopiesMergeAsInEarlierReleases() {
     var texts =
-        List.of("", "A failure", "Removed while it was being created.", "Removed with a complete copy.", "The failure");
+        List.of(
+            "",
+            "A failure",
+            "Removed while it was being created.",
+            "Removed with a complete copy.",
+            "The failure");
     for (int i = 0; i < texts.size(); i++) {
       for (int j = 0; j < texts.size(); j++) {
         assertEquals(
@@ -57,7 +64,8 @@ class GlobalTableMergeTest {
         """
         {"id":"id","account":"1","name":"orders","created":1,"keys":[{"name":"p","type":"S"}],"settings":{},
          "replicas":[{"region":"b","incarnation":1,"status":"DELETING","removal":"BY_PEER","failure":"%s","applied":0,"overrides":{}}]}
-        """.formatted(failure));
+        """
+            .formatted(failure));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package dev.stator.storage.node;
 
-import dev.stator.model.clusterbackup.ReplacedProperty;
-import dev.stator.model.cluster.ClusterProperties;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.table.Derived;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.OrderResult;

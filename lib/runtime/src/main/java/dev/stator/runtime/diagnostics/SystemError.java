@@ -1,8 +1,5 @@
 package dev.stator.runtime.diagnostics;
 
-import java.util.stream.Collectors;
-import java.util.Objects;
-import java.util.Map;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
@@ -10,7 +7,9 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.Charset;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +64,8 @@ public enum SystemError {
     return message != null
         && !message.isEmpty()
         && (message.contains(english)
-            || (MAY_BE_TRANSLATED && message.contains(Objects.requireNonNull(LocalTexts.ALL.get(this)))));
+            || (MAY_BE_TRANSLATED
+                && message.contains(Objects.requireNonNull(LocalTexts.ALL.get(this)))));
   }
 
   /** Loaded at its first use, because linking a native function is slow. */
@@ -78,7 +78,9 @@ public enum SystemError {
                 Linker.nativeLinker().defaultLookup().findOrThrow("strerror"),
                 FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
 
-    static final Map<SystemError, String> ALL = Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(error -> error, LocalTexts::of));
+    static final Map<SystemError, String> ALL =
+        Arrays.stream(values())
+            .collect(Collectors.toUnmodifiableMap(error -> error, LocalTexts::of));
 
     private static String of(SystemError error) {
       MemorySegment text;
