@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
@@ -145,12 +146,18 @@ final class RecoveryCheck implements ClusterProbe {
     return true;
   }
 
+  /** A replaced node has its successor's address, so a report from there does not identify it. */
   private boolean nodesKeptIds() {
     try {
-      var answering = cluster.admin().snapshot().reports().keySet();
+      var image = cluster.admin().image();
+      var inUse = new TreeSet<String>();
+      image.partitions().values().forEach(partition -> inUse.addAll(partition.replicas()));
+      image.nodes().values().stream()
+          .filter(node -> node.replacedBy() == null)
+          .forEach(node -> inUse.add(node.nodeId()));
       return require(
-          answering.equals(Set.copyOf(cluster.topology().storageNames())),
-          "the storage nodes that answer are " + answering);
+          inUse.equals(Set.copyOf(cluster.topology().storageNames())),
+          "the storage nodes in use are " + inUse);
     } catch (AdminException e) {
       return require(false, e);
     }
