@@ -185,6 +185,26 @@ final class MemberLog {
     }
 
     @Override
+    public void setLogsUnchecked(boolean unchecked) {
+      var replication = ownReplication;
+      if (replication != null) {
+        replication.setLogsUnchecked(unchecked);
+      }
+    }
+
+    /** The map lacks nodes until the log has been replayed. */
+    @Override
+    public int peerCount() {
+      var log = opened;
+      return log == null || log.lag() == null
+          ? Integer.MAX_VALUE
+          : (int)
+              member.image().nodes().values().stream()
+                  .filter(node -> node.replacedBy() == null)
+                  .count();
+    }
+
+    @Override
     public boolean areRepaired() {
       var log = opened;
       return log != null && log.status().alive() && !log.isVoteRestricted();
@@ -253,6 +273,9 @@ final class MemberLog {
     var log = opened;
     if (log == null) {
       return List.of();
+    }
+    if (log.status().hasConflict()) {
+      return List.of(MemberRules.conflict(member.config().memberId()));
     }
     var lag = log.timeBehind();
     return MemberRules.ofOwnProgress(

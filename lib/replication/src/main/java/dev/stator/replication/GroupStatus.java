@@ -27,7 +27,17 @@ public record GroupStatus(
     long leaderContactMillis,
     boolean alive,
     String fault) {
+  /**
+   * The role of a replica that is suspended because the group has conflicting histories. It must be
+   * kept until an operator has chosen one.
+   */
+  public static final String CONFLICT = "CONFLICT";
+
   public GroupStatus {
     voters = List.copyOf(voters);
+  }
+
+  public boolean hasConflict() {
+    return role.equals(CONFLICT);
   }
 }

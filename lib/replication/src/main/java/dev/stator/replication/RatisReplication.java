@@ -70,6 +70,14 @@ public final class RatisReplication implements Replication {
     process.setLogsOutdated(outdated);
   }
 
+  /**
+   * Declares that this process's directory may still turn out to be an old copy. A replica that
+   * votes meanwhile is then suspended until it has compared the logs of all voters.
+   */
+  public void setLogsUnchecked(boolean unchecked) {
+    process.setLogsUnchecked(unchecked);
+  }
+
   public GroupRecovery recovery() {
     return process.recovery();
   }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class LoopbackCluster implements AutoCloseable {
   private final Map<String, CuttableLink> links = new LinkedHashMap<>();
   private final Map<String, Integer> portsBehindLinks = new LinkedHashMap<>();
   private Duration electionTimeout = ReplicationConfig.DEFAULT_ELECTION_TIMEOUT;
+  private Consumer<RatisReplication> beforeOpen = _ -> {};
   private Function<String, LogLimits> logLimits = _ -> LogLimits.withOwnAccount();
 
   public LoopbackCluster(Path dir, int size, boolean quorumReads) throws IOException {
@@ -77,6 +79,11 @@ public final class LoopbackCluster implements AutoCloseable {
   LoopbackCluster logLimits(Function<String, LogLimits> limits) {
     logLimits = limits;
     return this;
+  }
+
+  /** Sets a step that runs on each server that starts after this call, before the group opens. */
+  void beforeOpen(Consumer<RatisReplication> step) {
+    beforeOpen = step;
   }
 
   /** Sets the election timeout of servers that start after this call. */
@@ -146,6 +153,7 @@ public final class LoopbackCluster implements AutoCloseable {
                 logLimits.apply(peer.id()),
                 Security.NONE));
     servers.put(peer.id(), server);
+    beforeOpen.accept(server);
     var state = new ListState(disk(peer.id()), states);
     states.put(peer.id(), state);
     logs.put(peer.id(), server.open(groupId, founding, state));

@@ -53,6 +53,9 @@ public record ReplicaReport(
   /** Role of a replica that the node should have and could not open. */
   public static final String NOT_OPEN = "CLOSED";
 
+  /** Role of a replica that is suspended because the partition has conflicting histories. */
+  public static final String CONFLICT = "CONFLICT";
+
   /** Role of a replica that was removed from the node. */
   public static final String REMOVED = "REMOVED";
 

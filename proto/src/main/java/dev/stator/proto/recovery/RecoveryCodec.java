@@ -115,11 +115,13 @@ public final class RecoveryCodec {
   }
 
   public static ReplicaStateMessage encode(ReplicaState replica) {
+    boolean conflict = replica.condition() == ReplicaState.Condition.CONFLICT;
     var message =
         ReplicaStateMessage.newBuilder()
             .setNodeId(replica.nodeId())
             .setPartitionId(replica.partitionId())
-            .setCondition(replica.condition().name())
+            .setCondition((conflict ? ReplicaState.Condition.STOPPED : replica.condition()).name())
+            .setConflict(conflict)
             .setFault(replica.fault())
             .addAllVoters(replica.voters())
             .setTerm(replica.term())
@@ -143,7 +145,9 @@ public final class RecoveryCodec {
     return new ReplicaState(
         message.getNodeId(),
         message.getPartitionId(),
-        ReplicaState.Condition.valueOf(message.getCondition()),
+        message.getConflict()
+            ? ReplicaState.Condition.CONFLICT
+            : ReplicaState.Condition.valueOf(message.getCondition()),
         message.getFault(),
         message.getVotersList(),
         message.getTerm(),

@@ -10,6 +10,16 @@ record NodeVoters(String nodeId, ServingNode node, ControlPlaneLink controlPlane
     node.replication().setLogsOutdated(outdated);
   }
 
+  @Override
+  public void setLogsUnchecked(boolean unchecked) {
+    node.replication().setLogsUnchecked(unchecked);
+  }
+
+  @Override
+  public int peerCount() {
+    return controlPlane.client().addresses().size();
+  }
+
   /** The current map also lists the replicas that were created after the copy. */
   @Override
   public boolean areRepaired() {

@@ -142,6 +142,12 @@ final class ReplicaLifecycle {
     if (refused != null) {
       return refused;
     }
+    var replica = replicas.get(partitionId);
+    if (replica != null && replica.partition().log().status().hasConflict()) {
+      return new OrderResult.Refused(
+          "Partition %d has conflicting histories, and no recovery has chosen one."
+              .formatted(partitionId));
+    }
     try {
       // An abandoned replica is also removed as a stray, once its partition has been merged.
       if (keepsFiles || replicas.isBlocked(partitionId)) {

@@ -156,6 +156,9 @@ public final class SurvivorPromoter {
       return ReplicaState.closed(nodeId, partitionId, Condition.STOPPED, Faults.describe(e));
     }
     var running = status.serving() ? Condition.SERVING : Condition.RUNNING;
+    if (status.hasConflict()) {
+      running = Condition.CONFLICT;
+    }
     return new ReplicaState(
         nodeId,
         partitionId,

@@ -97,7 +97,11 @@ final class StatusText {
     if (replica.stopped()) {
       return name + "STOPPED";
     }
-    if (Set.of(ReplicaCondition.ISOLATED, ReplicaCondition.STUCK, ReplicaCondition.WAITING)
+    if (Set.of(
+            ReplicaCondition.ISOLATED,
+            ReplicaCondition.STUCK,
+            ReplicaCondition.WAITING,
+            ReplicaCondition.CONFLICT)
         .contains(replica.condition())) {
       return name + replica.condition();
     }

@@ -11,6 +11,7 @@ import dev.stator.model.recovery.ReplicaState;
 import dev.stator.model.recovery.ReplicaState.Condition;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which partitions can be recovered, and from which replica. Has no side effects. */
@@ -84,7 +85,11 @@ final class RecoveryPlanner {
     if (withoutKeys && waiting != null) {
       valid = valid.stream().filter(each -> !each.waitsForKey()).toList();
     }
-    if (!unfinished && hasMajority(partition, valid)) {
+    boolean conflict = hasConflict(valid);
+    if (conflict && from.isEmpty()) {
+      return refused(partition, describeConflict(valid));
+    }
+    if (!unfinished && !conflict && hasMajority(partition, valid)) {
       return RecoveryPlan.unchanged(
           id,
           Verdict.HAS_MAJORITY,
@@ -105,6 +110,22 @@ final class RecoveryPlanner {
     return planWithoutMajority(partition, valid, unfinished);
   }
 
+  private static boolean hasConflict(List<ReplicaState> replicas) {
+    return replicas.stream().anyMatch(each -> each.condition() == Condition.CONFLICT);
+  }
+
+  private static String describeConflict(List<ReplicaState> replicas) {
+    return "Its replicas have conflicting histories: %s. Name the one to keep with --from. See docs/operate/recovery/old-copy.md."
+        .formatted(
+            replicas.stream()
+                .filter(ReplicaState::usable)
+                .map(each ->
+                    "%s ends at entry %d of term %d"
+                        .formatted(each.nodeId(), each.lastIndex(), each.lastTerm()))
+                .sorted()
+                .collect(Collectors.joining(", ")));
+  }
+
   /**
    * @param valid the replicas that no earlier recovery has abandoned
    */
@@ -116,6 +137,9 @@ final class RecoveryPlanner {
     var survivor =
         (from.isEmpty() ? valid : candidates)
             .stream().filter(this::isEligible).findFirst().orElse(null);
+    if (survivor == null && hasConflict(valid)) {
+      return refused(partition, noSurvivor(candidates));
+    }
     if (survivor == null) {
       var parent = recoveringParent(partition);
       return parent == null
@@ -160,6 +184,9 @@ final class RecoveryPlanner {
   private static String warning(ReplicaState survivor) {
     if (survivor.condition() == Condition.ABANDONED) {
       return "An earlier recovery abandoned this replica, so it lacks all writes since then.";
+    }
+    if (survivor.condition() == Condition.CONFLICT) {
+      return "The replicas have conflicting histories. Acknowledged writes that only the other history has are lost, also later ones.";
     }
     if (survivor.condition() == Condition.KEY_LOST) {
       return "The survivor replays its log without the deleted tables whose key is lost.";

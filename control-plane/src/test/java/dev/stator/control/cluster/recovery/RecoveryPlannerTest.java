@@ -58,6 +58,20 @@ class RecoveryPlannerTest {
   }
 
   @Test
+  void onlyTheOperatorChoosesBetweenConflictingHistories() {
+    var intact =
+        new ReplicaState("n1", 1, Condition.CONFLICT, "", FIVE, 2, 1, 90, 90, 0, 0, 1, null);
+    var replicas = new ReplicaState[] {intact, running("n2", 2, 50), running("n3", 2, 50)};
+    assertEquals(Verdict.REFUSED, plan("", replicas).verdict());
+    assertTrue(plan("", replicas).reason().contains("n1 ends at entry 90 of term 1"));
+    assertEquals("n1", plan("n1", replicas).survivorNode());
+    assertEquals("n2", plan("n2", replicas).survivorNode());
+
+    fallback = RecoveryOptions.Fallback.EMPTY;
+    assertEquals(Verdict.REFUSED, plan("n4", replicas).verdict());
+  }
+
+  @Test
   void aLearnerIsNoVoterButCanBeTheSurvivor() {
     assertEquals(
         "n6",

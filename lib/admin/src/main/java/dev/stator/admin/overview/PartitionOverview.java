@@ -63,6 +63,7 @@ public record PartitionOverview(
       switch (replica.condition()) {
         case STOPPED -> problems.add("Stopped on " + replica.nodeId());
         case OFFLINE, OPENING -> problems.add("Offline on " + replica.nodeId());
+        case CONFLICT -> problems.add("Conflicting history on " + replica.nodeId());
         case ISOLATED -> problems.add("Isolated on " + replica.nodeId());
         case LAGGING -> problems.add("Lagging on " + replica.nodeId());
         case STUCK -> problems.add("Stuck on " + replica.nodeId());

@@ -90,6 +90,16 @@ class PartialFailureRulesTest {
   }
 
   @Test
+  void conflictingHistoriesAreReportedOnceInsteadOfTheMissingLeader() {
+    server("n1").serves = false;
+    for (var each : cluster.servers.values()) {
+      each.knownLeader = null;
+      each.followerRole = "CONFLICT";
+    }
+    assertStatus("FAILURE partition 1: It has stopped, because its replicas have conflicting");
+  }
+
+  @Test
   void theFollowersAreAskedAboutALeaderThatDoesNotAnswer() {
     server("n1").answer = DiagnosticsClient.Unreachable.TIMED_OUT;
     assertStatus(

@@ -91,6 +91,7 @@ final class SurveyFixture {
     String fault = "";
     ReplicaProgress progress = ReplicaProgress.UNKNOWN;
     long diskStallMicros;
+    String followerRole = "FOLLOWER";
 
     /** The entries that it applies between two reports. */
     long appliedLater;
@@ -98,7 +99,7 @@ final class SurveyFixture {
     ReplicaReport replica(long id, List<String> voters, boolean later) {
       return new ReplicaReport(
           id,
-          serves ? "LEADER" : "FOLLOWER",
+          serves ? "LEADER" : followerRole,
           knownLeader,
           serves,
           1,

@@ -41,6 +41,8 @@ public record ReplicaState(
      * It has stopped for lack of the key of a deleted table. A recovery resumes it without that.
      */
     KEY_LOST,
+    /** The replicas have conflicting histories, of which a recovery must name one. */
+    CONFLICT,
     STOPPED,
     ABANDONED
   }
@@ -118,6 +120,7 @@ public record ReplicaState(
   public boolean usable() {
     return (condition == Condition.SERVING
             || condition == Condition.RUNNING
+            || condition == Condition.CONFLICT
             || condition == Condition.KEY_LOST)
         && rangeEpoch > 0
         && lastIndex >= 0;

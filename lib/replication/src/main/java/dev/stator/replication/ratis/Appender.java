@@ -1,6 +1,7 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.memory.BufferPool;
+import dev.stator.replication.ratis.history.HistoryMessages;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.leader.DepartingVoterLimit;
 import dev.stator.replication.ratis.leader.FollowerPacing;
@@ -38,6 +39,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.raftlog.segmented.SegmentReader;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,6 +98,9 @@ final class Appender extends LogAppenderBase {
   private volatile long commitSent = RaftLog.INVALID_LOG_INDEX;
   private volatile long nudgeAtNanos = System.nanoTime();
   private volatile boolean answers = true;
+
+  /** Whether the follower has accepted this leader's history. Until then, each request has it. */
+  private volatile boolean admitted;
 
   /**
    * An unanswered request is repeated without later entries. If it timed out during a slow fsync,
@@ -332,6 +337,7 @@ final class Appender extends LogAppenderBase {
     unansweredBytes = 0;
     LOGGER.debug("{}: {}", this, failed.toString());
     answers = false;
+    admitted = false; // it may return with another directory
     if (System.nanoTime() - entriesSentNanos < PROMPT_FAILURE_NANOS) {
       entriesMax = REQUEST_ENTRIES_MAX;
     }
@@ -385,7 +391,7 @@ final class Appender extends LogAppenderBase {
     return 2L * span.bytes() + (long) span.entries() * EntryCache.ENTRY_OVERHEAD_BYTES;
   }
 
-  private @Nullable Sent beginHeartbeat() throws RaftLogIOException {
+  private @Nullable Sent beginHeartbeat() throws IOException {
     return begin(newAppendEntriesRequest(getCallId(), true), /* paced= */ false);
   }
 
@@ -394,7 +400,7 @@ final class Appender extends LogAppenderBase {
    *
    * @param end the log's next index before the entries were read
    */
-  private @Nullable Sent beginAppend(List<LogEntryProto> entries, long end) {
+  private @Nullable Sent beginAppend(List<LogEntryProto> entries, long end) throws IOException {
     long next = getFollower().getNextIndex();
     var previous = getPrevious(next);
     boolean followsSnapshot = next == 0 || next == getFollower().getSnapshotIndex() + 1;
@@ -425,14 +431,24 @@ final class Appender extends LogAppenderBase {
   }
 
   /** Returns null if this leader was deposed, because it may have read another leader's entries. */
-  private @Nullable Sent begin(AppendEntriesRequestProto built, boolean paced) {
+  private @Nullable Sent begin(AppendEntriesRequestProto built, boolean paced) throws IOException {
+    var request = HoldFields.withRecoveryIndex(built, holds.recoveryIndex());
+    if (!admitted) {
+      request = request.toBuilder().mergeUnknownFields(history(request.getLeaderTerm())).build();
+    }
     if (!isRunning()) {
       return null;
     }
-    var request = HoldFields.withRecoveryIndex(built, holds.recoveryIndex());
     long sentNanos = System.nanoTime();
     getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
     return new Sent(request, paced, getRaftLog().getLastCommittedIndex(), sentNanos);
+  }
+
+  private UnknownFieldSet history(long term) throws IOException {
+    var guard = GroupStorage.historyOf(getServer());
+    return guard == null
+        ? UnknownFieldSet.getDefaultInstance()
+        : HistoryMessages.field(guard.recorder().asLeader(term));
   }
 
   private boolean send(@Nullable Sent sent) throws IOException {
@@ -457,6 +473,7 @@ final class Appender extends LogAppenderBase {
     }
     recordConfirmation(request, reply, sent.sentNanos);
     disks.readFrom(getFollowerId().toString(), reply, this::configurations);
+    admitted = true;
     answers = true;
     unansweredBytes = 0;
     if (request.getEntriesCount() > 0) {
@@ -498,6 +515,7 @@ final class Appender extends LogAppenderBase {
     public boolean isSteady() {
       return isRunning()
           && !installs
+          && admitted
           && !heartbeatTriggered
           && getHeartbeatWaitTimeMs() > 0
           && getFollower().getMatchIndex() + 1 == getFollower().getNextIndex()
@@ -675,6 +693,7 @@ final class Appender extends LogAppenderBase {
         CompletableFuture.supplyAsync(
                 () -> newInstallSnapshotNotificationRequest(firstInLog), Thread::startVirtualThread)
             .get();
+    request = request.toBuilder().mergeUnknownFields(history(request.getLeaderTerm())).build();
     if (!isRunning()) {
       return; // the request may carry the term of another leader
     }

@@ -1,18 +1,32 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.LogPosition;
 import dev.stator.replication.ratis.disk.FsyncMark;
 import dev.stator.replication.ratis.disk.HardState;
+import dev.stator.replication.ratis.disk.HistoryFiles;
 import dev.stator.replication.ratis.disk.LogRepair;
+import dev.stator.replication.ratis.history.DirectoryState;
+import dev.stator.replication.ratis.history.GuardedReplica;
+import dev.stator.replication.ratis.history.HistoryGuard;
+import dev.stator.replication.ratis.history.HistoryMessages;
+import dev.stator.replication.ratis.history.HistoryRecorder;
 import dev.stator.replication.replica.FaultHandler;
+import dev.stator.replication.replica.Replica;
 import dev.stator.runtime.file.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.CandidateTimeouts;
+import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.impl.PollingBridge;
 import org.apache.ratis.server.raftlog.segmented.FlushBridge;
+import org.apache.ratis.server.raftlog.segmented.SegmentReader;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
@@ -33,15 +47,103 @@ final class GroupStorage implements RaftStorageMetadataFile {
   private final FaultHandler faults;
   private final Executor executor;
   private final VoteGuard votes;
+  private final HistoryFiles historyFiles;
+  private final HistoryGuard history;
   private volatile @Nullable FsyncMark mark;
   private volatile @Nullable LogDurability durability;
 
-  GroupStorage(HardState state, RatisLog log, FaultHandler faults, Executor executor) {
+  GroupStorage(
+      HardState state,
+      RatisLog log,
+      Replica<?> replica,
+      Supplier<DirectoryState> directory,
+      FaultHandler faults,
+      Executor executor) {
     this.state = state;
     this.log = log;
     this.faults = faults;
     this.executor = executor;
-    this.votes = new VoteGuard(state, log, faults, executor);
+    this.historyFiles = new HistoryFiles(state.group(), state.fsync());
+    var guarded = new Guarded(replica);
+    var recorder = new HistoryRecorder(guarded, historyFiles, log.clientId());
+    this.history = new HistoryGuard(guarded, recorder, historyFiles, directory, executor);
+    this.votes = new VoteGuard(state, log, history, faults, executor);
+  }
+
+  private final class Guarded implements GuardedReplica {
+    private final Replica<?> replica;
+
+    Guarded(Replica<?> replica) {
+      this.replica = replica;
+    }
+
+    @Override
+    public String groupName() {
+      return replica.groupName();
+    }
+
+    @Override
+    public RaftServer.Division division() throws IOException {
+      return log.division();
+    }
+
+    @Override
+    public boolean isAlive() {
+      return log.isAlive();
+    }
+
+    @Override
+    public LogPosition applied() {
+      return replica.applied();
+    }
+
+    @Override
+    public LogPosition last() throws IOException {
+      return log.lastPosition();
+    }
+
+    @Override
+    public @Nullable LogEntryProto read(long index) throws IOException {
+      var raftLog = log.division().getRaftLog();
+      var entries = SegmentReader.read(raftLog, SegmentReader.span(raftLog, index, 1, 0));
+      return entries.isEmpty() ? null : entries.getFirst();
+    }
+
+    @Override
+    public Collection<RaftPeer> voters() throws IOException {
+      return votes.voters(log.division());
+    }
+
+    @Override
+    public void resign() {
+      long term = log.term();
+      try {
+        if (log.resign(term)) {
+          executor.execute(replica::resigned);
+          DivisionBridge.stepDown(log.division(), term);
+        }
+      } catch (IOException closed) {
+        // A closed replica does not lead.
+      }
+    }
+
+    @Override
+    public HistoryMessages.Report ask(RaftPeer peer, boolean conflict) throws IOException {
+      var division = log.division();
+      var calls = (PeerCalls) division.getRaftServer().getServerRpc();
+      return calls.history(division.getMemberId().getGroupId(), peer, conflict);
+    }
+  }
+
+  /** Returns the guard of a division, or null if it has another state machine. */
+  static @Nullable HistoryGuard historyOf(RaftServer.Division division) {
+    return division.getStateMachine() instanceof RatisStateMachine<?> own
+        ? own.storage().history
+        : null;
+  }
+
+  HistoryGuard history() {
+    return history;
   }
 
   VoteGuard votes() {
@@ -74,6 +176,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
               log.timer(),
               e -> executor.execute(() -> faults.stop(e)));
       FlushBridge.install(opened, listener);
+      history.recorder().open(log.lastPosition().index());
       PollingBridge.stopApplyPolling(log.division());
       CandidateTimeouts.install(log.division(), log.candidacy()::extraWaitNanos);
       durability = listener;
@@ -131,6 +234,15 @@ final class GroupStorage implements RaftStorageMetadataFile {
     }
   }
 
+  /** The next call repeats a failed write. The replica does not depend on the file. */
+  void saveHistory(boolean durable) {
+    try {
+      history.recorder().save(durable);
+    } catch (IOException failed) {
+      LOG.debug("Cannot write the history of {}: {}", directory(), failed.toString());
+    }
+  }
+
   /** See {@link FsyncMark#rewrite}. Returns whether it succeeded. */
   boolean rewriteMark() {
     try {
@@ -147,6 +259,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
     try {
       state.scrub();
       Objects.requireNonNull(mark).scrub();
+      history.recorder().scrub();
     } catch (IOException failed) {
       faults.stop(failed);
     }
@@ -154,6 +267,10 @@ final class GroupStorage implements RaftStorageMetadataFile {
 
   /** Call after the division is closed. */
   void close() {
+    if (durability != null) {
+      saveHistory(/* durable= */ false);
+    }
+    historyFiles.close();
     state.close();
     var opened = mark;
     try {

@@ -43,7 +43,8 @@ final class HeartbeatReceiver {
       }
       own.log().peers().admit(leader);
       boolean accepted =
-          !own.log().notices().hasUnsent(own.isFitToLead())
+          !own.storage().history().isSuspended()
+              && !own.log().notices().hasUnsent(own.isFitToLead())
               && !own.log().notices().disks().hasUnsent(own.diskNotice())
               && division.getRaftLog().getLastCommittedIndex() == heartbeat.commitIndex()
               && DivisionBridge.restartElectionTimer(division, leader, heartbeat.term());

@@ -1,6 +1,9 @@
 package dev.stator.replication.ratis;
 
 import dev.stator.replication.ratis.election.Candidacy;
+import dev.stator.replication.ratis.history.History;
+import dev.stator.replication.ratis.history.HistoryGuard;
+import dev.stator.replication.ratis.history.HistoryMessages;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.ratis.message.ProgressReport;
@@ -69,7 +72,8 @@ import org.slf4j.LoggerFactory;
  * <p>For the same reason it keeps voting, but does not campaign, once it holds the entry that
  * removes it. It also votes for a candidate that it does not know yet ({@link VoteBridge}).
  *
- * <p>It grants no vote that its {@link VoteGuard} forbids.
+ * <p>It grants no vote that its {@link VoteGuard} forbids, and follows no leader that its {@link
+ * HistoryGuard} rejects.
  *
  * <p>It rejects entries while it lags far behind in applying committed ones.
  *
@@ -146,6 +150,13 @@ final class PeerAnswers implements PeerServer.Service {
         yield CompletableFuture.completedFuture(
             limited(asked.header(), () -> progress(asked)).encode());
       }
+      case PeerCalls.HISTORY -> {
+        var asked = HistoryMessages.Request.decode(request);
+        var guard = Objects.requireNonNull(GroupStorage.historyOf(division(asked.header())));
+        String peerId = asked.header().getRequestorId().toStringUtf8();
+        yield CompletableFuture.completedFuture(
+            limited(asked.header(), () -> guard.answer(peerId, asked.conflict())).encode());
+      }
       default -> throw new IOException("requests of kind " + kind + " are not known here");
     };
   }
@@ -172,6 +183,7 @@ final class PeerAnswers implements PeerServer.Service {
       if (StallFailover.isStalled(division)) {
         throw new IOException(division.getMemberId() + " is stalled");
       }
+      own.storage().history().requireNotSuspended();
       own.storage().votes().requireElectable();
       own.log()
           .candidacy()
@@ -199,6 +211,8 @@ final class PeerAnswers implements PeerServer.Service {
   private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
       throws IOException {
     var division = division(request.getServerRequest());
+    var history = HistoryMessages.in(request);
+    admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), history);
     var latest = latest(division);
     synchronized (latest) {
       var asked = request.toBuilder();
@@ -216,6 +230,7 @@ final class PeerAnswers implements PeerServer.Service {
         }
         reply = server.installSnapshot(asked.build());
       }
+      learn(division, request.getLeaderTerm(), history);
       if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
         latest.install =
             reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? asked.getNotification() : null;
@@ -223,6 +238,33 @@ final class PeerAnswers implements PeerServer.Service {
       return division.getStateMachine() instanceof RatisStateMachine<?> own
           ? HoldFields.withFetchProgress(reply, own.fetchProgress())
           : reply;
+    }
+  }
+
+  /**
+   * @param history null once this replica has admitted the leader, or if that runs an earlier
+   *     release
+   */
+  private static void admitLeader(
+      RaftServer.Division division,
+      RaftRpcRequestProto header,
+      long term,
+      @Nullable History history)
+      throws IOException {
+    var guard = GroupStorage.historyOf(division);
+    if (guard != null) {
+      guard.requireNotSuspended();
+      if (history != null) {
+        guard.admitLeader(header.getRequestorId().toStringUtf8(), term, history);
+      }
+    }
+  }
+
+  /** Call after Ratis has taken the leader's term, so that it rejects leaders that know less. */
+  private static void learn(RaftServer.Division division, long term, @Nullable History history) {
+    var guard = history == null ? null : GroupStorage.historyOf(division);
+    if (history != null && guard != null && division.getInfo().getCurrentTerm() == term) {
+      guard.recorder().learn(history);
     }
   }
 
@@ -262,6 +304,14 @@ final class PeerAnswers implements PeerServer.Service {
               : server.requestVote(request);
     }
     VoteBridge.letNoLeaverCampaign(division); // a vote restarts the election timer
+    var history = GroupStorage.historyOf(division);
+    if (history != null && !vote.getServerReply().getSuccess()) {
+      // No leader contacts a replica that the group has replaced.
+      vote =
+          vote.toBuilder()
+              .mergeUnknownFields(HistoryMessages.field(history.recorder().committed()))
+              .build();
+    }
     // Ratis ignores a vote from an empty log, which the restriction has made safe.
     return VoteGuard.isRestricted(division) ? vote.toBuilder().clearLastEntry().build() : vote;
   }
@@ -340,12 +390,15 @@ final class PeerAnswers implements PeerServer.Service {
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     var division = division(request.getServerRequest());
+    var history = HistoryMessages.in(request);
+    admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), history);
     if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
       own.log().peers().contactedByLeader();
       own.holds().announced(request.getLeaderTerm(), HoldFields.recoveryIndex(request));
     }
     var reply = appendInOrder(division, withVerifiedCommit(request));
     requireRunning(division); // another request may have brought a term that could not be written
+    learn(division, request.getLeaderTerm(), history);
     VoteBridge.letNoLeaverCampaign(division);
     if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
       if (request.getLeaderTerm() == division.getInfo().getCurrentTerm()) {

@@ -2,6 +2,7 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.memory.LogMemory;
+import dev.stator.replication.ratis.history.HistoryMessages;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
@@ -50,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Raft's four calls as Ratis messages, batches of heartbeats, and requests for a {@link
- * LogReport} or a {@link ProgressReport}. {@link PeerAnswers} handles them. Ratis's client and
- * admin APIs are not exposed.
+ * LogReport}, a {@link ProgressReport} or a history. {@link PeerAnswers} handles them. Ratis's
+ * client and admin APIs are not exposed.
  */
 final class PeerCalls implements RaftServerRpc {
 
@@ -63,6 +64,7 @@ final class PeerCalls implements RaftServerRpc {
   static final int HEARTBEATS = 5;
   static final int LOG_REPORT = 6;
   static final int PROGRESS = 8;
+  static final int HISTORY = 9;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -182,8 +184,15 @@ final class PeerCalls implements RaftServerRpc {
             ? own.log().candidacy().extraWaitNanos()
             : 0;
     var address = address(request.getServerRequest().getReplyId());
-    return RequestVoteReplyProto.parseFrom(
-        client.call(address, REQUEST_VOTE, request.toByteArray(), extraNanos, () -> {}));
+    var reply =
+        RequestVoteReplyProto.parseFrom(
+            client.call(address, REQUEST_VOTE, request.toByteArray(), extraNanos, () -> {}));
+    var history = GroupStorage.historyOf(division);
+    var ofVoter = HistoryMessages.in(reply);
+    if (history != null && ofVoter != null) {
+      history.compareWithVoter(request.getServerRequest().getReplyId().toStringUtf8(), ofVoter);
+    }
+    return reply;
   }
 
   @Override
@@ -205,6 +214,14 @@ final class PeerCalls implements RaftServerRpc {
     return LogReport.decode(
         client.call(
             peer.getAddress(), LOG_REPORT, header(group, peer.getId()).toByteArray(), () -> {}));
+  }
+
+  /** Asks a peer for its history. Releases before version 5 refuse the request. */
+  HistoryMessages.Report history(RaftGroupId group, RaftPeer peer, boolean conflict)
+      throws IOException {
+    var request = new HistoryMessages.Request(header(group, peer.getId()), conflict);
+    return HistoryMessages.Report.decode(
+        client.call(peer.getAddress(), HISTORY, request.encode(), () -> {}));
   }
 
   ProgressReport progress(RaftGroupId group, RaftPeerId follower, long term, boolean takeOver)

@@ -142,7 +142,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
               ? RaftPeerRole.FOLLOWER
               : info.getCurrentRole();
       return new GroupStatus(
-          role.name(),
+          hasConflict(division) ? GroupStatus.CONFLICT : role.name(),
           log.leader(),
           replica.serving(),
           info.getCurrentTerm(),
@@ -165,6 +165,11 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           false,
           fault());
     }
+  }
+
+  private boolean hasConflict(RaftServer.Division division) {
+    var history = GroupStorage.historyOf(division);
+    return history != null && history.hasConflict() && alive();
   }
 
   /** Ratis's own contact time also restarts after each vote and failed election. */
@@ -236,7 +241,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   @Override
   public boolean isVoteRestricted() {
     try {
-      return VoteGuard.isRestricted(log.division());
+      var history = GroupStorage.historyOf(log.division());
+      return VoteGuard.isRestricted(log.division()) || (history != null && history.isSuspended());
     } catch (IOException gone) {
       return false;
     }

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -81,6 +82,10 @@ final class RatisLog implements EntryLog {
    */
   Object configurationLock() {
     return configurationLock;
+  }
+
+  ClientId clientId() {
+    return calls.clientId();
   }
 
   FailoverElection failoverElection() {

@@ -12,6 +12,7 @@ import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.disk.GroupFolders;
 import dev.stator.replication.ratis.election.StallTimer;
+import dev.stator.replication.ratis.history.DirectoryState;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.internals.RatisCheck;
 import dev.stator.replication.ratis.message.RatisCalls;
@@ -92,7 +93,8 @@ public final class RatisProcess implements AutoCloseable {
   private final StallDetector stalls = new StallDetector(System::nanoTime);
   private final BackgroundLoop progress = new BackgroundLoop("raft-progress", this::checkProgress);
   private Future<?> markSync = CompletableFuture.completedFuture(null);
-  private boolean logsOutdated;
+  private volatile boolean logsOutdated;
+  private volatile boolean logsUnchecked;
   private volatile RaftTimings.@Nullable Listener timingListener;
   private volatile boolean drained;
   private volatile boolean closing;
@@ -196,6 +198,7 @@ public final class RatisProcess implements AutoCloseable {
             replica,
             log,
             hardState,
+            this::directoryState,
             clock::monotonic,
             blocking,
             group,
@@ -225,12 +228,27 @@ public final class RatisProcess implements AutoCloseable {
   }
 
   public synchronized void setLogsOutdated(boolean outdated) {
-    logsOutdated = outdated;
-    if (logsOutdated) {
+    if (outdated) {
       stateMachines
           .values()
           .forEach(each -> each.storage().votes().restrictOutdated(config.nodeId()));
     }
+    logsOutdated = outdated; // last, because only a restricted replica may vote without a record
+    stateMachines.values().stream()
+        .filter(RatisStateMachine::runs)
+        .forEach(each -> each.storage().history().check());
+  }
+
+  public void setLogsUnchecked(boolean unchecked) {
+    logsUnchecked = unchecked;
+  }
+
+  private DirectoryState directoryState() {
+    boolean unchecked = logsUnchecked; // read first, because it is cleared after a detection
+    if (logsOutdated) {
+      return DirectoryState.OLD_COPY;
+    }
+    return unchecked ? DirectoryState.UNCHECKED : DirectoryState.CURRENT;
   }
 
   public synchronized void remove(UUID groupId) throws IOException {
@@ -366,7 +384,7 @@ public final class RatisProcess implements AutoCloseable {
     return StallTimer.tickInterval(config.electionTimeout());
   }
 
-  /** Fsyncs the logs' marks on one background thread, and tries to end vote restrictions. */
+  /** Saves the logs' marks and histories on one background thread, and runs the guards. */
   private void checkStorage() {
     var running =
         stateMachines.values().stream()
@@ -374,11 +392,16 @@ public final class RatisProcess implements AutoCloseable {
             .map(RatisStateMachine::storage)
             .toList();
     running.forEach(storage -> storage.votes().check());
+    running.forEach(storage -> storage.history().check());
     if (markSync.isDone()) {
       markSync =
           blocking.submit(
               UnexpectedExceptions.checking(
-                  "log-mark-sync", () -> running.forEach(GroupStorage::syncMark)));
+                  "log-mark-sync",
+                  () -> {
+                    running.forEach(GroupStorage::syncMark);
+                    running.forEach(storage -> storage.saveHistory(/* durable= */ false));
+                  }));
     }
   }
 

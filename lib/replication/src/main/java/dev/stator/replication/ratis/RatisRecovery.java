@@ -83,6 +83,7 @@ final class RatisRecovery implements GroupRecovery {
     if (log.lastPosition().term() >= term) {
       return;
     }
+    Objects.requireNonNull(GroupStorage.historyOf(division)).recovered(term);
     // The first request ends any leadership or candidacy, so that the log no longer changes.
     long leaderTerm = Math.max(term, division.getInfo().getCurrentTerm() + 1);
     synchronized (log.configurationLock()) {

@@ -5,6 +5,7 @@ import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.SegmentFile;
+import dev.stator.replication.ratis.history.DirectoryState;
 import dev.stator.replication.ratis.message.EntryBytes;
 import dev.stator.replication.ratis.message.PendingAppend;
 import dev.stator.replication.ratis.monitor.LagTracker;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -97,6 +99,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
       Replica<R> replica,
       RatisLog log,
       HardState hardState,
+      Supplier<DirectoryState> directory,
       LongSupplier monotonic,
       Executor executor,
       FaultHandler faults,
@@ -109,7 +112,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     this.faults = faults;
     this.snapshotWanted = snapshotWanted;
     this.entriesKeptAtOpen = entriesKeptAtOpen;
-    this.storage = new GroupStorage(hardState, log, faults, executor);
+    this.storage = new GroupStorage(hardState, log, replica, directory, faults, executor);
     this.stallFailover = new StallFailover(log, replica, storage, executor);
     this.scrub = new LogScrub(this, faults, executor);
     this.holds = new LogHolds(monotonic);
@@ -339,6 +342,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     var entry = transaction.getLogEntry();
     var data = entry.getStateMachineLogEntry().getLogData();
     var arrived = transaction.getStateMachineContext() instanceof Long at ? at : null;
+    storage.history().recorder().applying(entry);
     unlessStopped(() ->
         replica.apply(
             new LogPosition(entry.getTerm(), entry.getIndex()), EntryBytes.of(data), arrived));
@@ -370,6 +374,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     var at = TermIndex.valueOf(term, index);
     var configuration = configurations.remove(at);
     configurations.keySet().removeIf(former -> former.getIndex() <= index);
+    storage
+        .history()
+        .recorder()
+        .applying(LogEntryProto.newBuilder().setTerm(term).setIndex(index).build());
     unlessStopped(() -> applyWithoutCommands(new LogPosition(term, index), configuration));
     super.notifyTermIndexUpdated(term, index);
     cache().applied(index);

@@ -3,6 +3,7 @@ package dev.stator.replication.ratis;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.ratis.disk.HardState;
 import dev.stator.replication.ratis.disk.VoteRestriction;
+import dev.stator.replication.ratis.history.HistoryGuard;
 import dev.stator.replication.ratis.message.LogReport;
 import dev.stator.replication.replica.FaultHandler;
 import java.io.IOException;
@@ -51,13 +52,16 @@ final class VoteGuard {
 
   private final HardState state;
   private final RatisLog log;
+  private final HistoryGuard history;
   private final FaultHandler faults;
   private final Executor executor;
   private final AtomicBoolean checking = new AtomicBoolean();
   private int checks;
   private volatile List<String> awaited = List.of();
 
-  VoteGuard(HardState state, RatisLog log, FaultHandler faults, Executor executor) {
+  VoteGuard(
+      HardState state, RatisLog log, HistoryGuard history, FaultHandler faults, Executor executor) {
+    this.history = history;
     this.state = state;
     this.log = log;
     this.faults = faults;
@@ -102,6 +106,7 @@ final class VoteGuard {
 
   /** Fails if this replica must not vote for the candidate, which may be itself. */
   void requireAllowed(RequestVoteRequestProto request) throws IOException {
+    history.beforeVote(request.getPreVote());
     var last = request.getCandidateLastEntry();
     require(new LogPosition(last.getTerm(), last.getIndex()));
   }
@@ -133,7 +138,7 @@ final class VoteGuard {
   }
 
   /** While a shortened log is refilled, Ratis returns to earlier configurations. */
-  private Collection<RaftPeer> voters(RaftServer.Division division) {
+  Collection<RaftPeer> voters(RaftServer.Division division) {
     var current = division.getRaftConf();
     var applied = state.voters();
     boolean outdated =

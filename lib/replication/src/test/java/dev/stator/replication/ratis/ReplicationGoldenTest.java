@@ -66,6 +66,7 @@ class ReplicationGoldenTest {
         LogReport::encode,
         LogReport::decode);
     checkProgressCall(golden);
+    golden.check("kind of a history request", new byte[] {PeerCalls.HISTORY});
     golden.verify();
   }
 

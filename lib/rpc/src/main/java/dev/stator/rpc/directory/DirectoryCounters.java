@@ -12,12 +12,15 @@ import dev.stator.runtime.security.connection.ThrottledWarning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +35,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A counter rises only after it has been compared with its peer's record. An old copy therefore
  * cannot overtake the record of a peer that is down, however long it runs.
+ *
+ * <p>A directory is unchecked from its start until all its peers have answered, because the one
+ * that is down may be the only one with a later record.
  *
  * <p>An old copy is marked as outdated until its replicas are repaired. The write that stores the
  * mark also raises all counters above every record, so that the copy is detected once.
@@ -48,6 +54,9 @@ public final class DirectoryCounters implements AutoCloseable {
   /** A repaired replica may have applied a split whose child is not open or in the map yet. */
   static final int REPAIRED_ROUNDS = 5;
 
+  /** A member of a large cluster checks its directory with this many nodes. */
+  static final int WITNESSES_MAX = 9;
+
   /** These limit the counters to a few megabytes. */
   private static final int PEERS_MAX = 4096;
 
@@ -57,6 +66,12 @@ public final class DirectoryCounters implements AutoCloseable {
   public interface Voters {
     /** See {@code RatisReplication.setLogsOutdated}. */
     void setLogsOutdated(boolean outdated);
+
+    /** See {@code RatisReplication.setLogsUnchecked}. */
+    void setLogsUnchecked(boolean unchecked);
+
+    /** Returns the number of the directory's peers, or {@link Integer#MAX_VALUE} if unknown. */
+    int peerCount();
 
     /** Whether all replicas that the process should have are open, and vote as usual. */
     boolean areRepaired();
@@ -76,6 +91,14 @@ public final class DirectoryCounters implements AutoCloseable {
 
   private final SequencedMap<String, PeerCountersMessage> peers = new LinkedHashMap<>();
   private final Set<String> compared = new HashSet<>();
+  private final long startedNanos = System.nanoTime();
+
+  /** When this process first heard from each peer. */
+  private final Map<String, Long> firstHeardNanos = new HashMap<>();
+
+  /** The peers that have been compared since the start. */
+  private final Set<String> witnesses = new HashSet<>();
+
   private volatile StoredDirectoryCounters stored;
   private volatile @Nullable Voters voters;
   private volatile Runnable afterWrite = () -> {};
@@ -124,6 +147,7 @@ public final class DirectoryCounters implements AutoCloseable {
 
   synchronized void attach(Voters replicas) {
     voters = replicas;
+    replicas.setLogsUnchecked(true);
     if (outdated) {
       LOG.warn("{} is an old copy that is not repaired yet. See {}", directory, MANUAL);
       replicas.setLogsOutdated(true);
@@ -164,9 +188,25 @@ public final class DirectoryCounters implements AutoCloseable {
     }
     var peer = PeerCountersMessage.newBuilder().setDirectoryId(peerId).setAddress(address);
     peers.putLast(peerId, peer.setSeen(Math.max(counter, seen(peerId))).build());
+    firstHeardNanos.putIfAbsent(peerId, System.nanoTime());
     if (peers.size() > PEERS_MAX) {
-      compared.remove(peers.pollFirstEntry().getKey());
+      String oldest = peers.pollFirstEntry().getKey();
+      compared.remove(oldest);
+      firstHeardNanos.remove(oldest);
     }
+  }
+
+  /** Returns how long ago this process first heard from a peer, or 0. */
+  synchronized long knownMillis(String peerId) {
+    long now = System.nanoTime();
+    return TimeUnit.NANOSECONDS.toMillis(now - firstHeardNanos.getOrDefault(peerId, now));
+  }
+
+  /** Classifies an answer by the peer's {@link #knownMillis} of this directory. */
+  CounterCalls.Answer classify(long knownMillis) {
+    return TimeUnit.MILLISECONDS.toNanos(knownMillis) > System.nanoTime() - startedNanos
+        ? CounterCalls.Answer.RUNNING_PEER
+        : CounterCalls.Answer.RESTARTED_PEER;
   }
 
   /** Compares a peer's record of this directory, and restricts all votes if it is ahead. */
@@ -178,6 +218,9 @@ public final class DirectoryCounters implements AutoCloseable {
       loop.wake();
     } else if (peers.containsKey(peerId)) {
       compared.add(peerId);
+    }
+    if (witnesses.size() < WITNESSES_MAX) {
+      witnesses.add(peerId);
     }
   }
 
@@ -214,6 +257,9 @@ public final class DirectoryCounters implements AutoCloseable {
   /** Raises the counters that have been compared, and saves all changes. */
   Duration runRound() {
     var replicas = Objects.requireNonNull(voters);
+    if (hasWitnesses(replicas.peerCount())) {
+      replicas.setLogsUnchecked(false);
+    }
     if (outdated) {
       checkRepair(replicas, replicas.areRepaired());
     }
@@ -221,6 +267,10 @@ public final class DirectoryCounters implements AutoCloseable {
       write(next());
     }
     return INTERVAL;
+  }
+
+  private synchronized boolean hasWitnesses(int peerCount) {
+    return witnesses.size() >= Math.min(peerCount, WITNESSES_MAX);
   }
 
   private synchronized void checkRepair(Voters replicas, boolean repaired) {

@@ -4,6 +4,7 @@ import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.wire.ExchangeCountersReply;
 import dev.stator.proto.wire.ExchangeCountersRequest;
 import dev.stator.proto.wire.MemberCounterServiceGrpc;
+import dev.stator.rpc.directory.CounterCalls.Answer;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -43,7 +44,7 @@ public final class MemberCounterClient implements AutoCloseable {
   private final BackgroundLoop loop = BackgroundLoop.virtual("exchange-counters", this::runRound);
 
   private static final class Member {
-    CompletableFuture<Boolean> call = CompletableFuture.completedFuture(false);
+    CompletableFuture<Answer> call = CompletableFuture.completedFuture(Answer.NONE);
     volatile long nonce;
 
     /** Whether the directory is a copy whose original may still be in use. */
@@ -107,7 +108,7 @@ public final class MemberCounterClient implements AutoCloseable {
   }
 
   /** Returns one call for each member, which may already have been in flight. */
-  synchronized List<CompletableFuture<Boolean>> callAll() {
+  synchronized List<CompletableFuture<Answer>> callAll() {
     var addresses = members.get();
     byAddress.keySet().retainAll(addresses);
     for (String address : addresses) {
@@ -122,7 +123,7 @@ public final class MemberCounterClient implements AutoCloseable {
     return byAddress.values().stream().map(member -> member.call).toList();
   }
 
-  private boolean call(String address, Member member) {
+  private Answer call(String address, Member member) {
     var request =
         ExchangeCountersRequest.newBuilder()
             .setCounters(counters.stored())
@@ -131,19 +132,19 @@ public final class MemberCounterClient implements AutoCloseable {
             .setUptimeMillis((System.nanoTime() - startedNanos) / 1_000_000)
             .setNonce(member.nonce);
     try {
-      accept(
-          member,
+      var reply =
           MemberCounterServiceGrpc.newBlockingStub(channels.apply(address))
               .withDeadlineAfter(CounterCalls.TIMEOUT_SECONDS, TimeUnit.SECONDS)
-              .exchangeCounters(request.build()));
-      return true;
+              .exchangeCounters(request.build());
+      accept(member, reply);
+      return counters.classify(reply.getKnownMillis());
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.ALREADY_EXISTS) {
         refusal.complete(new IOException(e.getStatus().getDescription()));
       }
       member.contested = false;
       LOG.debug("No directory counters from {}: {}", address, e.getMessage());
-      return false;
+      return Answer.NONE;
     }
   }
 

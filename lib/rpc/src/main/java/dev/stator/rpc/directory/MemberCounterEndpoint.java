@@ -74,6 +74,7 @@ public final class MemberCounterEndpoint
         .setDirectoryId(ownId)
         .setOwn(counters.own(nodeId))
         .setSeen(seen)
+        .setKnownMillis(counters.knownMillis(nodeId))
         .setNonce(verdict.nonce())
         .setContested(verdict.contested())
         .build();

@@ -2,6 +2,7 @@ package dev.stator.rpc.directory;
 
 import dev.stator.proto.wire.NodeCounterServiceGrpc;
 import dev.stator.proto.wire.ReadCounterRequest;
+import dev.stator.rpc.directory.CounterCalls.Answer;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,6 @@ import org.slf4j.LoggerFactory;
 /** Compares a starting member's {@link DirectoryCounters} with the storage nodes' records. */
 public final class NodeCounterClient {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCounterClient.class);
-  private static final int NODES_MAX = 9;
 
   private NodeCounterClient() {}
 
@@ -23,7 +23,7 @@ public final class NodeCounterClient {
   public static void compare(DirectoryCounters counters, Function<String, Channel> channels) {
     CounterCalls.awaitMajority(
         counters.stored().getPeersList().reversed().stream()
-            .limit(NODES_MAX)
+            .limit(DirectoryCounters.WITNESSES_MAX)
             .map(node ->
                 CompletableFuture.supplyAsync(
                     () -> ask(counters, channels.apply(node.getAddress())),
@@ -32,7 +32,7 @@ public final class NodeCounterClient {
     counters.logIfNotCompared();
   }
 
-  private static boolean ask(DirectoryCounters counters, Channel node) {
+  private static Answer ask(DirectoryCounters counters, Channel node) {
     var request =
         ReadCounterRequest.newBuilder().setDirectoryId(counters.stored().getDirectoryId());
     try {
@@ -41,10 +41,10 @@ public final class NodeCounterClient {
               .withDeadlineAfter(CounterCalls.TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .readCounter(request.build());
       counters.compare(reply.getDirectoryId(), reply.getSeen());
-      return true;
+      return counters.classify(reply.getKnownMillis());
     } catch (StatusRuntimeException e) {
       LOG.debug("No directory counter from a node: {}", e.getMessage());
-      return false;
+      return Answer.NONE;
     }
   }
 }

@@ -30,6 +30,7 @@ public final class NodeCounterEndpoint extends NodeCounterServiceGrpc.NodeCounte
         ReadCounterReply.newBuilder()
             .setDirectoryId(own.stored().getDirectoryId())
             .setSeen(own.seen(request.getDirectoryId()))
+            .setKnownMillis(own.knownMillis(request.getDirectoryId()))
             .build());
     reply.onCompleted();
   }

@@ -49,6 +49,14 @@ public final class MemberRules {
     return findings;
   }
 
+  /** Returns what a member reports if the members have conflicting histories. */
+  public static Finding conflict(String memberId) {
+    return MEMBERS.failure(
+        List.of(memberId),
+        "The control plane has stopped, because its members have conflicting histories. An old copy of a data directory has probably voted.",
+        "Delete no data. Choose a history: see docs/operate/recovery/old-copy.md.");
+  }
+
   /** {@link ReachabilityRules} reports a missing leader and members that do not respond. */
   static List<Finding> check(MemberReport report) {
     if (report.leader() == null) {

@@ -15,6 +15,8 @@ public enum ReplicaCondition {
   OPENING,
   /** A failure has stopped it. */
   STOPPED,
+  /** The replicas have conflicting histories, and wait for an operator to choose one. */
+  CONFLICT,
   /** It runs, but receives nothing from the partition's leader. */
   ISOLATED,
   /** It is behind its leader, and applies nothing. */
@@ -54,6 +56,9 @@ public enum ReplicaCondition {
     }
     if (!replica.alive()) {
       return STOPPED;
+    }
+    if (replica.role().equals(ReplicaReport.CONFLICT)) {
+      return CONFLICT;
     }
     var leading = leader == null ? null : snapshot.replica(leader, partitionId);
     if (leading == null) {

@@ -76,7 +76,9 @@ public final class ReplicaRules {
       replica(subject, nodeId, condition, snapshot.replica(nodeId, id), leader != null)
           .ifPresent(findings::add);
     }
-    if (leader == null
+    if (conditions.contains(ReplicaCondition.CONFLICT)) {
+      findings.addFirst(conflict(subject));
+    } else if (leader == null
         && !conditions.contains(ReplicaCondition.UNKNOWN)
         && !conditions.contains(ReplicaCondition.WAITING)) {
       // First, so that the limit on the number of findings keeps it.
@@ -96,6 +98,13 @@ public final class ReplicaRules {
               "Start storage nodes. The replicas are added when nodes are available."));
     }
     return findings;
+  }
+
+  private static Finding conflict(List<String> subject) {
+    return REPLICAS.failure(
+        subject,
+        "It has stopped, because its replicas have conflicting histories. An old copy of a data directory has probably voted.",
+        "Delete no data. Choose a history: read docs/operate/recovery/old-copy.md and run 'stator cluster recover --all --dry-run'.");
   }
 
   private static Finding leaderless(
@@ -145,6 +154,7 @@ public final class ReplicaRules {
     return Optional.ofNullable(
         switch (condition) {
           case CURRENT, OFFLINE -> null; // ReachabilityRules reports the node.
+          case CONFLICT -> null; // It is reported once for the partition.
           case UNKNOWN ->
               REPLICAS.warning(
                   subject,

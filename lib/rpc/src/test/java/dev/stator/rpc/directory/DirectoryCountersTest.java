@@ -4,14 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.rpc.directory.CounterCalls.Answer;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.lifecycle.Closing;
+import dev.stator.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,6 +38,7 @@ class DirectoryCountersTest {
     final MemberCounterClient client;
     volatile boolean restricted;
     boolean repaired;
+    boolean unchecked;
 
     Owner(String directory, String id) throws IOException {
       counters = new DirectoryCounters(Files.createDirectories(root.resolve(directory)), id, false);
@@ -63,6 +67,16 @@ class DirectoryCountersTest {
     @Override
     public void setLogsOutdated(boolean outdated) {
       restricted = outdated;
+    }
+
+    @Override
+    public void setLogsUnchecked(boolean value) {
+      unchecked = value;
+    }
+
+    @Override
+    public int peerCount() {
+      return 2;
     }
 
     @Override
@@ -133,6 +147,50 @@ class DirectoryCountersTest {
     assertFalse(copy.restricted);
     member("c1");
     assertTrue(copy.run(0).restricted);
+  }
+
+  @Test
+  void aMemberFromTheSameSnapshotDoesNotEndTheWaitForTheOthers() throws IOException {
+    var own = member("c1");
+    var restarted = member("c2");
+    node("node").run(2);
+    own.counters.runRound();
+    restarted.counters.runRound();
+    long since = System.nanoTime();
+    Await.until(
+        "the members have known the node for longer than a call takes",
+        () -> System.nanoTime() - since > Duration.ofSeconds(1).toNanos());
+    assertEquals(List.of(Answer.RUNNING_PEER, Answer.RUNNING_PEER), answers(node("node")));
+
+    reachable.clear();
+    member("c1");
+    member("c2");
+    var calls = new ArrayList<>(node("node").client.callAll());
+    assertEquals(
+        List.of(Answer.RESTARTED_PEER, Answer.RESTARTED_PEER),
+        calls.stream().map(CompletableFuture::join).toList());
+    var silent = new CompletableFuture<Answer>();
+    calls.add(silent);
+    var waiting = Thread.ofPlatform().start(() -> CounterCalls.awaitMajority(calls));
+    Await.until("it waits", () -> waiting.getState() == Thread.State.WAITING);
+    silent.complete(Answer.NONE);
+
+    calls.set(0, CompletableFuture.completedFuture(Answer.RUNNING_PEER));
+    calls.set(2, new CompletableFuture<>());
+    CounterCalls.awaitMajority(calls);
+  }
+
+  private static List<Answer> answers(Owner node) {
+    return node.client.callAll().stream().map(CompletableFuture::join).toList();
+  }
+
+  @Test
+  void aDirectoryIsUncheckedUntilAllPeersHaveAnswered() throws IOException {
+    member("c1");
+    var node = node("node").run(2);
+    assertTrue(node.unchecked);
+    member("c2");
+    assertFalse(node.run(1).unchecked);
   }
 
   @Test

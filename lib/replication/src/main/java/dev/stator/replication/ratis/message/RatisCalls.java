@@ -27,6 +27,11 @@ public final class RatisCalls {
     self = RaftPeerId.valueOf(nodeId);
   }
 
+  /** Returns the random ID in the entries that this process proposes. */
+  public ClientId clientId() {
+    return client;
+  }
+
   /** All peers have the same priority, so Ratis never transfers leadership by itself. */
   public static RaftPeer peer(Peer peer) {
     return RaftPeer.newBuilder()
