@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from . import archive, dataset, features, identities, jobs, vectors
+from . import archive, dataset, features, identities, jobs, protection, vectors
 from .api import Api
 from .assertions import Json, expect, expect_equal, wait_until
 from .database import START_COMMANDS, Database, in_canonical_order
@@ -22,10 +22,14 @@ def check(stator: Stator, layout: str, file: Path, secure: bool) -> None:
     check_items(database, expected)
     check_indexes(database, expected)
     check_stream(database.api, expected)
+    if "protection" in expected:
+        protection.check(database, expected["protection"])
     if "features" in expected:
         features.check(database, expected, same_caller=not secure)
     if "identities" in expected:
         identities.check(database.api, expected["identities"])
+        if "unsafePolicies" in expected["identities"]:
+            identities.check_unsafe_policies(database, expected["identities"])
     if "jobs" in expected:
         jobs.check(database, expected, newly_secured=secure)
     if "vectors" in expected:

@@ -6,7 +6,16 @@ import re
 import signal
 from pathlib import Path
 
-from . import archive, dataset, features, identities, jobs, receiver, vectors
+from . import (
+    archive,
+    dataset,
+    features,
+    identities,
+    jobs,
+    protection,
+    receiver,
+    vectors,
+)
 from .api import Api, parse
 from .assertions import Json, expect, expect_equal, wait_until
 from .database import DATA, START_COMMANDS, Database, in_canonical_order
@@ -36,6 +45,7 @@ def record(stator: Stator, layout: str, file: Path, mismatched_labels: bool) -> 
     documents = vectors.create(database.api, dimensions)
     finished = jobs.write(database)
     documents |= vectors.load(database.api, dimensions)
+    protected = protection.write(database)
     database.verify()
     server.stop()
 
@@ -52,8 +62,9 @@ def record(stator: Stator, layout: str, file: Path, mismatched_labels: bool) -> 
     vectors.check_items(database.api, documents)
     print("Recall of the vector index:", vectors.recall(database.api, documents))
     orders = write_log_tail(database.api, orders)
+    protection.write_log_tail(database)
     expected: Json = read_contents(database) | {"deliveredEvents": delivered, "features": stored} | secured
-    expected |= {"jobs": finished, "vectors": documents}
+    expected |= {"jobs": finished, "vectors": documents, "protection": protected}
     database.server.kill()
 
     expect_equal("Orders", in_canonical_order(orders), expected["items"]["Orders"])

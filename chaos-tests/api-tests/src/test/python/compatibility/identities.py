@@ -7,6 +7,10 @@ from urllib.parse import urlencode
 
 from .api import Api
 from .assertions import Json, expect, expect_equal
+from .database import Database
+
+PROVIDER = "arn:aws:iam::000000000000:oidc-provider/"
+ISSUER = "login.example.com"
 
 
 def iam(api: Api, action: str, **members: str) -> dict[str, str]:
@@ -21,6 +25,25 @@ def allow(action: str, **members: object) -> str:
     return json.dumps({"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": action, **members}]})
 
 
+def trust(effect: str, principal: str, **claims: str) -> Json:
+    issuer = principal.removeprefix(PROVIDER)
+    return {
+        "Effect": effect,
+        "Action": "sts:AssumeRoleWithWebIdentity",
+        "Principal": {"Federated": principal},
+        "Condition": {"StringEquals": {f"{issuer}:{claim}": value for claim, value in claims.items()}},
+    }
+
+
+def web_identity_roles() -> dict[str, list[Json]]:
+    """Only version 4 accepts the last two policies. Remove them to record a later release."""
+    return {
+        "pod": [trust("Allow", PROVIDER + ISSUER, sub="web")],
+        "deny-without-arn": [trust("Allow", PROVIDER + ISSUER, aud="stator"), trust("Deny", ISSUER, sub="web")],
+        "any-repository": [trust("Allow", PROVIDER + "token.actions.githubusercontent.com", aud="stator")],
+    }
+
+
 def write(api: Api) -> Json:
     user = iam(api, "CreateUser", UserName="app")["Arn"]
     inline, managed = allow("dynamodb:DescribeTable", Resource="*"), allow("dynamodb:Scan", Resource="*")
@@ -30,12 +53,33 @@ def write(api: Api) -> Json:
     iam(api, "AttachGroupPolicy", GroupName="readers", PolicyArn=policy)
     iam(api, "AddUserToGroup", GroupName="readers", UserName="app")
     iam(api, "CreateRole", RoleName="audit", AssumeRolePolicyDocument=allow("sts:AssumeRole", Principal={"AWS": user}))
-    return {"key": iam(api, "CreateAccessKey", UserName="app"), "role": iam(api, "GetRole", RoleName="audit")}
+    for name, statements in web_identity_roles().items():
+        document = json.dumps({"Version": "2012-10-17", "Statement": statements})
+        iam(api, "CreateRole", RoleName=name, AssumeRolePolicyDocument=document)
+    # Only version 4 accepts this policy too.
+    table = api.describe("Sessions")["TableArn"]
+    deny = {"Effect": "Deny", "Principal": {"Federated": PROVIDER + ISSUER}, "Action": "dynamodb:*", "Resource": table}
+    api.call("PutResourcePolicy", ResourceArn=table, Policy=json.dumps({"Version": "2012-10-17", "Statement": [deny]}))
+    return {
+        "unsafePolicies": ["role any-repository", "role deny-without-arn", "table Sessions"],
+        "key": iam(api, "CreateAccessKey", UserName="app"),
+        "role": iam(api, "GetRole", RoleName="audit"),
+        "webIdentityRoles": {name: iam(api, "GetRole", RoleName=name) for name in web_identity_roles()},
+    }
+
+
+def check_unsafe_policies(database: Database, recorded: Json) -> None:
+    report = json.loads(database.stator.run(f"doctor --json {database.endpoint_flag}").stdout)
+    findings = [each for each in report["findings"] if each["check"] == "POLICIES"]
+    named = {subject for finding in findings for subject in finding["subjects"]}
+    expect_equal("unsafe policies", recorded["unsafePolicies"], sorted(named))
 
 
 def check(api: Api, recorded: Json) -> None:
     """The user's key must work, with the permissions of its own policy and its group's, and no others."""
     expect_equal("role", recorded["role"], iam(api, "GetRole", RoleName="audit"), allow_new_fields=True)
+    for name, role in recorded.get("webIdentityRoles", {}).items():
+        expect_equal(f"role {name}", role, iam(api, "GetRole", RoleName=name), allow_new_fields=True)
     signer = copy.copy(api.admin)
     assert signer
     signer.key_id, signer.secret = recorded["key"]["AccessKeyId"], recorded["key"]["SecretAccessKey"]

@@ -21,13 +21,18 @@ ROUTER_REQUESTS: list[tuple[str, str, Json]] = [
     ("GET", "/console/status.json", {}),
     ("OPTIONS", "/", {"Origin": "http://localhost", "Access-Control-Request-Method": "POST"}),
 ]
-STATUS_COMMANDS = ["upgrade status", "cluster settings", "cluster members"]
+STATUS_COMMANDS = ["upgrade status", "cluster settings", "cluster members", "cluster balancer status"]
 LOCAL_COMMANDS = [  # These need an object store.
     ("cluster backup create", ""),
     ("cluster backup list", ""),
     ("cluster backup verify", "latest"),
     ("cluster backup delete", "latest"),
     ("backup schedule add", "whole --cluster --daily 04:00 --keep-for 30d"),
+    ("backup create", "Orders"),
+    ("backup list", ""),
+    ("fault set", "latency --table Other --operations GetItem --delay 1ms --access-key other --count 5"),
+    ("fault list", ""),
+    ("fault clear", ""),
 ]
 EXIT_CODE_COMMANDS = [
     "--version",
@@ -38,6 +43,7 @@ EXIT_CODE_COMMANDS = [
     "control-plane --config missing.conf",
     "storage-node --control-plane 127.0.0.1:7100",
     f"router --control-plane 127.0.0.1:7100 --port {ROUTER_PORT}",  # The port is in use.
+    "server --az A",
     "cluster start --nodes 1",
     "cluster status --dir missing",
     "cluster status --endpoint 127.0.0.1:9",
@@ -115,6 +121,7 @@ class Scenario:
             self.command(f"trigger {action}", "t1")
         for subject in STATUS_COMMANDS:
             self.command(subject)
+        self.observe_doctor()
         self.observe_bench(router)
         self.observe_exit_codes([f"load --items 20 --workers 2 --verify {ENDPOINT}"])
         self.observe_jobs(nodes)
@@ -122,6 +129,11 @@ class Scenario:
     def observe_exit_codes(self, commands: list[str]) -> None:
         for arguments in commands:
             self.pins.add(f"stator {arguments}", [f"exit {self.stator.run(arguments).returncode}"])
+
+    def observe_doctor(self) -> None:
+        """The exit code and the findings depend on the machine. There is always a finding, if only a passed check."""
+        report = json.loads(self.stator.run("doctor --json").stdout)
+        self.pins.add("stator doctor --json", json_fields(report))
 
     def observe_triggers(self) -> None:
         """Makes every trigger metric appear: t1 delivers and filters; t2 fails until its records are trimmed."""
@@ -188,18 +200,25 @@ class Scenario:
         self.roles.wait_for("/ready", router)
         Api(8100).call("ListTables")
         rejoining.kill()
+        for source, data in ("flag", "s1"), ("config key", "s2"):
+            server = start("server", source, f"data={data} port=8500 metrics-port=7502")
+            self.roles.wait_for("/health", server)
+            self.pins.add("server", [f"GET /ready without its peers: {request(7502, 'GET', '/ready').status}"])
+            server.kill()
         router.kill()
         for number, source in enumerate(["flag", "config key"]):
             node = start("storage-node", source, f"data=replacement{number} az=A replaces=n99")
             self.pins.add("storage-node", [f"exit {node.exit_code()} when the {source} replaces names no node"])
 
     def observe_local(self) -> None:
-        server = self.roles.start("local", "flag", "port=8200 metrics-port=8202 in-memory lag=real")
+        server = self.roles.start("local", "flag", "port=8200 metrics-port=8202 in-memory lag=real lab")
         self.observe_stream_tail(Database(self.stator, server).api)
         self.observe_router_routes("local", Api(8200))
         self.observe_metrics_port("local", server)
         for subject, arguments in LOCAL_COMMANDS:
             self.command(subject, f"{arguments} --endpoint 127.0.0.1:8200")
+        self.observe_exit_codes(["metadata backup metadata.backup --endpoint 127.0.0.1:8200"])
+        self.command("metadata inspect", "metadata.backup")
         server.kill()
         for source, own in ("flag", "data=l1"), ("config key", "data=l2 in-memory=false"):
             server = self.roles.start("local", source, f"port=8200 metrics-port=8202 lag=none {own}")

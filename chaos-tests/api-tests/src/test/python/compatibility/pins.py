@@ -12,6 +12,8 @@ BY_CHANCE = (  # Facts that depend on timing are not recorded.
     "local metrics | stator_router_refreshes",
     "local metrics | stator_stream_bytes label",
     "storage-node metrics | stator_stream_bytes label",
+    "router status.json | $.health.findings[]",
+    "stator cluster status --json | $.findings[]",
     "stator cluster backup delete --json | $.verified",
 )
 

@@ -54,6 +54,8 @@ final class FeatureWorkload {
         {`TableName`:`%s`,`Key`:{`k`:{`S`:`key-1`}},`UpdateExpression`:`ADD g :n`,`ExpressionAttributeValues`:{`:n`:{`N`:`7`}}}
         """
             .formatted(table));
+    // A write that changes nothing still gets a deduplication record.
+    client.call("DeleteItem", "{`TableName`:`%s`,`Key`:{`k`:{`S`:`absent`}}}".formatted(table));
   }
 
   /** Checks the keys in every table and index, and that all replicas have the same data. */
@@ -62,6 +64,7 @@ final class FeatureWorkload {
       String name = "`TableName`:`" + table + "`,";
       String search = name + "`IndexName`:`Vectors`,`SearchVector`:[{`N`:`0`}],`TopK`:10";
       assertEquals(KEYS, find(KEY, "Scan", name + "`ConsistentRead`:true"), table);
+      assertEquals(KEYS, find(KEY, "BatchGetItem", batchGet(table)), table);
       client.await(
           "the global index of " + table + " has its items",
           () -> KEYS.equals(find(KEY, "Scan", name + "`IndexName`:`Global`")));
@@ -91,6 +94,11 @@ final class FeatureWorkload {
     `InputS3Configuration`:{`S3Bucket`:`bulk`,`S3KeyPrefix`:`%1$s/`,`InputFormat`:`DYNAMODB_JSON`}}
     """
         .formatted(table);
+  }
+
+  private static String batchGet(String table) {
+    var keys = KEYS.stream().map("{`k`:{`S`:`%s`}}"::formatted).toList();
+    return "`RequestItems`:{`%s`:{`ConsistentRead`:true,`Keys`:%s}}".formatted(table, keys);
   }
 
   private static String item(int number) {
