@@ -276,23 +276,26 @@ public final class NodeRegistrar {
   }
 
   /**
-   * Lets the empty nodes that are waiting take their places, because an operator has declared the
-   * old disks lost. Returns whether any of them is still to be admitted or to send its first
-   * report.
+   * Lets the nodes that are waiting take their places: an operator says that the disks are lost.
    */
-  public boolean acceptLoss() {
+  public void acceptLoss() {
+    if (hasPendingAttempt()) {
+      lossAcceptedUntilNanos = nanoTime.getAsLong() + ATTEMPT_GAP_NANOS_MAX;
+    }
+  }
+
+  /** Whether a node that {@link #acceptLoss} lets in has not sent its first report yet. */
+  public boolean isAdmittingAfterLoss() {
+    return nanoTime.getAsLong() - lossAcceptedUntilNanos < 0 && hasPendingAttempt();
+  }
+
+  private boolean hasPendingAttempt() {
     long now = nanoTime.getAsLong();
     var nodes = metadata.get().image().nodes();
-    boolean pending = false;
-    for (var attempts : attemptsByOldNode.entrySet()) {
-      var old = nodes.get(attempts.getKey());
-      if (old != null && now - attempts.getValue().lastNanos() <= ATTEMPT_GAP_NANOS_MAX) {
-        pending |= old.replacedBy() == null || reports.latest(old.replacedBy()) == null;
-      }
-    }
-    if (pending) {
-      lossAcceptedUntilNanos = now + ATTEMPT_GAP_NANOS_MAX;
-    }
-    return pending;
+    return attemptsByOldNode.entrySet().stream()
+        .filter(each -> now - each.getValue().lastNanos() <= ATTEMPT_GAP_NANOS_MAX)
+        .map(each -> nodes.get(each.getKey()))
+        .anyMatch(old ->
+            old != null && (old.replacedBy() == null || reports.latest(old.replacedBy()) == null));
   }
 }

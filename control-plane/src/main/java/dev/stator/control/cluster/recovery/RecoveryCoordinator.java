@@ -139,15 +139,21 @@ public final class RecoveryCoordinator {
     }
     checkFallback(image, options);
     requireNoReturningNode(image);
-    var survey = survey(image);
-    if (options.fallback() != RecoveryOptions.Fallback.REFUSE
-        && survey.replicasByNode().keySet().stream()
-            .map(image.nodes()::get)
-            .noneMatch(NodeRecord::takesReplicas)
-        && registrar.acceptLoss()) {
+    if (options.fallback() != RecoveryOptions.Fallback.REFUSE) {
+      admitEmptyNodesIfNoneRuns(image);
+    }
+    return new RecoveryPlanner(current, survey(image), options).plan(partitionIds);
+  }
+
+  /** A partition can only be created again on a running node. The caller retries meanwhile. */
+  private void admitEmptyNodesIfNoneRuns(ClusterImage image) {
+    if (image.nodes().values().stream()
+        .noneMatch(node -> node.takesReplicas() && !isSilent(node.nodeId()))) {
+      registrar.acceptLoss();
+    }
+    if (registrar.isAdmittingAfterLoss()) {
       throw new DeposedException("the nodes with empty directories are being admitted");
     }
-    return new RecoveryPlanner(current, survey, options).plan(partitionIds);
   }
 
   /** Such a node may have the writes that a recovery would lose. */

@@ -103,18 +103,19 @@ class NodeRegistrarTest extends ControlPlaneFixture {
   void anOperatorCanDeclareTheDisksLost() throws InterruptedException {
     var first = startEmpty(1);
     startEmpty(2);
-    assertFalse(registrar.acceptLoss());
+    registrar.acceptLoss();
     heartbeatsAfter(11);
     assertInstanceOf(Decision.Propose.class, decide(registration("", 2, "n2")));
     assertInstanceOf(Decision.Refuse.class, decide(registration("", 2, "n1")));
 
     assertWaits(first, "--replaces n1");
-    assertTrue(registrar.acceptLoss());
+    assertFalse(registrar.isAdmittingAfterLoss());
+    registrar.acceptLoss();
     assertInstanceOf(Decision.Propose.class, decide(first));
     register("n4", "h1", "az1");
-    assertTrue(registrar.acceptLoss(), "n4 has not reported yet");
+    assertTrue(registrar.isAdmittingAfterLoss(), "n4 has not reported yet");
     heartbeatsAfter(1);
-    assertFalse(registrar.acceptLoss());
+    assertFalse(registrar.isAdmittingAfterLoss());
   }
 
   @Test
