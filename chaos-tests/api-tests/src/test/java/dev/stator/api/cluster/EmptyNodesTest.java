@@ -44,7 +44,7 @@ class EmptyNodesTest {
       for (var node : cluster.nodes()) {
         Await.until(
             node.name() + " says why it waits",
-            () -> Files.readString(node.logFile()).contains("Mount that node's disk"));
+            () -> Files.readString(node.logFile()).contains("mount that node's disk"));
       }
       assertEquals(ids, currentIds(cluster));
       String plan =

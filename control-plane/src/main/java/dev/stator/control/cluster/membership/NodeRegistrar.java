@@ -151,7 +151,7 @@ public final class NodeRegistrar {
     return needed.isEmpty()
         ? null
         : new Decision.Wait(
-            "this data directory is empty, but %s without node %s, which had this address. Mount that node's disk and restart this process, or start the other nodes. If the disk is lost for good, add --replaces %2$s or see docs/operate/recovery/partition.md"
+            "this data directory is empty, but %s without node %s, which had this address. Stop this process, mount that node's disk and start it again, or start the other nodes. If the disk is lost for good, add --replaces %2$s or see docs/operate/recovery/partition.md"
                 .formatted(lackMajority(needed), occupant.nodeId()));
   }
 

@@ -1,5 +1,6 @@
 package dev.stator.control.cluster.recovery;
 
+import dev.stator.control.core.reconcile.replica.ReplicaRepairReconciler;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
@@ -39,6 +40,14 @@ record ReplicaSurvey(Map<String, List<ReplicaState>> replicasByNode, List<String
     for (var job : metadata.runningJobs()) {
       if (job.spec() instanceof JobSpec.Move move && move.partitionId() == id) {
         nodeIds.add(move.to());
+      }
+    }
+    var image = metadata.image();
+    for (var node : image.nodes().values()) {
+      // A replaced node can return with the replica that its successor copied.
+      if (node.replacedBy() != null
+          && partition.replicas().contains(ReplicaRepairReconciler.successor(image, node).nodeId())) {
+        nodeIds.add(node.nodeId());
       }
     }
     var earlier = PartitionRecovery.of(metadata.image().propertySet(), id);

@@ -48,7 +48,7 @@ class NodeRegistrarTest extends ControlPlaneFixture {
     nodes.stop("n2", true);
     assertWaits(node, "partitions 1, 2, 3 have no working majority without node n1");
     heartbeatsAfter(1);
-    assertWaits(node, "Mount that node's disk");
+    assertWaits(node, "mount that node's disk");
   }
 
   @Test

@@ -33,6 +33,7 @@ class RecoveryPlannerTest {
 
   private List<PartitionRecord> partitions = List.of(partition(1, Bytes.EMPTY, null, 1));
   private ClusterProperties properties = ClusterProperties.EMPTY;
+  private List<NodeRecord> replaced = List.of();
   private List<String> uncertain = List.of();
   private RecoveryOptions.Fallback fallback = RecoveryOptions.Fallback.REFUSE;
 
@@ -82,6 +83,12 @@ class RecoveryPlannerTest {
   void aNodeThatStillSendsHeartbeatsIsNotAbandoned() {
     uncertain = List.of("n2");
     assertEquals(Verdict.REFUSED, plan("", running("n1", 1, 9)).verdict());
+  }
+
+  @Test
+  void aReplacedNodeThatCanReturnIsAbandonedToo() {
+    replaced = List.of(new NodeRecord("n0", "r", "a", "h", "h:1", "h:2", "h:3", "n2", false));
+    assertEquals(List.of("n0", "n2", "n3", "n4", "n5"), plan("", running("n1", 1, 9)).abandoned());
   }
 
   @Test
@@ -246,6 +253,7 @@ class RecoveryPlannerTest {
     var nodes = new HashMap<String, NodeRecord>();
     FIVE.forEach(
         id -> nodes.put(id, new NodeRecord(id, "r", "a", "h", "h:1", "h:2", "h:3", null, false)));
+    replaced.forEach(node -> nodes.put(node.nodeId(), node));
     var byStart = new TreeMap<Bytes, PartitionRecord>();
     partitions.forEach(partition -> byStart.put(partition.start(), partition));
     var image = new ClusterImage("test", 1, nodes, byStart, Map.of()).withProperties(properties);

@@ -57,6 +57,8 @@ public final class FakeNodes implements OrderClient {
 
   private final Map<String, Set<Long>> replicas = new HashMap<>();
   private final Map<Long, FakeGroup> groups = new TreeMap<>();
+  private final Set<String> withoutLeader = new HashSet<>();
+  private final List<String> removals = new ArrayList<>();
   private boolean refusesBackfills;
   private final List<String> broken = new ArrayList<>();
   private final Set<String> down = new HashSet<>();
@@ -79,6 +81,16 @@ public final class FakeNodes implements OrderClient {
 
   public synchronized void distrustClock(String nodeId) {
     untrustedClocks.add(nodeId);
+  }
+
+  /** The node's replicas know no leader unless they are voters. */
+  public synchronized void loseLeader(String nodeId) {
+    withoutLeader.add(nodeId);
+  }
+
+  /** Returns the replicas that were removed, as NODE/PARTITION. */
+  public synchronized List<String> removals() {
+    return List.copyOf(removals);
   }
 
   public synchronized void start(String nodeId) {
@@ -271,6 +283,7 @@ public final class FakeNodes implements OrderClient {
     }
     replicas.getOrDefault(node.nodeId(), new TreeSet<>()).remove(partitionId);
     stopped.getOrDefault(node.nodeId(), new TreeSet<>()).remove(partitionId);
+    removals.add(node.nodeId() + "/" + partitionId);
     changedDigests.remove(node.nodeId() + "/" + partitionId);
     removed.computeIfAbsent(node.nodeId(), absent -> new TreeSet<>()).add(partitionId);
     return new OrderResult.Done();
@@ -557,7 +570,7 @@ public final class FakeNodes implements OrderClient {
           new ReplicaReport(
               partitionId,
               leads ? "LEADER" : "FOLLOWER",
-              group == null ? null : group.leader,
+              group == null || (withoutLeader.contains(nodeId) && !group.voters.contains(nodeId)) ? null : group.leader,
               leads,
               term,
               1,

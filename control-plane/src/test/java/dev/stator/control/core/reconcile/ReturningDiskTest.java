@@ -55,6 +55,29 @@ class ReturningDiskTest extends ControlPlaneFixture {
     assertTrue(nodes.isStopped("n1", 1));
   }
 
+  @Test
+  void aRunningLeftoverIsRemovedOnceBeforeTheNodeJoins() throws InterruptedException {
+    replaceFirstNode();
+    control.settle();
+    readmitFirstNode();
+    nodes.loseLeader("n1");
+    nodes.damage("n1", 2);
+
+    control.settle();
+    assertEquals(List.of("n1/1", "n1/2", "n1/3"), nodes.removals().stream().sorted().toList());
+    assertEquals(Set.of("n1", "n2", "n3"), group(1).voters);
+  }
+
+  @Test
+  void aLearnerIsKeptWhileItCatchesUp() throws InterruptedException {
+    replaceFirstNode();
+    nodes.loseLeader("n4");
+    nodes.stallChanges();
+
+    assertFalse(control.rounds(2));
+    assertEquals(List.of(), nodes.removals());
+  }
+
   private boolean lacksFirstNode() {
     return control.metadata().replicas().on("n1").partitions().isEmpty();
   }

@@ -1,5 +1,8 @@
 package dev.stator.control.core.reconcile.replica;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.HashSet;
+import java.util.Set;
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.ReplaceVoter;
 import dev.stator.control.core.metadata.MetadataResult;
@@ -32,6 +35,11 @@ public final class ReplicaRepairReconciler implements Reconciler {
 
   private final PartitionLeaders leaders;
 
+  /** The replicas that this reconciler has created for the repairs that are still due. */
+  private final Set<Learner> joining = ConcurrentHashMap.newKeySet();
+
+  private record Learner(long partitionId, String nodeId) {}
+
   public ReplicaRepairReconciler(PartitionLeaders leaders) {
     this.leaders = leaders;
   }
@@ -46,10 +54,12 @@ public final class ReplicaRepairReconciler implements Reconciler {
         affected.addAll(metadata.replicas().on(node.nodeId()).partitions());
       }
     }
+    var learners = new HashSet<Learner>();
     for (var partition : affected) {
       var lost = lostReplica(image, partition);
       if (lost != null && partition.active() && !metadata.isMoved(partition.partitionId())) {
         var successor = successor(image, lost);
+        learners.add(new Learner(partition.partitionId(), successor.nodeId()));
         work.add(
             new Work(
                 Keys.partition(partition.partitionId()),
@@ -57,6 +67,7 @@ public final class ReplicaRepairReconciler implements Reconciler {
                 context -> replace(context, image, partition, lost, successor)));
       }
     }
+    joining.retainAll(learners);
     return work;
   }
 
@@ -90,17 +101,24 @@ public final class ReplicaRepairReconciler implements Reconciler {
   }
 
   /**
-   * A node that has returned can have its earlier replica, which stops when it finds itself outside
-   * the group. It is deleted once a serving leader has confirmed that it has no vote.
+   * A node that has returned can have its earlier replica. That one never joins: it may have
+   * stopped, or hold entries that a recovery has since given up. It is removed once a serving
+   * leader has confirmed that it has no vote.
    *
    * @return whether the successor can join
    */
-  private boolean removeStoppedLeftover(
+  private boolean removeLeftover(
       ReconcileContext context, ClusterImage image, PartitionRecord partition, NodeRecord successor)
       throws InterruptedException {
     long id = partition.partitionId();
-    var replica = ServingLeader.report(context, successor, id);
-    if (replica == null || replica.alive() || replica.role().equals(ReplicaReport.REMOVED)) {
+    var status = context.orders().status(successor);
+    if (status == null || !status.nodeId().equals(successor.nodeId())) {
+      return false;
+    }
+    var replica = status.replica(id);
+    if (replica == null
+        || replica.role().equals(ReplicaReport.REMOVED)
+        || (replica.alive() && joining.contains(new Learner(id, successor.nodeId())))) {
       return true;
     }
     var leader = ServingLeader.of(context, image, partition);
@@ -109,11 +127,20 @@ public final class ReplicaRepairReconciler implements Reconciler {
       return false;
     }
     var voters = leader.replica().voters();
+    if (voters.contains(successor.nodeId()) || follows(replica, leader)) {
+      return true;
+    }
     // Setting the current voters ends a change that would add the successor.
-    return voters.contains(successor.nodeId())
-        || (leaders.changeVoters(context, image, partition, voters, _ -> {})
-                instanceof OrderResult.Done
-            && context.orders().removeReplica(successor, id) instanceof OrderResult.Done);
+    return leaders.changeVoters(context, image, partition, voters, _ -> {})
+            instanceof OrderResult.Done
+        && context.orders().removeReplica(successor, id) instanceof OrderResult.Done;
+  }
+
+  /** Such a learner was created under an earlier leader of the control plane. */
+  private static boolean follows(ReplicaReport replica, ServingLeader leader) {
+    return replica.alive()
+        && replica.term() == leader.replica().term()
+        && leader.node().nodeId().equals(replica.leader());
   }
 
   private boolean replace(
@@ -134,7 +161,7 @@ public final class ReplicaRepairReconciler implements Reconciler {
             replicas,
             partition.firstLeader(),
             partition.active());
-    if (!removeStoppedLeftover(context, image, partition, successor)) {
+    if (!removeLeftover(context, image, partition, successor)) {
       return false;
     }
     var joined = context.orders().createReplica(successor, repaired, List.of(), false);
@@ -146,6 +173,7 @@ public final class ReplicaRepairReconciler implements Reconciler {
           joined);
       return false;
     }
+    joining.add(new Learner(partition.partitionId(), successor.nodeId()));
     var changed = leaders.changeVoters(context, image, partition, replicas, progress -> {});
     if (changed instanceof OrderResult.Working(var progress)) {
       LOG.info("Replacing a replica of partition {}: {}", partition.partitionId(), progress);
