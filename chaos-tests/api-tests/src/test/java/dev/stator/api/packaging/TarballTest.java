@@ -41,7 +41,8 @@ class TarballTest {
   @Test
   void runsLocalMode() {
     try (var local = LocalStator.start(user.command(REQUIRE_AOT + "exec stator local --port 0"))) {
-      for (String command : List.of("load --items 20 --verify", "sql 'SHOW TABLES'", "doctor")) {
+      for (String command :
+          List.of("load --items 20 --verify", "sql -e 'SHOW TABLES'", "cluster status")) {
         user.run(SMALL_CONTAINER + "stator " + command + " --endpoint " + local.endpoint());
       }
     }
