@@ -22,6 +22,7 @@ import dev.stator.rpc.relay.RelayService;
 import dev.stator.runtime.grpc.CallTarget;
 import dev.stator.runtime.grpc.GrpcServer;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.health.FindingSources;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.lifecycle.Closing;
 import io.grpc.BindableService;
@@ -281,6 +282,9 @@ public final class ControlPlane implements AutoCloseable {
     if (member.folder().rejoining()) {
       return "this member is rejoining, which needs a majority of the others";
     }
+    if (log.listConflict() != null) {
+      return log.listConflict();
+    }
     String onHold = foundingCheck.notReadyBecause();
     if (onHold != null) {
       return onHold;
@@ -332,6 +336,11 @@ public final class ControlPlane implements AutoCloseable {
   /** The cluster map as applied by this member. */
   public ClusterImage image() {
     return member.image();
+  }
+
+  /** Returns the sources of this member's health findings, to which the caller may add. */
+  public FindingSources findings() {
+    return member.findings();
   }
 
   /** Returns this member's copy of the load history. */

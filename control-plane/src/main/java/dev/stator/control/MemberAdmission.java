@@ -3,12 +3,17 @@ package dev.stator.control;
 import dev.stator.control.cluster.membership.MemberDirectory;
 import dev.stator.control.service.MemberClient;
 import dev.stator.control.service.MemberClient.Greeting;
+import dev.stator.replication.Peer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * ever seen a cluster and no process of a cluster calls them. An operator who knows that the disk
  * is lost passes --rejoin: the member is removed from the voters, joins as a learner, and votes
  * again once it has caught up.
+ *
+ * <p>The first members stay in a directory for good. A member therefore neither forms nor enters a
+ * group while another member lists different ones, so that a restart can correct the wrong list.
  */
 final class MemberAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmission.class);
@@ -33,6 +41,7 @@ final class MemberAdmission {
   private final MemberClient client;
   private final boolean rejoins;
   private final Founding founding;
+  private volatile @Nullable String listConflict;
 
   /**
    * What keeps empty members from forming a cluster.
@@ -91,18 +100,28 @@ final class MemberAdmission {
             "%s has not finished joining a control plane. Check that the right disk is mounted, and start it with --join."
                 .formatted(folder.path()));
       }
-      var greetings = greetings(false);
+      var replies = replies(false);
+      var greetings = replies.values();
+      String conflict = findListConflict(replies);
+      if (conflict != null && (!conflict.equals(listConflict) || round % 300 == 0)) {
+        LOG.warn("{} cannot start: {}", memberId, conflict);
+      }
+      listConflict = conflict;
       for (var greeting : greetings) {
         if (!(rejoins && greeting.leads() && knows(greeting))) {
           refuseLost(greeting);
         }
-        if (greeting.leads() && (!folder.rejoining() || isLearner(greeting))) {
+        if (greeting.leads()
+            && !listsOthers(greeting)
+            && (!folder.rejoining() || isLearner(greeting))) {
+          listConflict = null;
           folder.noteAdmitted(greeting.generation());
           return;
         }
       }
       String calling = founding.callingCluster().get();
       if (!rejoins
+          && conflict == null
           && calling == null
           && System.nanoTime() - startNanos >= founding.delay().toNanos()
           && greetings.size() == others.size()
@@ -114,15 +133,55 @@ final class MemberAdmission {
             "{} has no data, and forms no cluster while processes of cluster {} call it. Mount the members' disks, and start the other members. If most members have lost their data, see docs/operate/recovery/metadata.md. To start a new cluster, stop those processes.",
             memberId,
             calling);
-      } else if (round % 50 == 0) {
+      } else if (round % 50 == 0 && conflict == null) {
         LOG.info(
-            "{} waits for the other members to admit it: {} of {} answer",
+            "{} waits for the other members to admit it: {} of {} answer{}",
             memberId,
             greetings.size(),
-            others.size());
+            others.size(),
+            others.stream()
+                .filter(each -> !replies.containsKey(each))
+                .map(each -> ". No answer from " + each.serviceAddress())
+                .collect(Collectors.joining()));
       }
       Thread.sleep(POLL_INTERVAL);
     }
+  }
+
+  /**
+   * Returns how the list of members differs from another member's while this one waits, or null.
+   */
+  @Nullable String listConflict() {
+    return listConflict;
+  }
+
+  private @Nullable String findListConflict(Map<Peer, Greeting> replies) {
+    for (var reply : replies.entrySet()) {
+      var greeting = reply.getValue();
+      if (listsOthers(greeting)) {
+        return "this server lists the members %s, but %s lists %s. %s"
+            .formatted(
+                listedMembers(),
+                reply.getKey().serviceAddress(),
+                new TreeSet<>(greeting.listedMembers()),
+                greeting.clusterId().isEmpty()
+                    ? "Restart the server whose --join or --members is wrong with the right list."
+                    : "Its cluster has formed, so restart this server with that list in --join or --members.");
+      }
+    }
+    return null;
+  }
+
+  /** Only IDs are compared, because members may reach each other through different proxies. */
+  private boolean listsOthers(Greeting greeting) {
+    return !directory.current().recorded()
+        && !folder.rejoining()
+        && !greeting.listedMembers().isEmpty()
+        && !listedMembers().equals(new TreeSet<>(greeting.listedMembers()));
+  }
+
+  private SortedSet<String> listedMembers() {
+    return directory.peers().stream().map(Peer::id).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Waits until this member receives restored metadata, or a leader admits it. */
@@ -157,12 +216,16 @@ final class MemberAdmission {
     }
   }
 
-  private List<Greeting> greetings(boolean wantsVote) {
-    var greetings = new ArrayList<Greeting>();
+  private Collection<Greeting> greetings(boolean wantsVote) {
+    return replies(wantsVote).values();
+  }
+
+  private Map<Peer, Greeting> replies(boolean wantsVote) {
+    var greetings = new LinkedHashMap<Peer, Greeting>();
     for (var other : directory.others()) {
       try {
-        greetings.add(
-            client.greet(other, folder.folderId(), rejoins, folder.rejoining(), wantsVote));
+        greetings.put(
+            other, client.greet(other, folder.folderId(), rejoins, folder.rejoining(), wantsVote));
       } catch (IOException e) {
         LOG.debug("No greeting from {}: {}", other.id(), e.getMessage());
       }

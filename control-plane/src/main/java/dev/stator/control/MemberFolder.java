@@ -100,6 +100,9 @@ final class MemberFolder implements AutoCloseable {
     if (unused()) {
       lines.remove("generation"); // left by a restore that was interrupted before its rename
     }
+    if (unused() && clusterId().isEmpty()) {
+      lines.put("member", config.memberId()); // A wrong ID can be corrected until it has been used.
+    }
     if (!config.memberId().equals(lines.get("member"))) {
       throw new IOException(
           "The data folder "

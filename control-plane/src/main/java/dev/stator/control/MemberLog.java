@@ -52,6 +52,7 @@ final class MemberLog {
   private volatile @Nullable LatencyMonitor latency;
   private volatile @Nullable Rejoin rejoin;
   private volatile @Nullable String startFault;
+  private volatile @Nullable MemberStartup startup;
   private volatile boolean closed;
 
   /**
@@ -73,6 +74,7 @@ final class MemberLog {
 
   /** Opens the log now if it may, and runs the steps that wait for others in the background. */
   void start(MemberStartup startup) throws IOException {
+    this.startup = startup;
     if (startup.mayOpenLog()) {
       if (startup.wasReplaced()) {
         counters.markOutdated(); // INV-9
@@ -241,6 +243,12 @@ final class MemberLog {
   /** Completes once the log is open, or exceptionally if this member must not open it. */
   CompletableFuture<Void> joined() {
     return joined;
+  }
+
+  /** See {@link MemberAdmission#listConflict}. */
+  @Nullable String listConflict() {
+    var started = startup;
+    return started == null ? null : started.listConflict();
   }
 
   /** Returns the damage that keeps the log from opening, or null. */

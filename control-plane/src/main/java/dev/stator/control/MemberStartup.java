@@ -82,6 +82,11 @@ final class MemberStartup {
         ClusterHeader.attach(channels.to(address), folder.clusterId()), folder.generation());
   }
 
+  /** See {@link MemberAdmission#listConflict}. */
+  @Nullable String listConflict() {
+    return admission.listConflict();
+  }
+
   /** Whether the log may be opened without {@link #awaitAdmission}. */
   boolean mayOpenLog() {
     return admission.granted();

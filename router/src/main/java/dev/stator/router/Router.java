@@ -1,9 +1,11 @@
 package dev.stator.router;
 
 import dev.stator.admin.AdminClient;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.fault.LabMode;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.settings.TableScope;
 import dev.stator.router.RouterConfig.LocalTriggers;
 import dev.stator.router.console.ClusterStatus;
 import dev.stator.router.console.endpoint.ConsoleServices;
@@ -24,6 +26,7 @@ import dev.stator.rpc.diagnostics.FactsCollector;
 import dev.stator.rpc.diagnostics.RouterAttachment;
 import dev.stator.rpc.diagnostics.RouterHeartbeats;
 import dev.stator.rpc.feed.GrpcFeedNodes;
+import dev.stator.rpc.health.ReplicaRules;
 import dev.stator.rpc.health.RouterRules;
 import dev.stator.rpc.keys.KeyReporter;
 import dev.stator.rpc.latency.PauseMonitor;
@@ -56,6 +59,8 @@ import org.jspecify.annotations.Nullable;
 public final class Router implements AutoCloseable {
   private final Closing parts;
   private final MapWatch map;
+  private final ControlPlaneClient controlPlane;
+  private final FindingSources findings;
   private final CompletionStage<Void> rejected;
   private final @Nullable AdminBootstrap bootstrap;
   private final RegionWiring regions;
@@ -69,6 +74,8 @@ public final class Router implements AutoCloseable {
   private Router(
       Closing parts,
       MapWatch map,
+      ControlPlaneClient controlPlane,
+      FindingSources findings,
       CompletionStage<Void> rejected,
       @Nullable AdminBootstrap bootstrap,
       RegionWiring regions,
@@ -79,6 +86,8 @@ public final class Router implements AutoCloseable {
       RequestReporter reporter) {
     this.parts = parts;
     this.map = map;
+    this.controlPlane = controlPlane;
+    this.findings = findings;
     this.rejected = rejected;
     this.bootstrap = bootstrap;
     this.regions = regions;
@@ -258,7 +267,12 @@ public final class Router implements AutoCloseable {
               controlPlane::addresses,
               channels::to,
               FactsCollector.forRouter(
-                  config.data(), config.security(), controlPlane::addresses, map::image, findings),
+                      config.data(),
+                      config.security(),
+                      controlPlane::addresses,
+                      map::image,
+                      findings)
+                  .serving(new TableScope(config.account(), config.region())),
               slowRequests::read));
       parts
           .add(
@@ -278,6 +292,8 @@ public final class Router implements AutoCloseable {
       return new Router(
           parts,
           map,
+          controlPlane,
+          findings,
           rejected,
           path.bootstrap(),
           services.regions(),
@@ -331,6 +347,19 @@ public final class Router implements AutoCloseable {
     }
   }
 
+  public ClusterImage map() {
+    return map.image();
+  }
+
+  public ControlPlaneClient controlPlane() {
+    return controlPlane;
+  }
+
+  /** Returns the sources of this router's health findings, to which the caller may add. */
+  public FindingSources findings() {
+    return findings;
+  }
+
   public InProcessApi api() {
     return api;
   }
@@ -346,8 +375,13 @@ public final class Router implements AutoCloseable {
 
   /** Why the router cannot serve requests now, or null when it can. */
   public @Nullable String notReadyBecause() {
-    if (map.image().partitions().isEmpty()) {
+    var image = map.image();
+    if (image.clusterId().isEmpty()) {
       return "no map of the cluster is known yet";
+    }
+    if (image.partitions().isEmpty()) {
+      var finding = ReplicaRules.noPartitions(image);
+      return finding.message() + " " + finding.advice();
     }
     return bootstrap == null ? null : bootstrap.notReadyBecause();
   }

@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -35,6 +36,8 @@ public final class MemberClient implements StateSource {
    * @param knownFolderId this member's folder ID when it was admitted, or empty
    * @param votes whether this member is a voter, according to the leader
    * @param generation of that member's control plane; 0 if it was never restored
+   * @param listedMembers the member IDs that it was started with; empty after a change of members,
+   *     and in earlier releases
    */
   public record Greeting(
       boolean fresh,
@@ -42,7 +45,8 @@ public final class MemberClient implements StateSource {
       String clusterId,
       String knownFolderId,
       boolean votes,
-      long generation) {}
+      long generation,
+      List<String> listedMembers) {}
 
   /**
    * @param rejoins this member's previous folder is lost
@@ -82,7 +86,8 @@ public final class MemberClient implements StateSource {
           reply.getClusterId(),
           reply.getKnownFolderId(),
           reply.getVotes(),
-          reply.getGeneration());
+          reply.getGeneration(),
+          reply.getListedMembersList());
     } catch (StatusRuntimeException e) {
       throw new IOException("Member " + member.id() + " does not answer", e);
     }

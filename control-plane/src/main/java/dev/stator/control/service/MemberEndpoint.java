@@ -117,6 +117,10 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
       observer.onError(Status.UNAVAILABLE.withCause(e).asRuntimeException());
       return;
     }
+    var listed = members.get();
+    if (!listed.recorded()) {
+      listed.all().forEach(member -> reply.addListedMembers(member.id()));
+    }
     var metadata = state.metadata();
     var cluster =
         metadata.image().clusterId().isEmpty() ? clusterSeen.get() : metadata.image().clusterId();

@@ -12,6 +12,9 @@ import dev.stator.control.ControlPlaneConfig;
 import dev.stator.control.MemberSupervisor;
 import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.deploy.role.check.MemberRecord;
+import dev.stator.deploy.role.inherit.LeaderRecord;
+import dev.stator.deploy.role.inherit.MapFetch;
+import dev.stator.deploy.role.inherit.SettingsInheritance;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ObjectStoreSettings;
 import dev.stator.deploy.role.options.StartupSettings;
@@ -20,18 +23,22 @@ import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.pki.SecuredData;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** {@code stator control-plane}: one member of the metadata store and its reconcilers. */
@@ -188,30 +195,7 @@ final class ControlPlaneRole implements Role {
       Settings settings, Duration foundingDelay, RoleProcess process, Consumer<String> warnings)
       throws IOException {
     objectStore.check(settings, warnings);
-    var config =
-        new ControlPlaneConfig(
-            settings.get(data),
-            settings.get(ID),
-            settings.find(AZ).orElse(""),
-            AddressSettings.advertised(settings),
-            AddressSettings.bind(settings),
-            settings.get(RAFT_PORT),
-            settings.get(SERVICE_PORT),
-            settings.find(MEMBERS).orElse(List.of()),
-            settings.find(JOIN).orElse(List.of()),
-            settings.get(REJOIN),
-            settings.get(INITIAL_NODES),
-            settings.find(INITIAL_ZONES).orElse(Math.min(3, settings.get(INITIAL_NODES))),
-            settings.get(INITIAL_PARTITIONS),
-            settings.get(REPLICAS),
-            settings.get(SPLIT_NEW_TABLES),
-            settings.get(STREAM_RETENTION),
-            StartupSettings.of(settings, Map.of()),
-            settings.get(ELECTION_TIMEOUT),
-            /* durable= */ true,
-            process.roleRegistry(),
-            process.security(ProcessRole.CONTROL_PLANE),
-            objectStore.read(settings));
+    var config = config(settings, process);
     warnIfNotListed(settings, SERVICE_PORT, Peer::serviceAddress, warnings);
     warnIfNotListed(settings, RAFT_PORT, Peer::raftAddress, warnings);
     VersionFile.requireSupported(config.data());
@@ -223,22 +207,82 @@ final class ControlPlaneRole implements Role {
       record.get().check(!awaitsRestore && !config.rejoins() && config.join().isEmpty());
     }
     return () -> {
-      var supervisor = start(config, awaitsRestore, foundingDelay, process);
+      var supervisor = start(settings, config, awaitsRestore, foundingDelay, process);
       record.ifPresent(each -> each.writeOnceUsed(supervisor.member().joined()));
       return supervisor;
     };
   }
 
-  private static MemberSupervisor start(
-      ControlPlaneConfig config, boolean awaitsRestore, Duration foundingDelay, RoleProcess process)
+  private ControlPlaneConfig config(Settings settings, RoleProcess process) throws IOException {
+    return new ControlPlaneConfig(
+        settings.get(data),
+        settings.get(ID),
+        settings.find(AZ).orElse(""),
+        AddressSettings.advertised(settings),
+        AddressSettings.bind(settings),
+        settings.get(RAFT_PORT),
+        settings.get(SERVICE_PORT),
+        settings.find(MEMBERS).orElse(List.of()),
+        settings.find(JOIN).orElse(List.of()),
+        settings.get(REJOIN),
+        settings.get(INITIAL_NODES),
+        settings.find(INITIAL_ZONES).orElse(Math.min(3, settings.get(INITIAL_NODES))),
+        settings.get(INITIAL_PARTITIONS),
+        settings.get(REPLICAS),
+        settings.get(SPLIT_NEW_TABLES),
+        settings.get(STREAM_RETENTION),
+        StartupSettings.of(settings, LeaderRecord.of(settings)),
+        settings.get(ELECTION_TIMEOUT),
+        /* durable= */ true,
+        process.roleRegistry(),
+        process.security(ProcessRole.CONTROL_PLANE),
+        objectStore.read(settings));
+  }
+
+  private MemberSupervisor start(
+      Settings settings,
+      ControlPlaneConfig given,
+      boolean awaitsRestore,
+      Duration foundingDelay,
+      RoleProcess process)
       throws IOException {
+    var inheritance =
+        new SettingsInheritance(ProcessRole.CONTROL_PLANE, schema(), settings, given.data());
+    var running =
+        given.rejoins()
+            ? given.members().stream().map(Peer::serviceAddress).toList()
+            : given.join();
+    var config =
+        config(
+            inheritance.resolve(new MapFetch(running, given.security(), MapFetch.TIMEOUT)::get),
+            process);
+    var differences = new AtomicReference<Supplier<List<Finding>>>(List::of);
     MemberSupervisor.Start member =
-        () ->
-            process.connect(() ->
-                awaitsRestore
-                    ? ControlPlane.startAwaitingRestore(config)
-                    : ControlPlane.startWithFoundingDelay(config, foundingDelay));
+        () -> {
+          var started =
+              process.connect(() ->
+                  awaitsRestore
+                      ? ControlPlane.startAwaitingRestore(config)
+                      : ControlPlane.startWithFoundingDelay(config, foundingDelay));
+          started
+              .findings()
+              .add(Finding.Check.SETTINGS, () -> Objects.requireNonNull(differences.get()).get());
+          return started;
+        };
     var controlPlane = process.start(config.data(), () -> MemberSupervisor.start(config, member));
+    // Until the member has caught up, its map can be older than the values that it has saved.
+    var watch =
+        process.watchSettings(
+            inheritance,
+            () ->
+                controlPlane.notReadyBecause() == null
+                    ? controlPlane.member().image()
+                    : ClusterImage.EMPTY);
+    watch.start();
+    differences.set(() ->
+        watch.findings().stream()
+            .map(each -> each.withSubjects(List.of(config.memberId())))
+            .toList());
     process.health.requireToBeCaughtUp("member", controlPlane::notReadyBecause);
     process.lifecycle.onDrain(controlPlane::drain);
     return controlPlane;

@@ -59,6 +59,7 @@ final class Lifecycle extends Collector {
   private final Duration timeout;
   private final CompletableFuture<Void> failed = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final CompletableFuture<Void> restart = new CompletableFuture<>();
   private volatile Phase phase = Phase.STARTING;
   private Runnable onSignal = () -> {};
   private final List<Consumer<Duration>> drains = new ArrayList<>();
@@ -92,6 +93,11 @@ final class Lifecycle extends Collector {
     drains.add(step);
   }
 
+  /** Makes {@link #runUntilStopped} return true, without the shutdown delay. */
+  void restart() {
+    restart.complete(null);
+  }
+
   /** Exits without the shutdown delay. */
   void fail(int exitCode) {
     failed.complete(null);
@@ -103,8 +109,9 @@ final class Lifecycle extends Collector {
    * for {@link #close}.
    *
    * @param announce runs as soon as a signal would lead to an orderly shutdown
+   * @return whether the caller must start the roles again after {@link #close}
    */
-  void runUntilStopped(Runnable announce) {
+  boolean runUntilStopped(Runnable announce) {
     var signalled = new CompletableFuture<Void>();
     Runnable hook =
         () -> {
@@ -116,11 +123,16 @@ final class Lifecycle extends Collector {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(hook, "stop"));
     } catch (IllegalStateException alreadyExiting) {
-      return;
+      return false;
     }
     phase = Phase.RUNNING;
     announce.run();
-    watchLiveness(signalled);
+    watchLiveness(CompletableFuture.anyOf(signalled, restart));
+    if (restart.isDone() && !signalled.isDone() && !failed.isDone()) {
+      phase = Phase.STARTING;
+      drain();
+      return true;
+    }
     signalled.join();
     phase = Phase.STOPPING;
     onSignal.run();
@@ -132,6 +144,7 @@ final class Lifecycle extends Collector {
       LOG.info("Shutting down: draining for at most {} ms", timeout.toMillis());
       drain();
     }
+    return false;
   }
 
   /** The roles drain concurrently, so that a slow client cannot delay a leadership transfer. */
@@ -143,9 +156,9 @@ final class Lifecycle extends Collector {
         .forEach(CompletableFuture::join);
   }
 
-  private void watchLiveness(CompletableFuture<Void> signalled) {
+  private void watchLiveness(CompletableFuture<?> until) {
     var limit = new LivenessLimit();
-    while (!completesWithin(signalled, LivenessLimit.CHECK_INTERVAL)) {
+    while (!completesWithin(until, LivenessLimit.CHECK_INTERVAL)) {
       var reasons = health.notAliveBecause();
       if (limit.isReached(reasons.isEmpty())) {
         LOG.error(

@@ -64,7 +64,10 @@ public final class RoleCommand {
     }
     String command = "stator " + schema().command();
     try {
-      validateAndRun(arguments, out, err);
+      boolean restarts;
+      do {
+        restarts = validateAndRun(arguments, out, err);
+      } while (restarts);
       return 0;
     } catch (SettingsException | IllegalArgumentException e) {
       String.valueOf(e.getMessage()).lines().forEach(line -> err.println(command + ": " + line));
@@ -85,7 +88,8 @@ public final class RoleCommand {
     }
   }
 
-  private void validateAndRun(List<String> arguments, PrintWriter out, PrintWriter err) {
+  /** Returns whether the role has stopped in order to start again. */
+  private boolean validateAndRun(List<String> arguments, PrintWriter out, PrintWriter err) {
     var warnings = new ArrayList<Object>();
     Consumer<String> shareable = warning -> warnings.add(new Shareable(warning));
     environment
@@ -113,7 +117,7 @@ public final class RoleCommand {
         settings.describe().forEach(out::println);
         out.println("# " + jvm.describe());
         process.sizing.describe().forEach(line -> out.println("# " + line));
-        return;
+        return false;
       }
       settings.find(ProcessSizing.CPU).ifPresent(CpuShare::reserve);
       LogSetup.install(logForm, settings.get(SharedSettings.LOG_LEVEL));
@@ -131,7 +135,7 @@ public final class RoleCommand {
       try (var _ = SlowStartLog.start()) {
         banner = startup.start();
       }
-      process.lifecycle.runUntilStopped(() -> out.println(banner));
+      return process.lifecycle.runUntilStopped(() -> out.println(banner));
     } catch (IOException e) {
       throw startFailure(e);
     } catch (UncheckedIOException e) {

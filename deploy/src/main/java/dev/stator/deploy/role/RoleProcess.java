@@ -6,11 +6,14 @@ import dev.stator.client.support.discovery.RunningRouter;
 import dev.stator.deploy.local.PartsMetrics;
 import dev.stator.deploy.role.check.KeyFileChecks;
 import dev.stator.deploy.role.check.MountWatch;
+import dev.stator.deploy.role.inherit.SettingsInheritance;
+import dev.stator.deploy.role.inherit.SettingsWatch;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.sizing.ProcessSizing;
 import dev.stator.deploy.sizing.YoungGeneration;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.rpc.node.ItemExchange;
 import dev.stator.runtime.diagnostics.ProcessFiles;
@@ -46,6 +49,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -173,6 +177,13 @@ final class RoleProcess implements AutoCloseable {
       }
     }
     return started;
+  }
+
+  /**
+   * Returns a watch for a role that has started. The caller starts it, and this process closes it.
+   */
+  SettingsWatch watchSettings(SettingsInheritance inheritance, Supplier<ClusterImage> map) {
+    return closing.add(new SettingsWatch(inheritance, map, lifecycle::restart));
   }
 
   /** Starts the metrics and health server unless it runs, and returns its address. */

@@ -10,6 +10,9 @@ import static dev.stator.deploy.role.options.AddressSettings.HOST;
 
 import dev.stator.client.HostPort;
 import dev.stator.deploy.role.check.DataDirectory;
+import dev.stator.deploy.role.inherit.MapFetch;
+import dev.stator.deploy.role.inherit.RouterRecorder;
+import dev.stator.deploy.role.inherit.SettingsInheritance;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ConsoleSettings;
 import dev.stator.deploy.role.options.DaxPortSettings;
@@ -31,12 +34,14 @@ import dev.stator.router.dax.DaxPort;
 import dev.stator.router.delivery.region.transport.RegionPort;
 import dev.stator.router.support.tracing.TraceConfig;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -120,29 +125,20 @@ final class RouterRole implements Role {
   @Override
   public Startup prepare(Settings settings, RoleProcess process, Consumer<String> warnings)
       throws IOException {
-    var controlPlane = settings.get(CONTROL_PLANE);
-    var config =
-        new RouterConfig(
-            settings.get(data),
-            AddressSettings.advertised(settings),
-            AddressSettings.bind(settings),
-            settings.get(PORT),
-            settings.find(AddressSettings.ADVERTISED_ENDPOINT).orElse(""),
-            controlPlane,
-            settings.get(ACCOUNT),
-            settings.get(REGION),
-            settings.get(ELECTION_TIMEOUT),
-            /* eventualReadsFromLeader= */ false,
-            settings.get(INSECURE) && !process.isSecure(),
-            localTriggers(settings),
-            process.memory(MemoryBudget::forRouter),
-            process.exchanges::get,
-            OriginSettings.read(settings),
-            settings.get(PLAIN_HTTP),
-            process.security(ProcessRole.ROUTER),
-            ConsoleSettings.read(settings, /* local= */ false),
-            kinesis.read(settings, warnings),
-            webIdentity.read(settings));
+    var steps = prepareSteps(settings, process, warnings);
+    return () -> steps.inherit(MapFetch.TIMEOUT).start();
+  }
+
+  /** The first step of a router's start. */
+  interface Inherit {
+    /** Learns the cluster's settings and records the router's own. Returns the remaining steps. */
+    Startup inherit(Duration timeout) throws IOException;
+  }
+
+  /** Like {@link #prepare}, but lets the caller start other roles after the first step. */
+  Inherit prepareSteps(Settings settings, RoleProcess process, Consumer<String> warnings)
+      throws IOException {
+    var config = config(settings, process, warnings);
     VersionFile.requireSupported(config.data());
     // An existing directory may be read-only: the router only caches the cluster map in it.
     if (!Files.isDirectory(config.data())) {
@@ -152,11 +148,60 @@ final class RouterRole implements Role {
     var regionPort = RegionPortSettings.read(settings);
     var daxPort = DaxPortSettings.read(settings);
     var tracing = traces.read(settings);
-    return () ->
-        start(config, settings.find(AZ).orElse(null), regionPort, daxPort, tracing, process);
+    return timeout -> {
+      var inheritance =
+          new SettingsInheritance(ProcessRole.ROUTER, schema(), settings, config.data());
+      var recorder = new RouterRecorder(inheritance, config.issuers());
+      var fetch = new MapFetch(config.controlPlane(), config.security(), timeout);
+      var inherited =
+          config(inheritance.resolve(() -> fetch.get(recorder::record)), process, _ -> {});
+      String az = settings.find(AZ).orElse(null);
+      return () -> {
+        var router =
+            process.start(
+                config.data(), () -> Router.start(inherited, process.registry, process.health, az));
+        var watch = process.watchSettings(inheritance, router::map);
+        watch.recordWith(recorder, router.controlPlane());
+        watch.start();
+        router.findings().add(Finding.Check.SETTINGS, watch::findings);
+        process.health.requireToBeReady(
+            "router",
+            () -> {
+              String reason = router.notReadyBecause();
+              return reason == null ? watch.notReadyBecause() : reason;
+            });
+        return serve(router, inherited, az, regionPort, daxPort, tracing, process);
+      };
+    };
   }
 
-  private String start(
+  private RouterConfig config(Settings settings, RoleProcess process, Consumer<String> warnings)
+      throws IOException {
+    return new RouterConfig(
+        settings.get(data),
+        AddressSettings.advertised(settings),
+        AddressSettings.bind(settings),
+        settings.get(PORT),
+        settings.find(AddressSettings.ADVERTISED_ENDPOINT).orElse(""),
+        settings.get(CONTROL_PLANE),
+        settings.get(ACCOUNT),
+        settings.get(REGION),
+        settings.get(ELECTION_TIMEOUT),
+        /* eventualReadsFromLeader= */ false,
+        settings.get(INSECURE) && !process.isSecure(),
+        localTriggers(settings),
+        process.memory(MemoryBudget::forRouter),
+        process.exchanges::get,
+        OriginSettings.read(settings),
+        settings.get(PLAIN_HTTP),
+        process.security(ProcessRole.ROUTER),
+        ConsoleSettings.read(settings, /* local= */ false),
+        kinesis.read(settings, warnings),
+        webIdentity.read(settings));
+  }
+
+  private String serve(
+      Router router,
       RouterConfig config,
       @Nullable String az,
       @Nullable RegionPort regionPort,
@@ -164,9 +209,6 @@ final class RouterRole implements Role {
       @Nullable TraceConfig tracing,
       RoleProcess process)
       throws IOException {
-    var router =
-        process.start(
-            config.data(), () -> Router.start(config, process.registry, process.health, az));
     router.trace(tracing, config.region());
     process.exitIfRejected("router", router.rejected());
     // Only "cluster start" is discoverable, so "stator load" never picks a deployed cluster itself.
@@ -176,7 +218,6 @@ final class RouterRole implements Role {
           String.join(",", config.controlPlane()),
           Objects.requireNonNull(process.dataRoot(config.data()).getParent()));
     }
-    process.health.requireToBeReady("router", router::notReadyBecause);
     process.lifecycle.onSignal(router::disableKeepAlive);
     process.lifecycle.onDrain(router::drain);
     var scheme = config.https() ? "https://" : "http://";

@@ -6,6 +6,7 @@ import dev.stator.deploy.role.check.AddressChecks;
 import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.deploy.role.check.KeyFileChecks;
 import dev.stator.deploy.role.check.StartException;
+import dev.stator.deploy.role.inherit.MapFetch;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 final class ServerRole implements Role {
   /** A surviving node reconnects once a second, and sends two heartbeats a second. */
   private static final Duration FOUNDING_DELAY = Duration.ofSeconds(3);
+
+  /** How long a new server with a member waits for a map, before its other roles start anyway. */
+  private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(15);
 
   private final ServerSettings own;
   private final ControlPlaneRole memberRole;
@@ -88,26 +92,31 @@ final class ServerRole implements Role {
             host, List.of(settings.get(own.internalPort), settings.get(own.nodeServicePort))));
 
     var distinctWarnings = new LinkedHashSet<String>();
-    var roles = new ArrayList<Startup>();
     if (plan == null) {
       warnIfListedUnderOtherName(settings, self, warnings);
-    } else {
-      roles.add(prepareMember(plan, settings, directory, process, distinctWarnings::add));
     }
+    var member =
+        plan == null
+            ? null
+            : prepareMember(plan, settings, directory, process, distinctWarnings::add);
     var common = settings.with(SharedSettings.CONTROL_PLANE, settings.get(ServerSettings.JOIN));
-    roles.add(
-        nodeRole.prepare(common.with(own.data, directory.node()), process, distinctWarnings::add));
+    var node =
+        nodeRole.prepare(common.with(own.data, directory.node()), process, distinctWarnings::add);
     // Last, so that the metrics port presents the router's certificate, which has the host names.
-    roles.add(
-        routerRole.prepare(
-            common.with(own.data, directory.router()), process, distinctWarnings::add));
+    var router =
+        routerRole.prepareSteps(
+            common.with(own.data, directory.router()), process, distinctWarnings::add);
     distinctWarnings.forEach(warnings);
     return () -> {
       var _ = process.serveMetrics();
       var banners = new ArrayList<String>();
-      for (var role : roles) {
-        banners.add(role.start());
+      if (member != null) {
+        banners.add(member.start());
       }
+      // The first partitions need the node, so the router's region is recorded before they exist.
+      var routerStart = router.inherit(member == null ? MapFetch.TIMEOUT : FIRST_LEADER_TIMEOUT);
+      banners.add(node.start());
+      banners.add(routerStart.start());
       return String.join("\n", banners);
     };
   }

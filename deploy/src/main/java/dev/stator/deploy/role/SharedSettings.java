@@ -56,7 +56,11 @@ final class SharedSettings {
           SharedSettings::addresses,
           "Service addresses of the control plane members. Required.");
   static final Setting<String> REGION =
-      Setting.of("region", "REGION", Values::text, "Region of the cluster, as it appears in ARNs.")
+      Setting.of(
+              "region",
+              "REGION",
+              Values::text,
+              "Region in ARNs. A server without it inherits the cluster's.")
           .withDefault(RouterConfig.DEFAULT_REGION)
           .inheritedByChildren();
   static final Setting<String> ACCOUNT =
@@ -64,7 +68,7 @@ final class SharedSettings {
               "account",
               "DIGITS",
               SharedSettings::account,
-              "12-digit account ID, as it appears in ARNs.")
+              "12-digit account ID in ARNs. A server without it inherits the cluster's.")
           .withDefault(RouterConfig.DEFAULT_ACCOUNT)
           .inheritedByChildren();
   static final Setting<Integer> SPLIT_NEW_TABLES =

@@ -11,6 +11,9 @@ import static dev.stator.deploy.role.options.AddressSettings.HOST;
 import dev.stator.deploy.local.StartupWait;
 import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.deploy.role.check.NewNodeAddress;
+import dev.stator.deploy.role.check.StartException;
+import dev.stator.deploy.role.inherit.MapFetch;
+import dev.stator.deploy.role.inherit.SettingsInheritance;
 import dev.stator.deploy.role.options.AddressSettings;
 import dev.stator.deploy.role.options.ObjectStoreSettings;
 import dev.stator.deploy.settings.Environment;
@@ -19,9 +22,12 @@ import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
 import dev.stator.deploy.sizing.ProcessSizing;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.memory.MemoryBudget;
 import dev.stator.runtime.security.ProcessRole;
+import dev.stator.storage.node.DataFolder;
 import dev.stator.storage.node.StorageNode;
 import dev.stator.storage.node.StorageNodeConfig;
 import dev.stator.storage.service.InProcessExchange;
@@ -30,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -84,7 +91,7 @@ final class StorageNodeRole implements Role {
                 CONTROL_PLANE,
                 data,
                 storedInIdentity(AZ),
-                storedInIdentity(REGION),
+                storedInIdentity(REGION).withStoredDefault(this::recordedRegion),
                 HOST,
                 SERVICE_PORT,
                 RAFT_PORT,
@@ -110,7 +117,8 @@ final class StorageNodeRole implements Role {
       throws IOException {
     objectStore.check(settings, warnings);
     // The metrics address is known only after the start, so validation uses a config without it.
-    var bugs = config(settings, "", process).plantedBugs();
+    var given = config(settings, "", process);
+    var bugs = given.plantedBugs();
     if (!bugs.isEmpty()) {
       warnings.accept(
           "This node runs with planted bugs " + bugs + " and will corrupt data on purpose.");
@@ -118,16 +126,39 @@ final class StorageNodeRole implements Role {
     VersionFile.requireSupported(settings.get(data));
     DataDirectory.requireWritable(settings.get(data));
     process.checkSecurity(settings.get(data), warnings);
+    DataFolder.requireZone(given);
+    requireRegionOfTables(settings);
     return () -> {
       var wait = new StartupWait(Duration.ZERO);
       process.health.requireToBeCaughtUp(
           "node", () -> Objects.requireNonNullElse(wait.reason(), "starting"));
-      var config = config(settings, process.serveMetrics(), process);
-      if (DataDirectory.recorded(config.data(), "node-id").isEmpty()) {
-        NewNodeAddress.check(config.host(), config.controlPlane(), wait);
+      String metricsAddress = process.serveMetrics();
+      if (DataDirectory.recorded(given.data(), "node-id").isEmpty()) {
+        NewNodeAddress.check(given.host(), given.controlPlane(), wait);
       }
-      return start(config, process);
+      var inheritance =
+          new SettingsInheritance(ProcessRole.STORAGE_NODE, schema(), settings, settings.get(data));
+      var fetch = new MapFetch(given.controlPlane(), given.security(), MapFetch.TIMEOUT);
+      var config = config(inheritance.resolve(fetch::get), metricsAddress, process);
+      return start(config, inheritance, process);
     };
+  }
+
+  /** The router of a server has the same region, and would find no tables in the new one. */
+  private void requireRegionOfTables(Settings settings) {
+    String region = settings.get(REGION);
+    String first = DataDirectory.recorded(settings.get(data), REGION.name()).orElse(region);
+    if (!settings.isSet(REGION) || first.equals(region)) {
+      return;
+    }
+    var withTables =
+        DataDirectory.cachedTables(settings.get(data)).stream().map(TableRecord::region).toList();
+    if (withTables.contains(first) && !withTables.contains(region)) {
+      throw new StartException(
+          "The cluster's tables are stored under the region %s, and none under %s."
+              .formatted(first, region),
+          "Start this server with --region " + first + ".");
+    }
   }
 
   private StorageNodeConfig config(Settings settings, String metricsAddress, RoleProcess process)
@@ -162,9 +193,14 @@ final class StorageNodeRole implements Role {
         objectStore.read(settings));
   }
 
-  private static String start(StorageNodeConfig config, RoleProcess process) throws IOException {
+  private static String start(
+      StorageNodeConfig config, SettingsInheritance inheritance, RoleProcess process)
+      throws IOException {
     var node = process.start(config.data(), () -> StorageNode.start(config));
     process.metrics.watchDisk(config.data());
+    var watch = process.watchSettings(inheritance, node::map);
+    watch.start();
+    node.findings().add(Finding.Check.SETTINGS, watch::findings);
     node.registered()
         .thenAccept(id -> process.exchanges.put(id, new InProcessExchange(node.exchange())));
     process.exitIfRejected("storage-node", node.rejected());
@@ -179,7 +215,13 @@ final class StorageNodeRole implements Role {
             process.url(config.metricsAddress()));
   }
 
-  /** A node refuses to start if this setting differs from the value in its data directory. */
+  private Optional<String> recordedRegion(Settings settings) {
+    return settings
+        .find(data)
+        .flatMap(directory -> DataDirectory.recorded(directory, REGION.name()));
+  }
+
+  /** A node compares this setting with the value in its data directory. */
   private Setting<String> storedInIdentity(Setting<String> setting) {
     return setting.keepingLiteral((literal, settings) ->
         settings

@@ -19,6 +19,9 @@ import java.util.function.Function;
  * config file, default. {@link #read} parses all of them and reports every invalid value at once.
  */
 public final class Settings {
+  /** The value that turns off a setting which a server would otherwise inherit. */
+  public static final String NONE = "none";
+
   private final Map<String, Resolved> resolved = new LinkedHashMap<>();
   private final boolean checkOnly;
 
@@ -93,6 +96,20 @@ public final class Settings {
     return copy;
   }
 
+  /** Returns a copy in which a setting's default is the cluster's value, given as {@link #text}. */
+  public Settings withInherited(Setting<?> setting, String text) {
+    var copy = new Settings(checkOnly);
+    copy.resolved.putAll(resolved);
+    var raw = new RawValue(text, RawValue.Source.DEFAULT, "The cluster's " + setting.name());
+    copy.resolved.put(setting.name(), resolve(setting, raw, _ -> {}));
+    return copy;
+  }
+
+  /** Returns a setting's value in a normalized form that its parser accepts. */
+  public Optional<String> text(String name) {
+    return Optional.ofNullable(resolved.get(name)).map(Resolved::text);
+  }
+
   /** Returns whether {@code first} came from a source of higher precedence than {@code second}. */
   public boolean overrides(Setting<?> first, Setting<?> second) {
     return source(first).compareTo(source(second)) > 0;
@@ -100,7 +117,13 @@ public final class Settings {
 
   /** Returns whether a flag, a variable or the config file gave the setting. */
   public boolean isSet(Setting<?> setting) {
-    return source(setting) != RawValue.Source.DEFAULT;
+    return isSet(setting.name());
+  }
+
+  /** The same for the setting with this name. */
+  public boolean isSet(String name) {
+    var entry = resolved.get(name);
+    return entry != null && entry.source() != RawValue.Source.DEFAULT;
   }
 
   /** Returns whether {@code --check-config} was given. */

@@ -5,6 +5,8 @@ import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.file.MirroredFile;
 import dev.stator.runtime.lifecycle.ListenPorts;
+import dev.stator.storage.replica.Catalog;
+import dev.stator.storage.replica.CatalogEntry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.FileChannel;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataFolder implements AutoCloseable {
   private static final String ROLE = "storage-node";
+  private static final String PREVIOUS_ZONE = "previous-az";
 
   private final Path root;
   private final FileChannel lockFile;
@@ -50,8 +53,8 @@ public final class DataFolder implements AutoCloseable {
       folder.identity.putAll(read(folder.identityFile()));
       folder.requireOwn();
       folder.requireRole();
-      folder.requireSame("az", config.az());
-      folder.requireSame("region", config.region());
+      requireZone(root, folder.identity, config.az());
+      folder.keepLocation(config.az(), config.region());
       folder.keepPort("raft-port", config.raftPort());
       folder.keepPort("service-port", config.servicePort());
       folder.write();
@@ -102,13 +105,47 @@ public final class DataFolder implements AutoCloseable {
     }
   }
 
-  private void requireSame(String name, String value) throws IOException {
-    String kept = identity.putIfAbsent(name, value);
-    if (kept != null && !kept.equals(value)) {
+  /**
+   * Checks the zone without locking or changing the directory, so that a server can refuse to start
+   * before its other roles do.
+   */
+  public static void requireZone(StorageNodeConfig config) throws IOException {
+    var root = config.data();
+    requireZone(root, read(MirroredFile.of(root.resolve("identity"))), config.az());
+  }
+
+  /**
+   * The control plane refuses a change of zone if it has just assigned replicas to the node. The
+   * previous zone therefore stays acceptable here.
+   */
+  private static void requireZone(Path root, Map<String, String> identity, String az)
+      throws IOException {
+    String kept = identity.getOrDefault("az", az);
+    if (!kept.equals(az) && !az.equals(identity.get(PREVIOUS_ZONE)) && holdsReplicas(root)) {
       throw new IOException(
-          "The data folder %s belongs to a node in %s %s. Start it with --%s %s, or give another folder with --data."
-              .formatted(root, name, kept, name, kept));
+          "The node in %s holds replicas in zone %s. Start it with --az %s. To move it to another zone, drain it first."
+              .formatted(root, kept, kept));
     }
+  }
+
+  /** The zone and region in the file are those in which the node got its replicas. */
+  private void keepLocation(String az, String region) throws IOException {
+    String keptZone = identity.putIfAbsent("az", az);
+    String keptRegion = identity.putIfAbsent("region", region);
+    boolean zoneChanges = keptZone != null && !keptZone.equals(az);
+    boolean regionChanges = keptRegion != null && !keptRegion.equals(region);
+    if ((zoneChanges || regionChanges) && !holdsReplicas(root)) {
+      if (zoneChanges) {
+        identity.put(PREVIOUS_ZONE, keptZone);
+      }
+      identity.put("az", az);
+      identity.put("region", region);
+    }
+  }
+
+  private static boolean holdsReplicas(Path root) throws IOException {
+    return !Catalog.open(root.resolve("catalog")).entries().stream()
+        .allMatch(CatalogEntry::isTombstone);
   }
 
   private void keepPort(String name, int port) throws IOException {

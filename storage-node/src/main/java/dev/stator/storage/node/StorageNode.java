@@ -1,6 +1,8 @@
 package dev.stator.storage.node;
 
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.health.FindingSources;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -41,6 +43,12 @@ public interface StorageNode extends AutoCloseable {
 
   /** Returns the data path as direct method calls, for routers in this process. */
   ItemExchange exchange();
+
+  /** Returns the node's cluster map, which is empty until it has registered. */
+  ClusterImage map();
+
+  /** Returns the sources of this node's health findings, to which the caller may add. */
+  FindingSources findings();
 
   /** Whether the node has tried to reopen every replica in its catalog. */
   boolean ready();

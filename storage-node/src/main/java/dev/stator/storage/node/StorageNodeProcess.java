@@ -384,7 +384,13 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
     return exchange;
   }
 
-  private ClusterImage map() {
+  @Override
+  public FindingSources findings() {
+    return findings;
+  }
+
+  @Override
+  public ClusterImage map() {
     var node = serving;
     return node == null ? ClusterImage.EMPTY : node.replicas().map();
   }

@@ -126,7 +126,7 @@ class CatalogTest {
   }
 
   @Test
-  void aFolderBelongsToOneNodeInOneZoneAndOneProcess() throws Exception {
+  void aFolderBelongsToOneNodeAndOneProcessAndKeepsItsZoneWhileItHasReplicas() throws Exception {
     var zoneA = StorageNodeConfig.of(root, "A", List.of("127.0.0.1:1"), Security.NONE);
     int port;
     try (var folder = DataFolder.open(zoneA)) {
@@ -142,12 +142,21 @@ class CatalogTest {
       assertEquals(port, folder.servicePort());
     }
     var zoneB = StorageNodeConfig.of(root, "B", List.of("127.0.0.1:1"), Security.NONE);
-    var foreign = assertThrows(IOException.class, () -> DataFolder.open(zoneB));
+    try (var folder = DataFolder.open(zoneB)) {
+      assertEquals(new NodeIdentity("c1", "n1"), folder.node());
+    }
+
+    var partition = new PartitionRecord(3, Bytes.EMPTY, null, 1, List.of("n1"), "n1", true);
+    Catalog.open(root.resolve("catalog"))
+        .put(new CatalogEntry(3, 3, 6, partition, List.of(), true));
+    var zoneC = StorageNodeConfig.of(root, "C", List.of("127.0.0.1:1"), Security.NONE);
     assertEquals(
-        "The data folder "
+        "The node in "
             + root
-            + " belongs to a node in az A. Start it with --az A, or give another folder with --data.",
-        foreign.getMessage());
+            + " holds replicas in zone B. Start it with --az B. To move it to another zone, drain it first.",
+        assertThrows(IOException.class, () -> DataFolder.open(zoneC)).getMessage());
+    DataFolder.open(zoneA).close(); // The control plane may have refused the change to B.
+    DataFolder.open(zoneB).close();
   }
 
   @Test

@@ -122,7 +122,7 @@ public final class FakeControlPlane implements ReconcileContext {
         List.of(
             new ClusterIdReconciler(),
             new InitialPartitionsReconciler(
-                reports, Math.max(3, replicationFactor), 3, 3, replicationFactor),
+                reports, Math.max(3, replicationFactor), 3, 3, replicationFactor, () -> jobNanos),
             new JobReconciler(reports, leaders, () -> jobNanos),
             new TableReconciler(leaders, reports),
             new IndexReconciler(leaders, builds),

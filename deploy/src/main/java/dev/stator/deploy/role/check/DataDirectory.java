@@ -4,6 +4,7 @@ import dev.stator.archive.store.ObjectStoreConfig;
 import dev.stator.deploy.local.LocalLayout;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Setting;
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.runtime.file.MirroredFile;
@@ -130,10 +131,15 @@ public final class DataDirectory {
 
   /** Returns the tables in the cluster map that a router has cached in its directory. */
   public static Collection<TableRecord> cachedTables(Path routerDirectory) {
+    return cachedMap(routerDirectory).tables().values();
+  }
+
+  /** Returns the cluster map in the directory of a router or node, or the empty one. */
+  public static ClusterImage cachedMap(Path directory) {
     try {
-      return new MapFile(routerDirectory.resolve("map")).load().tables().values();
+      return new MapFile(directory.resolve("map")).load();
     } catch (IOException | RuntimeException e) {
-      return List.of(); // The router handles a damaged cache when it starts.
+      return ClusterImage.EMPTY; // The role handles a damaged cache when it starts.
     }
   }
 

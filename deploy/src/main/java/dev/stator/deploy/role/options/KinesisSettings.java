@@ -17,7 +17,7 @@ public final class KinesisSettings {
               "kinesis-endpoint",
               "URL",
               Values::text,
-              "URL of the Kinesis-compatible service for streaming destinations. All routers must share it.")
+              "URL of the Kinesis-compatible service for streaming destinations. Default: that of the cluster; none turns it off.")
           .inheritedByChildren();
   private static final Setting<String> REGION =
       Setting.of(
@@ -46,7 +46,7 @@ public final class KinesisSettings {
   public KinesisConfig read(Settings settings, Consumer<String> warnings) {
     var config =
         new KinesisConfig(
-            settings.find(ENDPOINT).orElse(""),
+            settings.find(ENDPOINT).filter(text -> !text.equals(Settings.NONE)).orElse(""),
             settings.find(REGION).orElse(""),
             settings.get(credentials),
             settings.find(caFile).map(Path::toString).orElse(""));

@@ -52,7 +52,10 @@ public final class ObjectStoreSettings {
         Setting.of(
                 "object-store",
                 "DIR|s3://BUCKET/PREFIX",
-                text -> text.contains(":/") ? text : environment.path(text).toString(),
+                text ->
+                    text.contains(":/") || text.equals(Settings.NONE)
+                        ? text
+                        : environment.path(text).toString(),
                 "Stores backups and the files of exports, imports and bulk puts. " + defaultNote)
             .inheritedByChildren();
     this.credentials = ServiceAccessSettings.credentials("object-store", environment);
@@ -61,8 +64,7 @@ public final class ObjectStoreSettings {
 
   /** Returns the settings of a control plane member or a storage node. */
   public static ObjectStoreSettings forServer(Environment environment) {
-    return new ObjectStoreSettings(
-        environment, "All control plane members and storage nodes must share it.");
+    return new ObjectStoreSettings(environment, "Default: that of the cluster; none turns it off.");
   }
 
   /** Appends these settings to those of a role. */
@@ -82,7 +84,7 @@ public final class ObjectStoreSettings {
 
   public ObjectStoreConfig read(Settings settings) {
     return new ObjectStoreConfig(
-        settings.find(location).orElse(""),
+        settings.find(location).filter(text -> !text.equals(Settings.NONE)).orElse(""),
         settings.find(ENDPOINT).orElse(""),
         settings.get(REGION),
         settings.get(credentials),

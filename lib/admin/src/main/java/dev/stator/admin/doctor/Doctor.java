@@ -93,6 +93,7 @@ public final class Doctor {
     findings.addAll(CertificateRules.check(survey, commandTls, apiNames));
     findings.addAll(ZoneRules.check(survey));
     findings.addAll(VersionRules.check(survey));
+    findings.addAll(SettingsRules.check(survey));
     if (survey.hasLeader()) {
       FEATURE_CHECKS.forEach(check -> findings.add(check.ok("No process reports a problem.")));
     }

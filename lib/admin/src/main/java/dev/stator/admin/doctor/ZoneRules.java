@@ -72,7 +72,7 @@ final class ZoneRules {
   }
 
   /** Recognizes {@code stator local} by the names of the directories in its data directory. */
-  private static boolean isLocalMode(Survey survey) {
+  static boolean isLocalMode(Survey survey) {
     var paths =
         survey.facts().values().stream()
             .map(facts -> facts.disk().path())

@@ -6,7 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.recovery.PartitionRecovery;
+import dev.stator.model.settings.TableScope;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeyType;
+import dev.stator.model.table.TableSchema;
 import dev.stator.proto.membership.MemberClock;
 import dev.stator.proto.node.ClockReport;
 import dev.stator.rpc.diagnostics.ClockReading;
@@ -54,6 +60,29 @@ class DoctorRulesTest {
     assertEquals(
         List.of(Finding.Check.values()),
         cluster.report().findings().stream().map(Finding::check).toList());
+  }
+
+  @Test
+  void tablesThatNoRouterServesFail() {
+    var scope = new TableScope("111122223333", "us-east-1");
+    var schema = new TableSchema(0x02000000, 1, "Orders", new KeyAttribute("k", KeyType.S), null);
+    cluster.tables =
+        Map.of(
+            ClusterImage.tableKey(scope.account(), scope.region(), "Orders"),
+            new TableRecord(
+                scope.account(),
+                scope.region(),
+                schema,
+                TableRecord.Status.ACTIVE,
+                1,
+                "uuid",
+                "{}"));
+    assertProblems(
+        "FAILURE SETTINGS [] No router serves the 1 table stored under --account 111122223333 --region us-east-1.");
+    server("r2").scope = null; // an earlier release
+    assertProblems();
+    server("r2").scope = scope;
+    assertProblems();
   }
 
   private boolean statusIsHealthy() {

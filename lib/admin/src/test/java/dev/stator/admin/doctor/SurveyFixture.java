@@ -6,7 +6,9 @@ import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.ReplicasPerNode;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.membership.ControlPlaneMember;
+import dev.stator.model.settings.TableScope;
 import dev.stator.model.version.VersionRange;
 import dev.stator.proto.membership.MemberClock;
 import dev.stator.proto.node.ClockReport;
@@ -53,6 +55,7 @@ final class SurveyFixture {
   int clusterVersion = 2;
   ClusterProperties properties = ClusterProperties.EMPTY;
   Map<String, MemberClock> memberClocks = Map.of();
+  Map<String, TableRecord> tables = Map.of();
   boolean hasLeader = true;
   List<KnownRouter> knownRouters = List.of();
   boolean secure = true;
@@ -80,6 +83,7 @@ final class SurveyFixture {
     PortFacts ports = PortFacts.NONE;
     DiagnosticsClient.Answer answer;
     List<Finding> findings = List.of();
+    @Nullable TableScope scope = new TableScope("000000000000", "us-east-1");
     boolean inTouch = true;
     boolean votes = true;
 
@@ -153,7 +157,8 @@ final class SurveyFixture {
               disk,
               tls(),
               ports,
-              findings);
+              findings,
+              scope);
       return new Server(
           role,
           name,
@@ -250,7 +255,7 @@ final class SurveyFixture {
             Bytes.EMPTY, new PartitionRecord(id, Bytes.EMPTY, null, 1, voters, "n1", true)));
     return clusterVersion == 0
         ? ClusterImage.EMPTY
-        : new ClusterImage("c", 1, nodes, partitions, Map.of())
+        : new ClusterImage("c", 1, nodes, partitions, tables)
             .withClusterVersion(clusterVersion)
             .withProperties(properties);
   }

@@ -159,6 +159,7 @@ public enum PropertyFamily {
       "Reset cluster settings that are not needed.",
       key("setting/", ADMIN, "ClusterSetting").custom(),
       key("startup/", CONTROL_PLANE, "ClusterSetting").custom(),
+      key("router-settings", ROUTER, "RouterRecord"),
       key("object-store", ADMIN, "ObjectStoreProperty").custom(),
       key("api-faults", ROUTER, "StoredFaults")),
 

@@ -1,6 +1,7 @@
 package dev.stator.rpc.diagnostics;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.settings.TableScope;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.wire.DiagnoseRequest;
 import dev.stator.proto.wire.ProcessFactsMessage;
@@ -36,6 +37,7 @@ public final class FactsCollector {
   private final FindingSources findings;
   private final BundleFiles files;
   private @Nullable CompletableFuture<ProcessFactsMessage> latest;
+  private volatile @Nullable TableScope scope;
 
   private FactsCollector(
       DiskProbe disk,
@@ -113,6 +115,12 @@ public final class FactsCollector {
     return addresses;
   }
 
+  /** Reports whose tables a router serves. Returns this collector. */
+  public FactsCollector serving(TableScope scope) {
+    this.scope = scope;
+    return this;
+  }
+
   /** Returns the files that this server adds to a support bundle. */
   public BundleFiles files() {
     return files;
@@ -158,7 +166,8 @@ public final class FactsCollector {
             measured,
             security.enabled() ? TlsFacts.of(security) : null,
             ports,
-            findings.collect())
+            findings.collect(),
+            scope)
         .encode();
   }
 }

@@ -1,5 +1,6 @@
 package dev.stator.rpc.diagnostics;
 
+import dev.stator.model.settings.TableScope;
 import dev.stator.model.version.VersionRange;
 import dev.stator.proto.upgrade.VersionCodec;
 import dev.stator.proto.wire.ProcessFactsMessage;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls null on an open cluster
  * @param ports its connections to the other processes
  * @param findings what its features report
+ * @param scope whose tables a router serves; null for other roles and earlier releases
  */
 public record ProcessFacts(
     String release,
@@ -30,7 +32,8 @@ public record ProcessFacts(
     DiskFacts disk,
     @Nullable TlsFacts tls,
     PortFacts ports,
-    List<Finding> findings) {
+    List<Finding> findings,
+    @Nullable TableScope scope) {
   ProcessFactsMessage encode() {
     var message =
         ProcessFactsMessage.newBuilder()
@@ -43,6 +46,9 @@ public record ProcessFacts(
             .addAllFindings(FindingCodec.encode(findings))
             .addAllReachable(ports.reachable())
             .putAllUnreachable(ports.unreachable());
+    if (scope != null) {
+      message.setAccount(scope.account()).setRegion(scope.region());
+    }
     return (tls == null ? message : message.setTls(encodeTls(tls))).build();
   }
 
@@ -54,7 +60,10 @@ public record ProcessFacts(
         decodeDisk(message.getDisk()),
         message.hasTls() ? decodeTls(message.getTls()) : null,
         new PortFacts(message.getReachableList(), message.getUnreachableMap()),
-        FindingCodec.decode(message.getFindingsList()));
+        FindingCodec.decode(message.getFindingsList()),
+        message.getAccount().isEmpty()
+            ? null
+            : new TableScope(message.getAccount(), message.getRegion()));
   }
 
   private static ProcessFactsMessage.Disk encodeDisk(DiskFacts disk) {

@@ -2,12 +2,12 @@ package dev.stator.rpc.health;
 
 import static dev.stator.runtime.health.Finding.Check.REPLICAS;
 
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.proto.node.ReplicaReport;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.FindingLimits;
-import dev.stator.runtime.security.ProcessRole;
 import dev.stator.runtime.text.Figures;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +27,7 @@ public final class ReplicaRules {
       return List.of();
     }
     if (partitions.isEmpty()) {
-      var zones = new TreeMap<String, Integer>();
-      survey
-          .servers(ProcessRole.STORAGE_NODE)
-          .forEach(node -> zones.merge(node.az(), 1, Integer::sum));
-      return List.of(
-          REPLICAS.failure(
-              List.of(),
-              "The cluster has no partitions yet. Nodes by zone: " + zones + ".",
-              "Start the nodes that --initial-nodes and --initial-zones ask for; by default three, each with another --az."));
+      return List.of(noPartitions(snapshot.image()));
     }
     var findings = new ArrayList<Finding>();
     partitions.forEach(partition -> findings.addAll(partition(survey, partition)));
@@ -43,6 +35,18 @@ public final class ReplicaRules {
         FindingLimits.apply(findings),
         "Every partition has a leader, and all replicas follow it (%s)."
             .formatted(Figures.count(partitions.size(), "partition")));
+  }
+
+  /** Explains why a cluster has not created its first partitions. */
+  public static Finding noPartitions(ClusterImage image) {
+    var zones = new TreeMap<String, Integer>();
+    image.nodes().values().stream()
+        .filter(node -> node.replacedBy() == null)
+        .forEach(node -> zones.merge(node.az(), 1, Integer::sum));
+    return REPLICAS.failure(
+        List.of(),
+        "The cluster has no partitions yet. Nodes by zone: " + zones + ".",
+        "Start the nodes that --initial-nodes and --initial-zones ask for; by default three, each with another --az. To correct a node's zone, restart it with the right --az.");
   }
 
   /** Returns the replicas that keep a partition from electing a leader until other nodes answer. */

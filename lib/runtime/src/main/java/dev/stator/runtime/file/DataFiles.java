@@ -12,7 +12,15 @@ public final class DataFiles {
   public static final String VERSION = "stator-version";
 
   private static final List<String> OF_PROCESS =
-      List.of("identity", "catalog", "member", "metadata", "map", "secured", "counters");
+      List.of(
+          "identity",
+          "catalog",
+          "member",
+          "metadata",
+          "map",
+          "secured",
+          "counters",
+          "inherited-settings");
   private static final List<String> OF_REPLICA = List.of("CURRENT", "log-key");
 
   private DataFiles() {}

@@ -39,7 +39,7 @@ public final class RpcRules {
     new Service(rules, "ControlPlaneService", CONTROL_PLANE)
         .audited("RegisterNode", STORAGE_NODE)
         .allow("Heartbeat", STORAGE_NODE)
-        .allow("Watch", STORAGE_NODE, ROUTER, ADMIN)
+        .allow("Watch", CONTROL_PLANE, STORAGE_NODE, ROUTER, ADMIN)
         .audited("CreateTable", ROUTER)
         .audited("UpdateTable", ROUTER)
         .audited("DeleteTable", ROUTER)

@@ -38,6 +38,8 @@ public record Finding(
     POLICIES,
     ZONES,
     VERSIONS,
+    /** Settings that differ between servers. */
+    SETTINGS,
     /** The limits on cluster properties and other metadata. */
     QUOTAS,
     /** Streams and indexes of single tables. */

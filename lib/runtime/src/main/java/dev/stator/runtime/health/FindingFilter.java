@@ -19,6 +19,7 @@ public final class FindingFilter {
               POLICIES,
               ZONES,
               VERSIONS,
+              SETTINGS,
               QUOTAS,
               TABLES,
               REGIONS,

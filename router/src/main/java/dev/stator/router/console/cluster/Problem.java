@@ -51,6 +51,7 @@ record Problem(
           POLICIES,
           ZONES,
           VERSIONS,
+          SETTINGS,
           QUOTAS,
           TABLES,
           OBJECT_STORE,

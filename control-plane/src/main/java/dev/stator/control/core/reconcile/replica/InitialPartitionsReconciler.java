@@ -22,9 +22,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +54,12 @@ public final class InitialPartitionsReconciler implements Reconciler {
    */
   private static final int CONCURRENT_CREATIONS_MIN = 8;
 
+  /**
+   * A node that has registered before it could inherit the cluster's region corrects that within
+   * this time. Until then it looks like a node of a further zone.
+   */
+  private static final Duration REGION_CORRECTION_TIME = Duration.ofSeconds(15);
+
   private final AtomicBoolean attempted = new AtomicBoolean();
   private final Semaphore creations;
   private final NodeReports reports;
@@ -58,13 +67,18 @@ public final class InitialPartitionsReconciler implements Reconciler {
   private final int initialZones;
   private final int initialPartitions;
   private final int replicationFactor;
+  private final LongSupplier nanoClock;
+  private Set<String> zonesSeen = Set.of();
+  private long zonesSeenNanos;
 
   public InitialPartitionsReconciler(
       NodeReports reports,
       int initialNodes,
       int initialZones,
       int initialPartitions,
-      int replicationFactor) {
+      int replicationFactor,
+      LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.creations = new Semaphore(Math.max(CONCURRENT_CREATIONS_MIN, initialNodes), true);
     this.reports = reports;
     this.initialNodes = initialNodes;
@@ -80,7 +94,7 @@ public final class InitialPartitionsReconciler implements Reconciler {
     }
     if (metadata.image().partitions().isEmpty()) {
       var nodes = usable(metadata);
-      return suffice(nodes)
+      return !awaitsRegions(nodes) && suffice(nodes)
           ? List.of(new Work("cut-keyspace", context -> divideKeyspace(context, nodes)))
           : List.of();
     }
@@ -109,6 +123,17 @@ public final class InitialPartitionsReconciler implements Reconciler {
   private boolean suffice(List<NodeRecord> nodes) {
     long zones = nodes.stream().map(Placement::zone).distinct().count();
     return nodes.size() >= initialNodes && zones >= initialZones;
+  }
+
+  /** Whether two zones differ only in their region, and the zones have changed recently. */
+  private synchronized boolean awaitsRegions(List<NodeRecord> nodes) {
+    var zones = nodes.stream().map(Placement::zone).collect(Collectors.toSet());
+    if (!zones.equals(zonesSeen)) {
+      zonesSeen = zones;
+      zonesSeenNanos = nanoClock.getAsLong();
+    }
+    return nodes.stream().map(NodeRecord::az).distinct().count() < zones.size()
+        && nanoClock.getAsLong() - zonesSeenNanos < REGION_CORRECTION_TIME.toNanos();
   }
 
   /** Returns null unless the node runs under this ID. It may never have received the ID. */

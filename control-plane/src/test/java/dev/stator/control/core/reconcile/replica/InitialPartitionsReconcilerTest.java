@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.control.core.metadata.MetadataCommand.AdmitNode;
 import dev.stator.control.core.metadata.MetadataCommand.CutKeyspace;
 import dev.stator.control.core.reconcile.ControlPlaneFixture;
 import dev.stator.control.core.reconcile.Keys;
 import dev.stator.control.core.reconcile.Placement;
+import dev.stator.proto.node.Registration;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -52,6 +55,24 @@ class InitialPartitionsReconcilerTest extends ControlPlaneFixture {
       assertFalse(control.rounds(5));
       assertEquals(Set.of("n1", "n2", "n3"), Set.copyOf(partition(1).replicas()));
     }
+  }
+
+  @Test
+  void zonesThatDifferOnlyInTheirRegionCountOnceTheNodesCouldHaveCorrectedIt() throws Exception {
+    cluster(0);
+    register("n1", "h1", "A");
+    register("n2", "h2", "B");
+    control.commit(
+        new AdmitNode(new Registration("", "", "other", "A", "h3", "h3:1", "h3:2", "", "")));
+    nodes.start("n3");
+    control.rounds(3);
+    assertTrue(image().partitions().isEmpty());
+
+    for (int second = 0; second < 20; second++) {
+      control.pass(Duration.ofSeconds(1));
+      control.settle();
+    }
+    assertFalse(image().partitions().isEmpty());
   }
 
   private void registerThree() throws InterruptedException {

@@ -1,0 +1,63 @@
+package dev.stator.deploy.role.inherit;
+
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.NodeRecord;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the region of a storage node that sets none. A node's region only qualifies its zone, and
+ * may differ from that of the routers. It therefore comes from the other nodes.
+ */
+final class NodeRegion {
+  private NodeRegion() {}
+
+  /**
+   * Returns null if the map has no nodes.
+   *
+   * @param nodeId empty for a new node
+   */
+  static @Nullable String inherited(ClusterImage map, String nodeId, String az) {
+    var self = map.nodes().get(nodeId);
+    var others = active(map).stream().filter(node -> !node.nodeId().equals(nodeId)).toList();
+    if (self != null && keepsOwn(map, self, others)) {
+      return self.region();
+    }
+    var sameZone = others.stream().filter(node -> node.az().equals(az)).toList();
+    return usual(map, sameZone.isEmpty() ? others : sameZone);
+  }
+
+  /** The nodes of an earlier release, or of a stretched cluster, can differ on purpose. */
+  private static boolean keepsOwn(ClusterImage map, NodeRecord self, List<NodeRecord> others) {
+    long regions = others.stream().map(NodeRecord::region).distinct().count();
+    return map.clusterVersion() < RouterRecord.SINCE_VERSION
+        || regions == 0
+        || self.region().equals(RouterRecord.read(map).get(RouterRecord.REGION))
+        || (regions > 1 && !self.region().equals(RouterRecord.DEFAULT_SCOPE.region()));
+  }
+
+  /** Returns the region of the cluster's nodes, or null if it has none. */
+  static @Nullable String usual(ClusterImage map) {
+    return usual(map, active(map));
+  }
+
+  /** Prefers the routers' region, then the most frequent one, and then one that had to be set. */
+  private static @Nullable String usual(ClusterImage map, List<NodeRecord> nodes) {
+    String ofRouters = RouterRecord.read(map).get(RouterRecord.REGION);
+    var regions = nodes.stream().map(NodeRecord::region).toList();
+    return regions.stream()
+        .distinct()
+        .max(
+            Comparator.comparing((String region) -> region.equals(ofRouters))
+                .thenComparingInt(region -> Collections.frequency(regions, region))
+                .thenComparing(region -> !region.equals(RouterRecord.DEFAULT_SCOPE.region()))
+                .thenComparing(Comparator.naturalOrder()))
+        .orElse(null);
+  }
+
+  private static List<NodeRecord> active(ClusterImage map) {
+    return map.nodes().values().stream().filter(node -> node.replacedBy() == null).toList();
+  }
+}
