@@ -61,7 +61,7 @@ public final class MemberCounterEndpoint
                 ofNode.getOwn() < seen));
     if (verdict.duplicateOf() != null) {
       String reason =
-          "Node %s is already running at %s, so the process at %s uses a copy of its data directory. To add a node, start it with an empty --data and its own address."
+          "Node %s is already running at %s, so the process at %s uses a copy of its data directory. Check which of the two has the right disk. To add a node, move the copy aside, and give the node its own address."
               .formatted(
                   nodeId.substring(nodeId.indexOf('/') + 1),
                   verdict.duplicateOf(),

@@ -64,7 +64,7 @@ public final class ResourceRules {
     return DISKS.failure(
         List.of(name),
         "The disk has stalled: a read, write or fsync has not finished for several seconds.",
-        "Check the volume and the kernel log of that machine. If the disk does not recover, stop the process and replace the disk.");
+        "Check the volume and the kernel log of that machine. If the disk does not recover, stop the process and replace the disk, but keep the old one. See docs/operate/recovery/disks.md.");
   }
 
   /** Returns the problems of a data directory. */
