@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.stator.deploy.role.RoleCommand;
 import dev.stator.deploy.settings.Environment;
@@ -21,6 +22,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
+import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.map.MapFile;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
@@ -296,6 +298,28 @@ class SettingsInheritanceTest {
     assertEquals(
         List.of("WARNING It runs with no lab, but the control plane's leader has lab = true."),
         member.differences());
+  }
+
+  @Test
+  void aRouterThatCannotSaveItsSettingsStaysUnreadyInsteadOfRestarting() throws IOException {
+    reachable = false;
+    var router = router("r", "");
+    Files.delete(directory.resolve("r"));
+    Files.createFile(directory.resolve("r"));
+    reachable = true;
+    record(DEFAULT, "eu-west-1");
+    router.watch.runRound();
+    assertFalse(router.restarts);
+    assertNotNull(router.watch.notReadyBecause());
+  }
+
+  @Test
+  void aRouterRecordsNoDefaultBeforeTheClusterHasPartitions() throws IOException {
+    formed = false;
+    var recorder = new RouterRecorder(router("r", "").inheritance, List.of());
+    try (var unused = new ControlPlaneClient(List.of("127.0.0.1:1"), _ -> fail("a call"))) {
+      assertTrue(recorder.record(map(), unused));
+    }
   }
 
   @Test
