@@ -120,6 +120,7 @@ class SettingsTest extends RoleFixture {
           local --host 0.0.0.0                 | 1 | add --insecure
           local --port 9 --metrics-port 9      | 1 | are both 9
           local --data /dev/null/db            | 1 | /dev/null is not a writable directory
+          control-plane --data /dev/null/db    | 1 | Mount its disk read-write
           router --control-plane localhost     | 2 | must be a list of host:port
           storage-node --control-plane 1       | 2 | --az is missing. Add --az ZONE
           control-plane --id a/b               | 2 | id must consist of

@@ -25,8 +25,6 @@ import java.util.stream.Stream;
 
 /** Declares a role's {@code data} setting, and inspects the directory without changing it. */
 public final class DataDirectory {
-  private static final String REMEDY = "Choose another directory with --data.";
-
   /** Entries that file systems and tools put into an otherwise empty volume. */
   private static final Set<String> HARMLESS =
       Set.of(
@@ -70,7 +68,8 @@ public final class DataDirectory {
     if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
       throw new StartException(
           "Cannot store data in %s: %s is not a writable directory.".formatted(directory, existing),
-          ContainerVolume.ownerRemedy(Environment.ofProcess(), existing).orElse(REMEDY));
+          ContainerVolume.ownerRemedy(Environment.ofProcess(), existing)
+              .orElse("Mount its disk read-write, correct its permissions, or check --data."));
     }
   }
 
@@ -89,7 +88,7 @@ public final class DataDirectory {
                 "The storage engine cannot open "
                     + directory
                     + ": the path has a character above U+FFFF, such as an emoji.",
-                REMEDY));
+                "Choose another directory with --data."));
   }
 
   /**
