@@ -1,5 +1,6 @@
 package dev.stator.deploy.role.inherit;
 
+import dev.stator.model.settings.TableScope;
 import static dev.stator.deploy.role.inherit.RouterRecord.ACCOUNT;
 import static dev.stator.deploy.role.inherit.RouterRecord.KINESIS_ENDPOINT;
 import static dev.stator.deploy.role.inherit.RouterRecord.REGION;
@@ -108,11 +109,25 @@ public final class SettingsInheritance {
 
   private Map<String, String> clusterValues(ClusterImage map) {
     var values = new TreeMap<>(LeaderRecord.read(map));
+    if (values.isEmpty() && map.clusterId().equals(current.clusterId())) {
+      values.putAll(current.values()); // A leader of an earlier release records nothing.
+    }
     values.keySet().retainAll(LeaderRecord.INHERITED);
+    if (given.isSet(LeaderRecord.OBJECT_STORE)) {
+      // Otherwise removing the setting from all servers would not turn the store off.
+      values.remove(LeaderRecord.OBJECT_STORE);
+      LeaderRecord.OBJECT_STORE_OPTIONS.forEach(values::remove);
+    }
     if (role == ProcessRole.ROUTER && map.clusterVersion() >= RouterRecord.SINCE_VERSION) {
       var ofRouters = RouterRecord.read(map);
       ofRouters.keySet().retainAll(List.of(ACCOUNT, REGION, KINESIS_ENDPOINT));
       values.putAll(ofRouters);
+      if (given.isSet(ACCOUNT) != given.isSet(REGION)
+          && new TableScope(givenText(ACCOUNT), givenText(REGION)).hasTables(map)) {
+        // The router's tables are under the default of the setting that it omits.
+        String omitted = given.isSet(ACCOUNT) ? REGION : ACCOUNT;
+        values.put(omitted, givenText(omitted));
+      }
     } else if (role == ProcessRole.STORAGE_NODE) {
       String nodeId = DataDirectory.recorded(data, "node-id").orElse("");
       String region = NodeRegion.inherited(map, nodeId, givenText("az"));

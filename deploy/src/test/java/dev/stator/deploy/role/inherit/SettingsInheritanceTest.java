@@ -291,6 +291,33 @@ class SettingsInheritanceTest {
   }
 
   @Test
+  void removingTheObjectStoreFromAServerThatSetItTurnsItOff() throws IOException {
+    leaderHas("object-store", "/backups");
+    var _ = new Start(CONTROL_PLANE, "c", "--object-store /backups");
+
+    assertEquals("", new Start(CONTROL_PLANE, "c", "").value("object-store"));
+  }
+
+  @Test
+  void aLeaderOfAnEarlierReleaseErasesNoInheritedValue() throws IOException {
+    leaderHas("object-store", "/backups");
+    var _ = new Start(STORAGE_NODE, "n", "--az A");
+    properties = ClusterProperties.EMPTY;
+    var _ = new Start(STORAGE_NODE, "n", "--az A");
+
+    assertEquals("/backups", new Start(STORAGE_NODE, "n", "--az A").value("object-store"));
+  }
+
+  @Test
+  void aRouterThatSetsOnlyItsAccountKeepsTheRegionOfItsTables() throws IOException {
+    table("222222222222", "eu-west-1");
+    table("222222222222", "eu-west-1");
+    table(OTHER, "us-east-1");
+
+    assertEquals(OTHER + "/us-east-1", router("r", "--account " + OTHER).scope());
+  }
+
+  @Test
   void aMemberInheritsTheStreamRetentionButNoTestMode() throws IOException {
     leaderHas("stream-retention-ms", "604800000", "lab", "true");
     var member = new Start(CONTROL_PLANE, "c", "");
