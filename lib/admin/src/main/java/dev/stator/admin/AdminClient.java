@@ -198,7 +198,8 @@ public final class AdminClient implements AutoCloseable {
       for (var node : current.nodes().values()) {
         executor.execute(() -> {
           var report = report(node);
-          if (report != null) {
+          // A node shares its address with those that it has replaced.
+          if (report != null && report.nodeId().equals(node.nodeId())) {
             reports.put(node.nodeId(), report);
           }
         });

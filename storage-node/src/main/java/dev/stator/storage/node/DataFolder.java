@@ -100,7 +100,7 @@ public final class DataFolder implements AutoCloseable {
     String role = identity.putIfAbsent("role", ROLE);
     if (role != null && !role.equals(ROLE)) {
       throw new IOException(
-          "The data folder %s belongs to a %s, not to a storage node. Give another folder with --data."
+          "The data folder %s belongs to a %s, not to a storage node. Mount the right disk, or correct --data."
               .formatted(root, role));
     }
   }
@@ -222,7 +222,7 @@ public final class DataFolder implements AutoCloseable {
         int equals = line.indexOf('=');
         if (equals < 1) {
           throw new IOException(
-              "The file " + file + " is damaged. Restore it, or give another folder with --data.");
+              "The file " + file + " is damaged. Restore it, or see docs/operate/recovery/damage.md.");
         }
         values.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
       }

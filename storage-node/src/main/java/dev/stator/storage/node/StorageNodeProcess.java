@@ -266,7 +266,7 @@ final class StorageNodeProcess implements StorageNode, ItemExchange {
         startReporting();
       } else if (!known.equals(identity)) {
         throw new IOException(
-            "The data folder %s belongs to node %s of cluster %s, but the control plane is of cluster %s. Name the right control plane, or give another folder with --data."
+            "The data folder %s belongs to node %s of cluster %s, but the control plane is of cluster %s. Name the right control plane, mount the right disk, or correct --data."
                 .formatted(folder.root(), known.nodeId(), known.clusterId(), identity.clusterId()));
       }
       LOG.info(
