@@ -222,7 +222,9 @@ public final class DataFolder implements AutoCloseable {
         int equals = line.indexOf('=');
         if (equals < 1) {
           throw new IOException(
-              "The file " + file + " is damaged. Restore it, or see docs/operate/recovery/damage.md.");
+              "The file "
+                  + file
+                  + " is damaged. Restore it, or see docs/operate/recovery/damage.md.");
         }
         values.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
       }

@@ -1,6 +1,5 @@
 package dev.stator.deploy.role.inherit;
 
-import dev.stator.model.settings.TableScope;
 import static dev.stator.deploy.role.inherit.RouterRecord.ACCOUNT;
 import static dev.stator.deploy.role.inherit.RouterRecord.KINESIS_ENDPOINT;
 import static dev.stator.deploy.role.inherit.RouterRecord.REGION;
@@ -9,6 +8,7 @@ import dev.stator.deploy.role.check.DataDirectory;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.settings.TableScope;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
 import java.nio.file.Path;
