@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,6 @@ class ExpiryTest extends StorageNodesFixture {
   void theLagGrowsWhileSweepsFail() {
     createPartition();
     String id = leader();
-    var replicas = ((StorageNodeProcess) nodes.get(id)).serving().replicas();
     var failing = new AtomicBoolean(true);
     LongSupplier wallClock =
         () -> {
@@ -44,25 +44,7 @@ class ExpiryTest extends StorageNodesFixture {
           }
           return System.currentTimeMillis();
         };
-    var clock =
-        new ClockGuard(wallClock, System::nanoTime, RetentionClock.inMemory(System::nanoTime));
-    var interval = Duration.ofMillis(200);
-    var node =
-        new NodeContext(
-            id,
-            replicas,
-            null,
-            null,
-            null,
-            null,
-            clock,
-            null,
-            null,
-            null,
-            interval,
-            null,
-            null,
-            BackgroundPacer.idle());
+    var node = context(id, wallClock);
     try (var sweeper = new TtlSweeper(node)) {
       sweeper.start();
       Await.until("the lag grows", () -> lagSeconds(sweeper, node) > 0);
@@ -73,6 +55,28 @@ class ExpiryTest extends StorageNodesFixture {
     Await.until(
         "the node's own sweeper has no lag",
         () -> metrics.get(id).getSampleValue(LAG, labels, new String[] {id, "1"}) == 0);
+  }
+
+  private NodeContext context(String id, LongSupplier wallClock) {
+    var replicas = ((StorageNodeProcess) nodes.get(id)).serving().replicas();
+    var clock =
+        new ClockGuard(wallClock, System::nanoTime, RetentionClock.inMemory(System::nanoTime));
+    var interval = Duration.ofMillis(200);
+    return new NodeContext(
+        id,
+        replicas,
+        null,
+        null,
+        null,
+        null,
+        clock,
+        null,
+        null,
+        null,
+        interval,
+        null,
+        null,
+        BackgroundPacer.idle());
   }
 
   private static double lagSeconds(TtlSweeper sweeper, NodeContext node) {
@@ -100,10 +104,17 @@ class ExpiryTest extends StorageNodesFixture {
     put("expired", System.currentTimeMillis() / 1_000 - 600);
     assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(expiring)));
 
-    String[] labels = {"node", "partition"};
-    Await.until(
-        "sweeps have seen the item for two seconds",
-        () -> metrics.get(id).getSampleValue(LAG, labels, new String[] {id, "1"}) > 601);
+    // Only sweeps read this clock, each a few times.
+    var readings = new AtomicInteger();
+    LongSupplier wallClock =
+        () -> {
+          readings.incrementAndGet();
+          return System.currentTimeMillis();
+        };
+    try (var sweeper = new TtlSweeper(context(id, wallClock))) {
+      sweeper.start();
+      Await.until("several sweeps have run", () -> readings.get() > 20);
+    }
     assertEquals(1, count(1, Bytes.EMPTY).items());
 
     publish(ClusterProperties.EMPTY);
