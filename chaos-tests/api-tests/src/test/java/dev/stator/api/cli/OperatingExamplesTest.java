@@ -39,6 +39,9 @@ class OperatingExamplesTest {
       }
       """;
 
+  /** A command prints the progress of a data job only if the job is slow. */
+  private static final String PROGRESS = "(?m)^Job \\d+-\\p{XDigit}+: .*\n";
+
   /** The partition that partitions.md splits. */
   private static final String EXAMPLE_PARTITION = "(?<=split |partition )3\\b";
 
@@ -85,7 +88,7 @@ class OperatingExamplesTest {
         var result = run(example.code(), server);
         String report = page + " exits with " + result.exitCode() + ":\n" + result.output();
         System.out.println(report);
-        if (result.exitCode() != 0 || !example.matches(result.output())) {
+        if (result.exitCode() != 0 || !example.matches(result.output().replaceAll(PROGRESS, ""))) {
           differences.add(report);
         }
       }
