@@ -237,7 +237,7 @@ public final class InitialPartitionsReconciler implements Reconciler {
     for (var node : voters) {
       if (node.replacedBy() == null && !lacksReplica(status(context, node), id)) {
         LOG.warn(
-            "Partition {} cannot start: most of its nodes {} were replaced, and {} is down or has an earlier log. Start that node. If it is running and the cluster has no data yet, restart it with an empty --data",
+            "Partition {} cannot start: most of its nodes {} were replaced, and {} is down or has an earlier log. Start that node. If it is running and the cluster has no data yet, move its directory aside and restart it",
             id,
             partition.replicas(),
             node.nodeId());
