@@ -332,7 +332,12 @@ public final class Replicas implements ItemExchange, AutoCloseable {
         if (name.matches("\\d{1,18}")
             && catalog.get(Long.parseLong(name)) == null
             && Files.exists(each.resolve("has-log"))) {
-          keepFiles(Long.parseLong(name), "unlisted-" + UUID.randomUUID());
+          long partitionId = Long.parseLong(name);
+          int number = 1;
+          while (Files.exists(keptFolder(partitionId, "unlisted-" + number))) {
+            number++;
+          }
+          keepFiles(partitionId, "unlisted-" + number);
         }
       }
     }
@@ -352,7 +357,11 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     AbandonedFiles.keep(
         folderOf(partitionId).root(),
         GroupFolders.find(raftFolder, groupId(partitionId)),
-        partitionsFolder.resolveSibling("abandoned").resolve(partitionId + "-" + suffix));
+        keptFolder(partitionId, suffix));
+  }
+
+  private Path keptFolder(long partitionId, String suffix) {
+    return partitionsFolder.resolveSibling("abandoned").resolve(partitionId + "-" + suffix);
   }
 
   /** Opens a replica of the catalog, unless it is already open. */
