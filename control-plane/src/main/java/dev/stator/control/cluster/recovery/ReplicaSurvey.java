@@ -1,7 +1,7 @@
 package dev.stator.control.cluster.recovery;
 
-import dev.stator.control.core.reconcile.replica.ReplicaRepairReconciler;
 import dev.stator.control.core.metadata.Metadata;
+import dev.stator.control.core.reconcile.replica.ReplicaRepairReconciler;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.recovery.PartitionRecovery;
@@ -46,7 +46,9 @@ record ReplicaSurvey(Map<String, List<ReplicaState>> replicasByNode, List<String
     for (var node : image.nodes().values()) {
       // A replaced node can return with the replica that its successor copied.
       if (node.replacedBy() != null
-          && partition.replicas().contains(ReplicaRepairReconciler.successor(image, node).nodeId())) {
+          && partition
+              .replicas()
+              .contains(ReplicaRepairReconciler.successor(image, node).nodeId())) {
         nodeIds.add(node.nodeId());
       }
     }

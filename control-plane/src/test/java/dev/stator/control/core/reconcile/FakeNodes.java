@@ -570,7 +570,9 @@ public final class FakeNodes implements OrderClient {
           new ReplicaReport(
               partitionId,
               leads ? "LEADER" : "FOLLOWER",
-              group == null || (withoutLeader.contains(nodeId) && !group.voters.contains(nodeId)) ? null : group.leader,
+              group == null || (withoutLeader.contains(nodeId) && !group.voters.contains(nodeId))
+                  ? null
+                  : group.leader,
               leads,
               term,
               1,
