@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.metadata.MetadataCommand.ReadmitNode;
 import dev.stator.control.core.metadata.MetadataResult.Admitted;
+import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.Registration;
 import java.time.Duration;
 import java.util.List;
@@ -72,9 +73,9 @@ class ReturningDiskTest extends ControlPlaneFixture {
   void aLearnerIsKeptWhileItCatchesUp() throws InterruptedException {
     replaceFirstNode();
     nodes.loseLeader("n4");
-    nodes.stallChanges();
+    nodes.answerChange(new OrderResult.Refused("not caught up"));
 
-    assertFalse(control.rounds(2));
+    control.settle();
     assertEquals(List.of(), nodes.removals());
   }
 
