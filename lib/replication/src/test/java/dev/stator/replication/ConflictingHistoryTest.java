@@ -100,15 +100,18 @@ class ConflictingHistoryTest {
     restoreN2AndElect();
     List.of("later", "much later").forEach(cluster::put);
     cluster.await("n3 has applied them", () -> cluster.state("n3").size() == 3);
-    cluster.stop("n3");
+    // Only a new leader sends its history, so n2 must not keep an earlier leadership.
+    List.of("n3", "n2").forEach(cluster::stop);
     forgetCommits("n3"); // as if its state were a snapshot
-    start("n3");
+    start("n2", "n3");
     cluster.await(
         "n3 follows n2",
         () -> {
           var _ = Futures.get(cluster.log("n3").transferLeadership(ANY_TERM, "n2"));
           return "n2".equals(cluster.log("n3").status().leader());
         });
+    cluster.put("last");
+    cluster.await("n3 has applied it", () -> cluster.state("n3").size() > 3);
     cluster.stop("n2");
 
     start("n1");
