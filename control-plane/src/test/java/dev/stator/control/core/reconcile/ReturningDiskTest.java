@@ -79,6 +79,16 @@ class ReturningDiskTest extends ControlPlaneFixture {
     assertEquals(List.of(), nodes.removals());
   }
 
+  /** An empty replica could not catch up, and a recovery would have to wait until it is open. */
+  @Test
+  void theSuccessorGetsNoReplicaOfAPartitionWithoutAMajority() throws InterruptedException {
+    replaceFirstNode();
+    nodes.stop("n2", true);
+    nodes.stop("n3", true);
+    assertFalse(control.rounds(20));
+    assertEquals(List.of(), nodes.status(image().nodes().get("n4")).replicas());
+  }
+
   private boolean lacksFirstNode() {
     return control.metadata().replicas().on("n1").partitions().isEmpty();
   }

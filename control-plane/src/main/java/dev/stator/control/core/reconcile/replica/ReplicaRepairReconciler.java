@@ -101,13 +101,15 @@ public final class ReplicaRepairReconciler implements Reconciler {
   }
 
   /**
-   * A node that has returned can have its earlier replica. That one never joins: it may have
+   * The successor joins only a partition that has a serving leader, from which it can catch up.
+   *
+   * <p>A node that has returned can have its earlier replica. That one never joins: it may have
    * stopped, or hold entries that a recovery has since given up. It is removed once a serving
    * leader has confirmed that it has no vote.
    *
    * @return whether the successor can join
    */
-  private boolean removeLeftover(
+  private boolean prepareToJoin(
       ReconcileContext context, ClusterImage image, PartitionRecord partition, NodeRecord successor)
       throws InterruptedException {
     long id = partition.partitionId();
@@ -116,12 +118,15 @@ public final class ReplicaRepairReconciler implements Reconciler {
       return false;
     }
     var replica = status.replica(id);
-    if (replica == null
-        || replica.role().equals(ReplicaReport.REMOVED)
-        || (replica.alive() && joining.contains(new Learner(id, successor.nodeId())))) {
+    if (replica != null
+        && replica.alive()
+        && joining.contains(new Learner(id, successor.nodeId()))) {
       return true;
     }
     var leader = ServingLeader.of(context, image, partition);
+    if (replica == null || replica.role().equals(ReplicaReport.REMOVED)) {
+      return leader != null;
+    }
     if (leader == null
         || PartitionRecovery.isAbandoned(image.propertySet(), id, successor.nodeId())) {
       return false;
@@ -161,7 +166,7 @@ public final class ReplicaRepairReconciler implements Reconciler {
             replicas,
             partition.firstLeader(),
             partition.active());
-    if (!removeLeftover(context, image, partition, successor)) {
+    if (!prepareToJoin(context, image, partition, successor)) {
       return false;
     }
     var joined = context.orders().createReplica(successor, repaired, List.of(), false);
