@@ -117,6 +117,9 @@ final class MemberLog {
         startup.awaitAdmission(member.self());
         open();
       }
+      if (startup.awaitWhetherReplaced()) {
+        counters.markOutdated();
+      }
       startup.finish(wakeReconcilers);
     } catch (InterruptedException e) {
       LOG.debug("{} was closed before its start finished", memberId);

@@ -48,6 +48,9 @@ final class MemberStartup {
   private final MemberClient ownClient;
   private volatile boolean replaced;
 
+  /** Whether the directory has been used before, and no leader has said what it knows of it. */
+  private volatile boolean unconfirmed;
+
   MemberStartup(
       ControlPlaneConfig config,
       MemberFolder folder,
@@ -98,9 +101,22 @@ final class MemberStartup {
    * and entries of the other one, as an old copy does. Call it before the log opens.
    */
   boolean wasReplaced() {
-    if (!folder.started()) {
-      return false;
+    unconfirmed = folder.started() && !directory.others().isEmpty();
+    return unconfirmed && askOthersWhetherReplaced();
+  }
+
+  /** Repeats {@link #wasReplaced} until a leader has answered, because the others may be down. */
+  boolean awaitWhetherReplaced() throws InterruptedException {
+    while (unconfirmed && !replaced && !leadership.serving()) {
+      Thread.sleep(REGISTER_INTERVAL);
+      if (askOthersWhetherReplaced()) {
+        return true;
+      }
     }
+    return false;
+  }
+
+  private boolean askOthersWhetherReplaced() {
     try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
       directory.others().forEach(other -> executor.execute(() -> askWhetherReplaced(other)));
     }
@@ -123,6 +139,9 @@ final class MemberStartup {
           && (greeting.leads() || folder.isFirstOfMember())) {
         replaced = true;
       }
+      if (greeting.leads()) {
+        unconfirmed = false;
+      }
     } catch (IOException e) {
       LOG.debug("No greeting from {}: {}", other.id(), e.getMessage());
     }
@@ -134,10 +153,23 @@ final class MemberStartup {
    * @throws IOException or {@link RefusedException} if it never may
    */
   void awaitAdmission(Peer self) throws IOException, InterruptedException {
+    refuseIfRunningElsewhere(self);
     if (!config.join().isEmpty() && !folder.rejoining()) {
       join(self);
     }
     admission.await();
+  }
+
+  /** With a copied config file, this process would take the vote of the member that it names. */
+  private void refuseIfRunningElsewhere(Peer self) throws IOException {
+    var other = probe.describe(self.serviceAddress());
+    if (other != null
+        && other.memberId().equals(self.id())
+        && !other.folderId().equals(folder.folderId())) {
+      throw new IOException(
+          "Member %s is running at %s with another data directory. Each member needs its own ID and --host. If this config file was copied from another machine, correct them."
+              .formatted(self.id(), self.serviceAddress()));
+    }
   }
 
   /** Waits until the other members have a leader, and so have every committed entry. */

@@ -3,6 +3,7 @@ package dev.stator.control;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.service.MemberClient;
@@ -17,6 +18,7 @@ import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,31 @@ class ReturnedDirectoryTest {
     Await.until("the repair", () -> !control.member("c1").isOldCopy());
     control.stop("c3");
     registerNode();
+  }
+
+  @Test
+  void itIsDetectedAlsoIfItStartsBeforeTheOtherMembers() throws Exception {
+    rejoinEmpty("c1");
+    ALL.forEach(control::stop);
+
+    control.start("c1");
+    control.start("c2");
+    Await.until("a restricted vote", () -> control.member("c1").isOldCopy());
+  }
+
+  /** The copy listens on other ports, as if it were on another machine. */
+  @Test
+  void anEmptyMemberNeverDisplacesARunningOne() throws Exception {
+    var self = TestControlPlane.newPeer("c1");
+    for (boolean rejoins : List.of(false, true)) {
+      var data = folder.resolve("copy-" + rejoins);
+      var config = TestControlPlane.config(self, data, control.members, List.of(), rejoins);
+      try (var copy = ControlPlane.start(config)) {
+        var refusal = assertThrows(ExecutionException.class, () -> copy.joined().get());
+        assertTrue(refusal.getMessage().contains("c1 is running at"), refusal.getMessage());
+      }
+    }
+    awaitVoters();
   }
 
   @Test
