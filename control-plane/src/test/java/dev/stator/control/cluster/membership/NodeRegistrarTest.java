@@ -82,6 +82,16 @@ class NodeRegistrarTest extends ControlPlaneFixture {
     assertWaits(node, "partition 3 has no working majority");
   }
 
+  /** A move has added a fourth voter, which is down. */
+  @Test
+  void halfOfTheVotersAreNotEnough() throws InterruptedException {
+    var node = startEmpty(1);
+    group(2).voters.add("n9");
+    assertWaits(node, "heartbeat");
+    heartbeatsAfter(2);
+    assertWaits(node, "partition 2 has no working majority");
+  }
+
   @Test
   void aCopiedConfigFileNeverTakesTheAddress() throws InterruptedException {
     var copy = registration("", 1, "");
