@@ -44,6 +44,11 @@ public final class RatisReplication implements Replication {
   }
 
   @Override
+  public LogComparison compareWithVoters(UUID groupId, List<Peer> voters) throws IOException {
+    return process.compareWithVoters(groupId, voters);
+  }
+
+  @Override
   public void closeGroup(UUID groupId) throws IOException {
     process.closeGroup(groupId);
   }

@@ -19,6 +19,14 @@ public interface Replication extends AutoCloseable {
   /** Stops this process's replica of a group and deletes its log, but not its state. */
   void remove(UUID groupId) throws IOException;
 
+  /**
+   * Compares this process's replica of a group, open or not, with the given voters. Call it before
+   * {@link #remove}. Blocks for a few seconds at most.
+   */
+  default LogComparison compareWithVoters(UUID groupId, List<Peer> voters) throws IOException {
+    return LogComparison.CONTAINED;
+  }
+
   /** Closes a group's replica and keeps its log, so that it can be opened again. */
   void closeGroup(UUID groupId) throws IOException;
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ConflictingHistoryTest {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
   private static final List<String> ACKNOWLEDGED = List.of("shared", "acknowledged");
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 
   /** What plain Raft does to n1. */
   enum Outcome {
@@ -51,12 +52,14 @@ class ConflictingHistoryTest {
 
   @BeforeEach
   void copyN2AndStopN3() throws IOException {
-    cluster = new LoopbackCluster(dir, 3, false).startWithStableLeader();
+    // With leases, the second leader would wait 26 seconds for that of the first.
+    cluster = new LoopbackCluster(dir, 3, /* quorumReads= */ true).startWithStableLeader();
     cluster.put("shared");
     awaitEntries(List.of("shared"));
-    cluster.stop("n3");
+    crash("n3", "n2");
     copy(dir.resolve("n2"), dir.resolve("copy"));
-    cluster.electionTimeout(Duration.ofMillis(500));
+    start("n2");
+    cluster.electionTimeout(ELECTION_TIMEOUT);
   }
 
   @AfterEach
@@ -73,18 +76,15 @@ class ConflictingHistoryTest {
       start("n1", "n2");
     }
     cluster.put("acknowledged");
+    cluster.await(
+        "n1 knows that it is committed", () -> cluster.state("n1").entries().equals(ACKNOWLEDGED));
     restoreN2AndElect();
     cluster.put("later");
     if (outcome == Outcome.SENDS_A_SNAPSHOT) {
       cluster.put("much later");
-      var leader = cluster.log(cluster.awaitServing());
-      long last = leader.lastIndex();
-      cluster.await("the log is purged", () -> Futures.get(leader.purgeThrough(last)));
+      purge(cluster.awaitServing());
     } else if (outcome == Outcome.IGNORES) {
-      var others = cluster.peers().subList(1, 3);
-      cluster.await(
-          "n1 is removed",
-          () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, others)));
+      changeVoters(cluster.peers().subList(1, 3));
     }
 
     start("n1");
@@ -97,25 +97,47 @@ class ConflictingHistoryTest {
   @Test
   void aReplicaLearnsTheTermsThatItHasNotAppliedItself() throws IOException {
     cluster.put("acknowledged");
-    restoreN2AndElect();
+    restoreN2();
+    // n2 keeps its leadership, and sends no heartbeat that could fail while n3 restarts.
+    cluster.electionTimeout(LoopbackCluster.LONG_ELECTION_TIMEOUT);
+    startUnchecked("n2", "n3");
+    cluster.log("n2").campaign();
+    cluster.await("n2 serves", () -> cluster.log("n2").status().serving());
     List.of("later", "much later").forEach(cluster::put);
     cluster.await("n3 has applied them", () -> cluster.state("n3").size() == 3);
-    // Only a new leader sends its history, so n2 must not keep an earlier leadership.
-    List.of("n3", "n2").forEach(cluster::stop);
+    purge("n3");
+    cluster.stop("n3");
     forgetCommits("n3"); // as if its state were a snapshot
-    start("n2", "n3");
-    cluster.await(
-        "n3 follows n2",
-        () -> {
-          var _ = Futures.get(cluster.log("n3").transferLeadership(ANY_TERM, "n2"));
-          return "n2".equals(cluster.log("n3").status().leader());
-        });
+    start("n3");
     cluster.put("last");
-    cluster.await("n3 has applied it", () -> cluster.state("n3").size() > 3);
+    cluster.await("n3 has applied it", () -> cluster.state("n3").size() == 4);
     cluster.stop("n2");
 
+    cluster.electionTimeout(ELECTION_TIMEOUT);
     start("n1");
-    cluster.await("n1 stops", () -> cluster.log("n1").status().hasConflict());
+    var n1 = cluster.log("n1");
+    cluster.await(
+        "n1 stops or follows", () -> n1.status().hasConflict() || n1.status().leader() != null);
+    assertTrue(n1.status().hasConflict());
+  }
+
+  @Test
+  void aRemovedReplicaComparesItsLogWithASoleVoter() throws IOException {
+    cluster.put("acknowledged");
+    restoreN2AndElect();
+    cluster.put("later");
+    changeVoters(cluster.peers().subList(1, 3));
+    var sole = cluster.peers().subList(1, 2);
+    changeVoters(sole);
+    cluster.electionTimeout(LoopbackCluster.LONG_ELECTION_TIMEOUT);
+    start("n1");
+
+    awaitComparison("n1", sole, LogComparison.CONFLICTING);
+    awaitComparison("n3", sole, LogComparison.CONTAINED);
+    cluster.server("n1").closeGroup(cluster.groupId());
+    awaitComparison("n1", sole, LogComparison.CONFLICTING);
+    cluster.stop("n2");
+    awaitComparison("n3", sole, LogComparison.UNKNOWN);
   }
 
   @Test
@@ -125,6 +147,9 @@ class ConflictingHistoryTest {
     cluster.put("later");
     start("n1");
     awaitConflict();
+    cluster.await(
+        "the conflict is stored",
+        () -> ALL.stream().allMatch(id -> Files.exists(file(id, "conflict"))));
     crash("n1", "n2", "n3");
     start("n2", "n3");
     assertTrue(cluster.log("n2").status().hasConflict());
@@ -201,7 +226,7 @@ class ConflictingHistoryTest {
   @Test
   void mountingTheRightDirectoriesAgainEndsTheConflict() throws IOException {
     cluster.put("acknowledged");
-    crash("n1", "n2");
+    crash("n2", "n1");
     copy(dir.resolve("n2"), dir.resolve("right-n2"));
     copy(dir.resolve("n3"), dir.resolve("right-n3"));
     restoreN2AndElect();
@@ -216,11 +241,33 @@ class ConflictingHistoryTest {
     awaitEntries(ACKNOWLEDGED);
   }
 
-  private void restoreN2AndElect() throws IOException {
+  private void restoreN2() throws IOException {
     crash("n3", "n2", "n1");
     restore("copy", "n2");
+  }
+
+  private void restoreN2AndElect() throws IOException {
+    restoreN2();
     startUnchecked("n2", "n3");
     cluster.awaitServing();
+  }
+
+  private void changeVoters(List<Peer> voters) {
+    cluster.await(
+        "the voters are " + voters,
+        () -> Futures.get(cluster.log(cluster.awaitServing()).changeVoters(ANY_TERM, voters)));
+  }
+
+  private void awaitComparison(String id, List<Peer> voters, LogComparison expected) {
+    cluster.await(
+        "the log of " + id + " is " + expected,
+        () -> cluster.server(id).compareWithVoters(cluster.groupId(), voters) == expected);
+  }
+
+  private void purge(String id) {
+    var log = cluster.log(id);
+    long last = log.lastIndex();
+    cluster.await("the log is purged", () -> Futures.get(log.purgeThrough(last)));
   }
 
   private void awaitConflict() {

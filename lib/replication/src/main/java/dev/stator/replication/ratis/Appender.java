@@ -99,7 +99,10 @@ final class Appender extends LogAppenderBase {
   private volatile long nudgeAtNanos = System.nanoTime();
   private volatile boolean answers = true;
 
-  /** Whether the follower has accepted this leader's history. Until then, each request has it. */
+  /**
+   * Whether the follower has accepted this leader's history. Until then, each request has it. A
+   * follower that has restarted since refuses the next request.
+   */
   private volatile boolean admitted;
 
   /**
@@ -432,10 +435,10 @@ final class Appender extends LogAppenderBase {
 
   /** Returns null if this leader was deposed, because it may have read another leader's entries. */
   private @Nullable Sent begin(AppendEntriesRequestProto built, boolean paced) throws IOException {
-    var request = HoldFields.withRecoveryIndex(built, holds.recoveryIndex());
-    if (!admitted) {
-      request = request.toBuilder().mergeUnknownFields(history(request.getLeaderTerm())).build();
-    }
+    var request =
+        HoldFields.withRecoveryIndex(built, holds.recoveryIndex()).toBuilder()
+            .mergeUnknownFields(admitted ? HistoryMessages.OMITTED : history(built.getLeaderTerm()))
+            .build();
     if (!isRunning()) {
       return null;
     }

@@ -83,8 +83,24 @@ final class GroupStorage implements RaftStorageMetadataFile {
     }
 
     @Override
-    public RaftServer.Division division() throws IOException {
-      return log.division();
+    public String nodeId() throws IOException {
+      return log.division().getId().toString();
+    }
+
+    @Override
+    public long term() throws IOException {
+      return log.division().getInfo().getCurrentTerm();
+    }
+
+    @Override
+    public long firstIndex() throws IOException {
+      return log.division().getRaftLog().getStartIndex();
+    }
+
+    @Override
+    public long termOf(long index) throws IOException {
+      var entry = log.division().getRaftLog().getTermIndex(index);
+      return entry == null ? -1 : entry.getTerm();
     }
 
     @Override
@@ -176,7 +192,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
               log.timer(),
               e -> executor.execute(() -> faults.stop(e)));
       FlushBridge.install(opened, listener);
-      history.recorder().open(log.lastPosition().index());
+      history.recorder().open();
       PollingBridge.stopApplyPolling(log.division());
       CandidateTimeouts.install(log.division(), log.candidacy()::extraWaitNanos);
       durability = listener;

@@ -36,6 +36,7 @@ import org.apache.ratis.server.impl.DivisionBridge;
 import org.apache.ratis.server.impl.VoteBridge;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,7 +153,9 @@ final class PeerAnswers implements PeerServer.Service {
       }
       case PeerCalls.HISTORY -> {
         var asked = HistoryMessages.Request.decode(request);
-        var guard = Objects.requireNonNull(GroupStorage.historyOf(division(asked.header())));
+        // A removed replica also asks a sole voter.
+        var division = asked.conflict() ? division(asked.header()) : addressee(asked.header());
+        var guard = Objects.requireNonNull(GroupStorage.historyOf(division));
         String peerId = asked.header().getRequestorId().toStringUtf8();
         yield CompletableFuture.completedFuture(
             limited(asked.header(), () -> guard.answer(peerId, asked.conflict())).encode());
@@ -211,8 +214,8 @@ final class PeerAnswers implements PeerServer.Service {
   private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
       throws IOException {
     var division = division(request.getServerRequest());
-    var history = HistoryMessages.in(request);
-    admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), history);
+    var history =
+        admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), request);
     var latest = latest(division);
     synchronized (latest) {
       var asked = request.toBuilder();
@@ -230,7 +233,7 @@ final class PeerAnswers implements PeerServer.Service {
         }
         reply = server.installSnapshot(asked.build());
       }
-      learn(division, request.getLeaderTerm(), history);
+      learn(division, request.getServerRequest(), request.getLeaderTerm(), history);
       if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
         latest.install =
             reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? asked.getNotification() : null;
@@ -242,29 +245,34 @@ final class PeerAnswers implements PeerServer.Service {
   }
 
   /**
-   * @param history null once this replica has admitted the leader, or if that runs an earlier
-   *     release
+   * Returns the leader's history. It is null once this replica has admitted the leader, or if that
+   * runs an earlier release.
    */
-  private static void admitLeader(
-      RaftServer.Division division,
-      RaftRpcRequestProto header,
-      long term,
-      @Nullable History history)
+  private static @Nullable History admitLeader(
+      RaftServer.Division division, RaftRpcRequestProto header, long term, Message request)
       throws IOException {
+    var history = HistoryMessages.in(request);
     var guard = GroupStorage.historyOf(division);
     if (guard != null) {
       guard.requireNotSuspended();
       if (history != null) {
         guard.admitLeader(header.getRequestorId().toStringUtf8(), term, history);
+      } else if (HistoryMessages.isOmitted(request)) {
+        guard.requireAdmitted(header.getRequestorId().toStringUtf8(), term);
       }
     }
+    return history;
   }
 
-  /** Call after Ratis has taken the leader's term, so that it rejects leaders that know less. */
-  private static void learn(RaftServer.Division division, long term, @Nullable History history) {
+  private static void learn(
+      RaftServer.Division division,
+      RaftRpcRequestProto header,
+      long term,
+      @Nullable History history)
+      throws IOException {
     var guard = history == null ? null : GroupStorage.historyOf(division);
-    if (history != null && guard != null && division.getInfo().getCurrentTerm() == term) {
-      guard.recorder().learn(history);
+    if (history != null && guard != null) {
+      guard.follow(header.getRequestorId().toStringUtf8(), term, history);
     }
   }
 
@@ -359,16 +367,22 @@ final class PeerAnswers implements PeerServer.Service {
   }
 
   /** Returns the division that a request addresses. Fails if that is not running here. */
-  private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
+  private RaftServer.Division addressee(RaftRpcRequestProto request) throws IOException {
     if (!request.getReplyId().equals(server.getId().toByteString())) {
       throw new IOException("this is not " + request.getReplyId().toStringUtf8());
     }
     var division = server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
     requireRunning(division);
-    var requestor = RaftPeerId.valueOf(request.getRequestorId());
     if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
-      own.log().peers().admit(requestor);
+      own.log().peers().admit(RaftPeerId.valueOf(request.getRequestorId()));
     }
+    return division;
+  }
+
+  /** Like {@link #addressee}, but a sole voter also refuses a sender outside its configuration. */
+  private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
+    var division = addressee(request);
+    var requestor = RaftPeerId.valueOf(request.getRequestorId());
     if (division.getRaftConf().getPeer(requestor) == null && isOnlyVoter(division)) {
       throw new IOException(division.getMemberId() + " is the only voter of its group");
     }
@@ -390,15 +404,15 @@ final class PeerAnswers implements PeerServer.Service {
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     var division = division(request.getServerRequest());
-    var history = HistoryMessages.in(request);
-    admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), history);
+    var history =
+        admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), request);
     if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
       own.log().peers().contactedByLeader();
       own.holds().announced(request.getLeaderTerm(), HoldFields.recoveryIndex(request));
     }
     var reply = appendInOrder(division, withVerifiedCommit(request));
     requireRunning(division); // another request may have brought a term that could not be written
-    learn(division, request.getLeaderTerm(), history);
+    learn(division, request.getServerRequest(), request.getLeaderTerm(), history);
     VoteBridge.letNoLeaverCampaign(division);
     if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
       if (request.getLeaderTerm() == division.getInfo().getCurrentTerm()) {

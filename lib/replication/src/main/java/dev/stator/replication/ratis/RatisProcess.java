@@ -2,6 +2,7 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.GroupRecovery;
 import dev.stator.replication.GroupStatus;
+import dev.stator.replication.LogComparison;
 import dev.stator.replication.LogUsage;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
@@ -11,8 +12,11 @@ import dev.stator.replication.lease.ElapsedClock;
 import dev.stator.replication.lease.LeaseTimes;
 import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.disk.GroupFolders;
+import dev.stator.replication.ratis.disk.HistoryFiles;
 import dev.stator.replication.ratis.election.StallTimer;
 import dev.stator.replication.ratis.history.DirectoryState;
+import dev.stator.replication.ratis.history.RemovalCheck;
+import dev.stator.replication.ratis.history.ReportCollector;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.internals.RatisCheck;
 import dev.stator.replication.ratis.message.RatisCalls;
@@ -249,6 +253,24 @@ public final class RatisProcess implements AutoCloseable {
       return DirectoryState.OLD_COPY;
     }
     return unchecked ? DirectoryState.UNCHECKED : DirectoryState.CURRENT;
+  }
+
+  public LogComparison compareWithVoters(UUID groupId, List<Peer> voters) throws IOException {
+    var id = RatisCalls.id(groupId);
+    var peerCalls = (PeerCalls) server.getServerRpc();
+    var collector =
+        new ReportCollector(peer -> peerCalls.history(id, peer, /* conflict= */ false), blocking);
+    var check = new RemovalCheck(collector, config.nodeId());
+    var peers = RatisCalls.peers(voters);
+    var open = stateMachines.get(id);
+    if (open != null && open.runs() && open.log().isAlive()) {
+      return check.compare(open.storage().history(), peers);
+    }
+    if (open != null && groups.containsKey(groupId)) {
+      open.storage().saveHistory(/* durable= */ false); // a stopped replica no longer does
+    }
+    var files = new HistoryFiles(GroupFolders.find(config.dir(), groupId), config.fsync());
+    return check.compare(files, peers);
   }
 
   public synchronized void remove(UUID groupId) throws IOException {

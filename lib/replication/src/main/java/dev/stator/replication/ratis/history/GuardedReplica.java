@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.Collection;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link HistoryGuard} needs of its replica. Thread-safe. */
@@ -13,7 +12,9 @@ public interface GuardedReplica {
   /** Names the group for operators. */
   String groupName();
 
-  RaftServer.Division division() throws IOException;
+  String nodeId() throws IOException;
+
+  long term() throws IOException;
 
   boolean isAlive();
 
@@ -21,6 +22,12 @@ public interface GuardedReplica {
 
   /** Returns the last entry of the log, or of the snapshot if that is later. */
   LogPosition last() throws IOException;
+
+  /** Returns the index of the oldest entry in the log, or -1 if it is empty. */
+  long firstIndex() throws IOException;
+
+  /** Returns the term of an entry, or -1 if it is not in the log. Does not read the disk. */
+  long termOf(long index) throws IOException;
 
   /** Returns an entry of the log, or null. It may read the disk. */
   @Nullable LogEntryProto read(long index) throws IOException;

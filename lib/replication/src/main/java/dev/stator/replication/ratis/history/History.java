@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  * comparison miss a conflict, but never report a false one.
  *
  * @param recoveryTerm the term of the group's latest recovery, or 0
+ * @param oldCopyTerm the latest term in which an old copy that had voted has resumed, or 0
  * @param committed entries that are known to be committed, ordered by term
  * @param tail the later entries of the log, which may or may not be committed
  */
-public record History(long recoveryTerm, List<TermSpan> committed, List<TermSpan> tail) {
-  static final History EMPTY = new History(0, List.of(), List.of());
+public record History(
+    long recoveryTerm, long oldCopyTerm, List<TermSpan> committed, List<TermSpan> tail) {
+  static final History EMPTY = new History(0, 0, List.of(), List.of());
 
   /** The number of terms that are remembered. */
   static final int TERMS_MAX = 64;
@@ -51,12 +53,15 @@ public record History(long recoveryTerm, List<TermSpan> committed, List<TermSpan
     spans.add(joined);
     spans.sort(Comparator.comparingLong(TermSpan::term));
     return new History(
-        recoveryTerm, spans.subList(Math.max(0, spans.size() - TERMS_MAX), spans.size()), tail);
+        recoveryTerm,
+        oldCopyTerm,
+        spans.subList(Math.max(0, spans.size() - TERMS_MAX), spans.size()),
+        tail);
   }
 
   /** Adds the committed entries of another replica. */
   History withCommitted(History other) {
-    var merged = withRecovery(other.recoveryTerm);
+    var merged = withRecovery(other.recoveryTerm).withOldCopy(other.oldCopyTerm);
     for (var span : other.committed) {
       if (!committed.contains(span)) {
         merged = merged.withCommitted(span);
@@ -66,11 +71,20 @@ public record History(long recoveryTerm, List<TermSpan> committed, List<TermSpan
   }
 
   History withRecovery(long term) {
-    return new History(Math.max(recoveryTerm, term), committed, tail);
+    return new History(Math.max(recoveryTerm, term), oldCopyTerm, committed, tail);
+  }
+
+  History withOldCopy(long term) {
+    return new History(recoveryTerm, Math.max(oldCopyTerm, term), committed, tail);
+  }
+
+  /** Makes comparisons also report the entries that a recovery has given up. */
+  History withoutRecovery() {
+    return new History(0, oldCopyTerm, committed, tail);
   }
 
   History withTail(List<TermSpan> spans) {
-    return new History(recoveryTerm, committed, spans);
+    return new History(recoveryTerm, oldCopyTerm, committed, spans);
   }
 
   /** Forgets the committed entries after {@code index}. */
@@ -85,7 +99,7 @@ public record History(long recoveryTerm, List<TermSpan> committed, List<TermSpan
                     span.firstIndex(),
                     Math.min(span.lastIndex(), index)))
             .toList();
-    return new History(recoveryTerm, spans, tail);
+    return new History(recoveryTerm, oldCopyTerm, spans, tail);
   }
 
   long committedIndex() {
@@ -161,6 +175,7 @@ public record History(long recoveryTerm, List<TermSpan> committed, List<TermSpan
     try (var out = new DataOutputStream(bytes)) {
       out.writeByte(FORMAT);
       out.writeLong(recoveryTerm);
+      out.writeLong(oldCopyTerm);
       for (var spans : List.of(committed, tail)) {
         out.writeInt(spans.size());
         for (var span : spans) {
@@ -181,7 +196,7 @@ public record History(long recoveryTerm, List<TermSpan> committed, List<TermSpan
     if (in.readByte() != FORMAT) {
       throw new IOException("The history of a Raft group needs a newer release of Stator.");
     }
-    return new History(in.readLong(), readSpans(in), readSpans(in));
+    return new History(in.readLong(), in.readLong(), readSpans(in), readSpans(in));
   }
 
   private static List<TermSpan> readSpans(DataInputStream in) throws IOException {

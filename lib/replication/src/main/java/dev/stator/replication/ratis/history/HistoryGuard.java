@@ -9,9 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -32,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A leader sends its {@link History} with its first request to a follower, and a voter sends
  *       its own with a refused vote. Committed entries that differ prove a conflict, even if no old
- *       copy is ever detected.
+ *       copy is ever detected. A follower that has restarted refuses the leader's requests until it
+ *       has got that history again.
  *   <li>A replica cannot know whether its last entries were committed. Before it lets a leader
  *       replace them, it asks the voters whether an old copy has voted, which makes this a conflict
  *       too. It waits a few seconds for a voter whose directory is still being checked.
@@ -61,11 +60,14 @@ public final class HistoryGuard {
   /** Exceeds the interval between two notices. Their sender may not be among the voters here. */
   private static final Duration NOTICE_VALIDITY = Duration.ofSeconds(8);
 
+  private record Leader(String nodeId, long term) {}
+
   private final GuardedReplica replica;
   private final HistoryRecorder recorder;
   private final HistoryFiles files;
   private final Supplier<DirectoryState> directory;
   private final Executor executor;
+  private final ReportCollector collector;
   private final AtomicBoolean comparing = new AtomicBoolean();
   private final AtomicBoolean checkingTail = new AtomicBoolean();
   private volatile boolean conflict;
@@ -76,6 +78,9 @@ public final class HistoryGuard {
 
   /** The end of the log whose tail a leader may replace. */
   private volatile LogPosition replaceable = LogPosition.NONE;
+
+  /** The latest leader whose history this replica has accepted since it was opened. */
+  private volatile @Nullable Leader admitted;
 
   private long noticeExpiresNanos = System.nanoTime();
 
@@ -90,6 +95,7 @@ public final class HistoryGuard {
     this.files = files;
     this.directory = directory;
     this.executor = executor;
+    this.collector = new ReportCollector(peer -> replica.ask(peer, notifies), executor);
     this.conflict = files.hasConflict();
     this.uncheckedVote = files.hasUncheckedVote();
     if (conflict) {
@@ -135,7 +141,7 @@ public final class HistoryGuard {
     var last = replica.last();
     var own = recorder.current();
     // A snapshot can come from a later term than this replica has seen.
-    if (term < Math.max(own.committedTerm(), replica.division().getInfo().getCurrentTerm())) {
+    if (term < Math.max(own.committedTerm(), replica.term())) {
       return; // A deposed leader may lack committed entries, and can commit nothing.
     }
     String found = own.conflictWithLeader(leader);
@@ -150,6 +156,27 @@ public final class HistoryGuard {
     requireNotSuspended();
   }
 
+  /**
+   * Records an admitted leader and its history. Call after Ratis has taken the leader's term, so
+   * that it rejects leaders that know less.
+   */
+  public void follow(String leaderId, long term, History leader) throws IOException {
+    if (replica.term() == term) {
+      recorder.learn(leader);
+      admitted = new Leader(leaderId, term);
+    }
+  }
+
+  /**
+   * Fails if a leader has omitted its history, but an earlier process of this replica has got it.
+   * That one may have had another directory. The leader then sends it again.
+   */
+  public void requireAdmitted(String leaderId, long term) throws IOException {
+    if (!new Leader(leaderId, term).equals(admitted) && term >= replica.term()) {
+      throw new IOException("this replica needs the history of " + leaderId);
+    }
+  }
+
   /** Compares the history of a voter that has refused this replica its vote. */
   public void compareWithVoter(String voterId, History voter) throws IOException {
     String found = recorder.committed().provenConflict(voter);
@@ -161,8 +188,10 @@ public final class HistoryGuard {
 
   private void checkTail(LogPosition last, String leaderId, String difference) throws IOException {
     long deadline = System.nanoTime() + UNCHECKED_WAIT.toNanos();
+    var latest = new TreeMap<String, Report>(); // an unchecked voter may miss a later timeout
     while (true) {
-      var reports = ask(replica.voters(), TAIL_ANSWER_TIMEOUT).values();
+      latest.putAll(ask(replica.voters(), TAIL_ANSWER_TIMEOUT));
+      var reports = latest.values();
       if (anyVotedFrom(reports, DirectoryState.OLD_COPY)) {
         foundConflict(leaderId, difference);
         return;
@@ -283,7 +312,8 @@ public final class HistoryGuard {
   }
 
   private synchronized void resume() throws IOException {
-    if (directory.get() == DirectoryState.OLD_COPY) {
+    if (votedFrom() == DirectoryState.OLD_COPY) {
+      recorder.oldCopyVoted(); // a replica that is no longer a voter has not been compared
       clearUncheckedVote();
     }
     files.setConflict(false);
@@ -298,35 +328,9 @@ public final class HistoryGuard {
   /** Returns this replica's report and those that arrive in time, by node ID. */
   private Map<String, Report> ask(Collection<RaftPeer> voters, Duration timeout)
       throws IOException {
-    var self = replica.division().getId();
-    var calls = new TreeMap<String, CompletableFuture<@Nullable Report>>();
-    for (var voter : voters) {
-      if (!voter.getId().equals(self)) {
-        var call =
-            CompletableFuture.<@Nullable Report>supplyAsync(() -> askOrNull(voter), executor);
-        calls.put(
-            voter.getId().toString(),
-            call.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS));
-      }
-    }
-    var reports = new TreeMap<String, Report>();
-    calls.forEach((id, call) -> {
-      var report = call.join();
-      if (report != null) {
-        reports.put(id, report);
-      }
-    });
-    reports.put(self.toString(), report());
+    var reports = collector.collect(voters, replica.nodeId(), timeout);
+    reports.put(replica.nodeId(), report());
     return reports;
-  }
-
-  private @Nullable Report askOrNull(RaftPeer voter) {
-    try {
-      return replica.ask(voter, notifies);
-    } catch (IOException unavailable) {
-      LOG.debug("No history from {}: {}", voter, unavailable.toString());
-      return null;
-    }
   }
 
   private interface Task {

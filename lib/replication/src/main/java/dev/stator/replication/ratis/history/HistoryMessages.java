@@ -12,6 +12,16 @@ import org.jspecify.annotations.Nullable;
 /** The messages in which replicas compare their histories. */
 public final class HistoryMessages {
   private static final int FIELD_NUMBER = 1_030;
+  private static final int OMITTED_FIELD_NUMBER = 1_031;
+
+  /**
+   * Marks a request whose leader has sent its history before. A leader of an earlier release sends
+   * neither field.
+   */
+  public static final UnknownFieldSet OMITTED =
+      UnknownFieldSet.newBuilder()
+          .addField(OMITTED_FIELD_NUMBER, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+          .build();
 
   private HistoryMessages() {}
 
@@ -67,6 +77,10 @@ public final class HistoryMessages {
     }
     var values = fields.getField(FIELD_NUMBER).getLengthDelimitedList();
     return values.isEmpty() ? null : History.decode(values.getFirst().toByteArray());
+  }
+
+  public static boolean isOmitted(Message message) {
+    return message.getUnknownFields().hasField(OMITTED_FIELD_NUMBER);
   }
 
   private static byte[] prefixed(int first, byte[] rest) {

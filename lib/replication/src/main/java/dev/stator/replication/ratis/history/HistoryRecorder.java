@@ -3,11 +3,11 @@ package dev.stator.replication.ratis.history;
 import dev.stator.replication.ratis.disk.HistoryFiles;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Keeps a replica's {@link History}. Thread-safe.
@@ -40,17 +40,25 @@ public final class HistoryRecorder {
   }
 
   /**
-   * Reads the file. Call it before any entry is applied.
-   *
-   * @param lastIndex the end of the log. A repaired log or a file copy can lack recorded entries
+   * Reads the file, and adds the applied entries that only the log has. Call it before any entry is
+   * applied.
    */
-  public synchronized void open(long lastIndex) throws IOException {
+  public synchronized void open() throws IOException {
     byte[] stored = files.readHistory();
     if (stored != null) {
       written = History.decode(stored);
       fsynced = written;
-      known.set(written.through(lastIndex));
     }
+    // A repaired log or a file copy can lack recorded entries.
+    var history = written.through(replica.last().index());
+    var applied = replica.applied();
+    if (applied.index() >= 0 && replica.termOf(applied.index()) == applied.term()) {
+      long first = Math.max(history.committedIndex() + 1, replica.firstIndex());
+      for (var span : spansInLog(first, applied.index())) {
+        history = history.withCommitted(span);
+      }
+    }
+    known.set(history);
   }
 
   /** Call on the apply thread before each entry. It does nothing after a term's first command. */
@@ -66,7 +74,7 @@ public final class HistoryRecorder {
   }
 
   /** Adds what the leader knows, which covers the entries that a snapshot replaces. */
-  public void learn(History leader) {
+  void learn(History leader) {
     known.updateAndGet(history -> history.withCommitted(leader));
   }
 
@@ -74,6 +82,13 @@ public final class HistoryRecorder {
   void recovered(long term) throws IOException {
     long lastIndex = replica.last().index();
     known.updateAndGet(history -> history.through(lastIndex).withRecovery(term));
+    save(/* durable= */ true);
+  }
+
+  /** Durably records that this replica has voted although it was an old copy. */
+  void oldCopyVoted() throws IOException {
+    long term = replica.term();
+    known.updateAndGet(history -> history.withOldCopy(term));
     save(/* durable= */ true);
   }
 
@@ -92,19 +107,12 @@ public final class HistoryRecorder {
   /** Returns the whole history. It rarely reads an entry from disk. */
   public History current() throws IOException {
     var committed = committed();
-    var log = replica.division().getRaftLog();
     var tail = new ArrayList<TermSpan>();
-    long end = log.getNextIndex() - 1;
-    long first = Math.max(committed.committedIndex() + 1, log.getStartIndex());
-    while (first <= end && tail.size() < History.TERMS_MAX) {
-      var entry = log.getTermIndex(first);
-      if (entry == null) { // purged or truncated meanwhile
-        break;
-      }
-      long term = entry.getTerm();
-      long last = lastOfTerm(log, term, first, end);
-      tail.add(new TermSpan(term, leaderOf(committed, term, first, last), first, last));
-      first = last + 1;
+    long first = Math.max(committed.committedIndex() + 1, replica.firstIndex());
+    for (var span : spansInLog(first, replica.last().index())) {
+      tail.add(
+          new TermSpan(
+              span.term(), leaderOf(committed, span), span.firstIndex(), span.lastIndex()));
     }
     return committed.withTail(tail);
   }
@@ -119,13 +127,28 @@ public final class HistoryRecorder {
             .toList());
   }
 
-  private static long lastOfTerm(RaftLog log, long term, long first, long end) {
+  /** Returns the terms of a range of the log, without their leaders. */
+  private List<TermSpan> spansInLog(long start, long end) throws IOException {
+    var spans = new ArrayList<TermSpan>();
+    long first = start;
+    while (first <= end && spans.size() < History.TERMS_MAX) {
+      long term = replica.termOf(first);
+      if (term < 0) { // purged or truncated meanwhile
+        break;
+      }
+      long last = lastOfTerm(term, first, end);
+      spans.add(new TermSpan(term, TermSpan.UNKNOWN_LEADER, first, last));
+      first = last + 1;
+    }
+    return spans;
+  }
+
+  private long lastOfTerm(long term, long first, long end) throws IOException {
     long low = first;
     long high = end;
     while (low < high) {
       long middle = (low + high + 1) / 2;
-      var entry = log.getTermIndex(middle);
-      if (entry != null && entry.getTerm() == term) {
+      if (replica.termOf(middle) == term) {
         low = middle;
       } else {
         high = middle - 1;
@@ -135,13 +158,13 @@ public final class HistoryRecorder {
   }
 
   /** A term starts with a configuration, so its second entry is the first to name the leader. */
-  private long leaderOf(History committed, long term, long first, long last) throws IOException {
-    long leader = committed.leaderOf(term);
+  private long leaderOf(History committed, TermSpan span) throws IOException {
+    long leader = committed.leaderOf(span.term());
     if (leader != TermSpan.UNKNOWN_LEADER) {
       return leader;
     }
-    var entry = replica.read(Math.min(first + 1, last));
-    return entry == null || entry.getTerm() != term
+    var entry = replica.read(Math.min(span.firstIndex() + 1, span.lastIndex()));
+    return entry == null || entry.getTerm() != span.term()
         ? TermSpan.UNKNOWN_LEADER
         : TermSpan.leaderOf(entry);
   }

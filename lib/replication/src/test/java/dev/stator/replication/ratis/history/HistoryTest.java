@@ -49,12 +49,15 @@ class HistoryTest {
     assertNull(recovered.difference(abandoned));
     assertNull(abandoned.difference(History.EMPTY.withCommitted(recovered)));
     assertNotNull(recovered.provenConflict(committed(new TermSpan(101, X, 8, 9))));
+    assertNotNull(
+        recovered.provenConflict(committed(new TermSpan(1, X, 0, 4), new TermSpan(101, X, 8, 9))));
   }
 
   @Test
   void itKeepsTheLatestTermsOfOneLog() {
     var history = committed(new TermSpan(1, X, 0, 20), new TermSpan(5, Y, 10, 12));
     assertEquals(List.of(new TermSpan(5, Y, 10, 11)), history.through(11).committed());
+    assertEquals(List.of(TermSpan.of(5, Y, 10)), history.through(10).committed());
     for (int term = 20; term < 20 + History.TERMS_MAX; term++) {
       history = history.withCommitted(TermSpan.of(term, X, term));
     }
@@ -65,7 +68,7 @@ class HistoryTest {
   void historiesKeepTheirBytes() throws IOException {
     var golden = GoldenBytes.open("history");
     var history =
-        new History(1, List.of(new TermSpan(2, 3, 4, 5)), List.of(new TermSpan(6, 7, 8, 9)));
+        new History(1, 10, List.of(new TermSpan(2, 3, 4, 5)), List.of(new TermSpan(6, 7, 8, 9)));
     golden.check(
         "history in an append request",
         history,
@@ -75,6 +78,12 @@ class HistoryTest {
                 .build()
                 .toByteArray(),
         bytes -> HistoryMessages.in(AppendEntriesRequestProto.parseFrom(bytes)));
+    golden.check(
+        "omitted history",
+        AppendEntriesRequestProto.newBuilder()
+            .mergeUnknownFields(HistoryMessages.OMITTED)
+            .build()
+            .toByteArray());
     golden.check(
         "history request",
         new HistoryMessages.Request(RaftRpcRequestProto.newBuilder().setCallId(1).build(), true),
