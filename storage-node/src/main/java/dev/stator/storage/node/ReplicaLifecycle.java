@@ -5,6 +5,7 @@ import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
+import dev.stator.replication.LogComparison;
 import dev.stator.storage.failpoint.Failpoint;
 import dev.stator.storage.failpoint.Failpoints;
 import dev.stator.storage.partition.PartitionStateMachine;
@@ -27,12 +28,21 @@ import org.slf4j.LoggerFactory;
  * a tombstone. It can join the group again with a higher token, but never as an initial voter,
  * because an empty voter would have forgotten what it acknowledged. The tombstone is pruned when
  * the partition is merged into another, and the cluster map then rejects the orders.
+ *
+ * <p>A replica's files are deleted only once a voter is known to have its committed entries. If
+ * their histories conflict, the files are set aside (INV-13).
  */
 final class ReplicaLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLifecycle.class);
 
   /** The epoch of a range that has never changed, so that its log has its whole history. */
   private static final long FIRST_RANGE_EPOCH = 1;
+
+  /** The first cluster version in which all voters report their histories. */
+  private static final int HISTORIES_SINCE_VERSION = 5;
+
+  /** No replica is rebuilt on another node and found to be a stray in this time. */
+  private static final long RECENT_CONTACT_MILLIS = 5_000;
 
   private final NodeIdentity node;
   private final Replicas replicas;
@@ -61,9 +71,42 @@ final class ReplicaLifecycle {
   }
 
   OrderResult remove(FencingToken token, long partitionId, boolean keepsFiles) {
-    synchronized (replicas.lifecycleLock()) {
-      return removeLocked(token, partitionId, keepsFiles);
+    try {
+      // The comparison waits for other nodes, so it must not hold the lock.
+      var comparison = keepsFiles ? LogComparison.UNKNOWN : compareWithVoters(partitionId);
+      synchronized (replicas.lifecycleLock()) {
+        return removeLocked(token, partitionId, keepsFiles, comparison);
+      }
+    } catch (IOException e) {
+      LOG.error("Removing the replica of partition {} failed", partitionId, e);
+      return new OrderResult.Refused(String.valueOf(e.getMessage()));
     }
+  }
+
+  private LogComparison compareWithVoters(long partitionId) throws IOException {
+    var entry = replicas.catalog().get(partitionId);
+    var created = entry == null ? null : entry.partition();
+    if (entry == null || created == null || replicas.isReplaced(created)) {
+      return LogComparison.CONTAINED; // a merged partition has no voters left
+    }
+    var map = replicas.map();
+    var partition = map.partition(partitionId);
+    var voters = partition == null ? entry.peers() : Replicas.addresses(partition, map);
+    var comparison = replicas.compareWithVoters(partitionId, voters);
+    return comparison == LogComparison.UNKNOWN
+            && (map.clusterVersion() < HISTORIES_SINCE_VERSION || hasRecentLeader(partitionId))
+        ? LogComparison.CONTAINED
+        : comparison;
+  }
+
+  /**
+   * A replica follows only a leader that has its committed entries. This covers the removals of a
+   * merge that this node's map does not show yet.
+   */
+  private boolean hasRecentLeader(long partitionId) {
+    var replica = replicas.get(partitionId);
+    var status = replica == null ? null : replica.partition().log().status();
+    return status != null && status.alive() && status.leaderContactMillis() < RECENT_CONTACT_MILLIS;
   }
 
   private OrderResult createLocked(
@@ -137,7 +180,9 @@ final class ReplicaLifecycle {
         partition.partitionId(), token.term(), token.step(), partition, peers, hasBase);
   }
 
-  private OrderResult removeLocked(FencingToken token, long partitionId, boolean keepsFiles) {
+  private OrderResult removeLocked(
+      FencingToken token, long partitionId, boolean keepsFiles, LogComparison comparison)
+      throws IOException {
     var refused = tokens.check(token, partitionId);
     if (refused != null) {
       return refused;
@@ -148,20 +193,24 @@ final class ReplicaLifecycle {
           "Partition %d has conflicting histories, and no recovery has chosen one."
               .formatted(partitionId));
     }
-    try {
-      // An abandoned replica is also removed as a stray, once its partition has been merged.
-      if (keepsFiles || replicas.isBlocked(partitionId)) {
-        replicas.setAside(partitionId);
-      }
-      var tombstone =
-          new CatalogEntry(partitionId, token.term(), token.step(), null, List.of(), false);
-      replicas.catalog().put(tombstone);
-      failpoints.reached(Failpoint.REPLICA_BURIED);
-      replicas.remove(partitionId); // also deletes what an interrupted order left
-      return new OrderResult.Done();
-    } catch (IOException e) {
-      LOG.error("Removing the replica of partition {} failed", partitionId, e);
-      return new OrderResult.Refused(String.valueOf(e.getMessage()));
+    // An abandoned replica is also removed as a stray, once its partition has been merged.
+    if (keepsFiles || replicas.isBlocked(partitionId)) {
+      replicas.setAside(partitionId);
+    } else if (comparison == LogComparison.CONFLICTING) {
+      LOG.warn(
+          "The removed replica of partition {} and its voters have conflicting histories. An old copy of a data directory has probably voted. See docs/operate/recovery/old-copy.md",
+          partitionId);
+      replicas.setAside(partitionId);
+    } else if (comparison == LogComparison.UNKNOWN) {
+      return new OrderResult.Refused(
+          "No voter of partition %d has confirmed that it has this replica's writes."
+              .formatted(partitionId));
     }
+    var tombstone =
+        new CatalogEntry(partitionId, token.term(), token.step(), null, List.of(), false);
+    replicas.catalog().put(tombstone);
+    failpoints.reached(Failpoint.REPLICA_BURIED);
+    replicas.remove(partitionId); // also deletes what an interrupted order left
+    return new OrderResult.Done();
   }
 }

@@ -9,6 +9,7 @@ import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.node.NodeIdentity;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.replication.Faults;
+import dev.stator.replication.LogComparison;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.Replication;
@@ -74,6 +75,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
   /** The outvoted replicas whose marker is not durable yet. */
   private final Set<Long> unmarked = ConcurrentHashMap.newKeySet();
 
+  private final AbandonedFiles abandoned;
   private final PreopenedStores preopened;
   private final AwaitedChildren awaited;
   private final Scheduler scheduler;
@@ -99,6 +101,8 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     this.states = states;
     this.partitions = partitions;
     this.scheduler = scheduler;
+    this.abandoned =
+        new AbandonedFiles(partitionsFolder, id -> GroupFolders.find(raftFolder, groupId(id)));
     this.preopened = new PreopenedStores(scheduler);
     this.awaited = new AwaitedChildren(scheduler);
   }
@@ -296,7 +300,7 @@ public final class Replicas implements ItemExchange, AutoCloseable {
           partitionsFolder.resolveSibling("catalog"),
           "it is missing, but the node has replicas. Keep the directory, and see docs/operate/recovery/damage.md.");
     }
-    setAsideUnknown();
+    abandoned.keepUnlisted(catalog);
     var listed = new ArrayList<UUID>();
     var listedFolders = new ArrayList<Path>();
     for (var entry : catalog.entries()) {
@@ -322,46 +326,21 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     }
   }
 
-  private void setAsideUnknown() throws IOException {
-    if (!Files.isDirectory(partitionsFolder)) {
-      return;
-    }
-    try (var folders = Files.newDirectoryStream(partitionsFolder)) {
-      for (Path each : folders) {
-        String name = String.valueOf(each.getFileName());
-        if (name.matches("\\d{1,18}")
-            && catalog.get(Long.parseLong(name)) == null
-            && Files.exists(each.resolve("has-log"))) {
-          long partitionId = Long.parseLong(name);
-          int number = 1;
-          while (Files.exists(keptFolder(partitionId, "unlisted-" + number))) {
-            number++;
-          }
-          keepFiles(partitionId, "unlisted-" + number);
-        }
-      }
-    }
-  }
-
   /** Closes a replica, and keeps its files in a directory that its removal does not delete. */
   public synchronized void setAside(long partitionId) throws IOException {
     var entry = catalog.get(partitionId);
     if (entry != null && !entry.isTombstone()) {
       closeReplica(partitionId);
       unopenable.put(partitionId, new IOException("the replica was abandoned"));
-      keepFiles(partitionId, entry.tokenTerm() + "-" + entry.tokenStep());
+      abandoned.keep(entry);
     }
   }
 
-  private void keepFiles(long partitionId, String suffix) throws IOException {
-    AbandonedFiles.keep(
-        folderOf(partitionId).root(),
-        GroupFolders.find(raftFolder, groupId(partitionId)),
-        keptFolder(partitionId, suffix));
-  }
-
-  private Path keptFolder(long partitionId, String suffix) {
-    return partitionsFolder.resolveSibling("abandoned").resolve(partitionId + "-" + suffix);
+  /** See {@link Replication#compareWithVoters}. */
+  public LogComparison compareWithVoters(long partitionId, List<PeerAddress> voters)
+      throws IOException {
+    return replication.compareWithVoters(
+        groupId(partitionId), voters.stream().map(Replicas::peer).toList());
   }
 
   /** Opens a replica of the catalog, unless it is already open. */
@@ -602,7 +581,8 @@ public final class Replicas implements ItemExchange, AutoCloseable {
     }
   }
 
-  private static List<PeerAddress> addresses(PartitionRecord partition, ClusterImage image) {
+  /** Returns the addresses of a partition's replicas, as far as the map has them. */
+  public static List<PeerAddress> addresses(PartitionRecord partition, ClusterImage image) {
     var addresses = new ArrayList<PeerAddress>();
     for (String nodeId : partition.replicas()) {
       var record = image.nodes().get(nodeId);
