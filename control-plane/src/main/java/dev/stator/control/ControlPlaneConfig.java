@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Everything that a member of the control plane is told when it starts.
@@ -33,6 +34,7 @@ import java.util.Map;
  * @param splitNewTables into how many parts, a power of two, every new table is cut at creation
  * @param streamRetention how long the changes in streams can be read, the same on all members
  * @param settings start-up values of cluster settings by name, the same on all members
+ * @param unsetSettings the names of the settings whose recorded values this member does not change
  * @param electionTimeout silence after which members campaign
  * @param durable false: nothing is forced to disk, nothing survives (in-memory mode)
  * @param metrics where this member registers its collectors
@@ -57,6 +59,7 @@ public record ControlPlaneConfig(
     int splitNewTables,
     Duration streamRetention,
     Map<String, String> settings,
+    Set<String> unsetSettings,
     Duration electionTimeout,
     boolean durable,
     CollectorRegistry metrics,
@@ -68,6 +71,7 @@ public record ControlPlaneConfig(
     members = List.copyOf(members);
     join = List.copyOf(join);
     settings = Map.copyOf(settings);
+    unsetSettings = Set.copyOf(unsetSettings);
     require(
         memberId.matches("[A-Za-z0-9._-]+"),
         "id must consist of letters, digits, '.', '_' and '-', not '" + memberId + "'");

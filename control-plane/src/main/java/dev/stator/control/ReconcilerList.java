@@ -63,7 +63,7 @@ record ReconcilerList(
         new MetadataClockReconciler(clock::time),
         new MemberReconciler(leadership, memberChanges),
         new StreamRetentionReconciler(config.streamRetention()),
-        new StartupSettingsReconciler(config.settings()),
+        new StartupSettingsReconciler(config.settings(), config.unsetSettings()),
         afterClusterKey(
             new InitialPartitionsReconciler(
                 reports,

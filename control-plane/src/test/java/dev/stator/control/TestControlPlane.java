@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Members of a control plane in this process, over real Raft and real gRPC on loopback. */
 final class TestControlPlane implements AutoCloseable {
@@ -89,6 +90,7 @@ final class TestControlPlane implements AutoCloseable {
         1,
         ControlPlaneConfig.STREAM_RETENTION,
         Map.of("balancer.enabled", "false"),
+        /* unsetSettings= */ Set.of(),
         Duration.ofSeconds(1),
         true,
         new CollectorRegistry(),

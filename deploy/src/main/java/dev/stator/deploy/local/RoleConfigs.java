@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Derives the configuration of each role of a {@link LocalCluster}. */
 record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
@@ -62,6 +63,7 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         config.control().splitNewTables(),
         config.control().streamRetention(),
         config.control().settings(),
+        /* unsetSettings= */ Set.of(),
         ELECTION_TIMEOUT,
         config.durable(),
         metrics,

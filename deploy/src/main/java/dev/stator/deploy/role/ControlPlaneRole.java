@@ -204,7 +204,11 @@ final class ControlPlaneRole implements Role {
     boolean awaitsRestore = settings.get(AWAIT_RESTORE);
     var record = settings.find(memberRecord).map(file -> new MemberRecord(file, config.data()));
     if (record.isPresent()) {
-      record.get().check(!awaitsRestore && !config.rejoins() && config.join().isEmpty());
+      record
+          .get()
+          .check(
+              process.dataRoot(config.data()),
+              !awaitsRestore && !config.rejoins() && config.join().isEmpty());
     }
     return () -> {
       var supervisor = start(settings, config, awaitsRestore, foundingDelay, process);
@@ -231,7 +235,8 @@ final class ControlPlaneRole implements Role {
         settings.get(REPLICAS),
         settings.get(SPLIT_NEW_TABLES),
         settings.get(STREAM_RETENTION),
-        StartupSettings.of(settings, LeaderRecord.of(settings)),
+        LeaderRecord.toRecord(settings),
+        LeaderRecord.unset(settings),
         settings.get(ELECTION_TIMEOUT),
         /* durable= */ true,
         process.roleRegistry(),

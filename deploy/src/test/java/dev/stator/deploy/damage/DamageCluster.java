@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -124,6 +125,7 @@ final class DamageCluster implements AutoCloseable {
             /* splitNewTables= */ partitions,
             ControlPlaneConfig.STREAM_RETENTION,
             Map.of(BalancerSettings.ENABLED.name(), "false"),
+            /* unsetSettings= */ Set.of(),
             Duration.ofMillis(500),
             /* durable= */ true,
             new CollectorRegistry(),

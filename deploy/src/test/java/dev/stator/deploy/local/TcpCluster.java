@@ -117,6 +117,7 @@ final class TcpCluster implements AutoCloseable {
             1,
             first.streamRetention(),
             first.settings(),
+            /* unsetSettings= */ Set.of(),
             first.electionTimeout(),
             first.durable(),
             first.metrics(),

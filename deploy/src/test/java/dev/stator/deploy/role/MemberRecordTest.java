@@ -50,7 +50,19 @@ class MemberRecordTest extends RoleFixture {
       write("d/member", "member=c1\n" + used + "\n");
       assertEquals(0, check("control-plane --data d").exitCode(), used);
     }
-    check("control-plane --data d --member-record d/record").assertMessage(2, "outside --data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {MEMBERS, SERVER})
+  void aRecordInTheDataDirectoryIsRefused(String command) throws IOException {
+    check(command + " --member-record d/record").assertMessage(2, "outside --data");
+    var disk = Files.createDirectory(directory.resolve("disk"));
+    Files.createSymbolicLink(directory.resolve("d"), disk);
+    Files.createSymbolicLink(directory.resolve("link"), disk);
+    for (String file : List.of("d/record", "disk/record", "link/new/record")) {
+      check(command + " --member-record " + file).assertMessage(2, "outside --data");
+    }
+    assertEquals(0, check(command + " --member-record disk2/record").exitCode());
   }
 
   @Test

@@ -32,10 +32,11 @@ public record MemberRecord(Path file, Path data) {
   /**
    * Refuses a start on the wrong disk, before anything is written to it.
    *
+   * @param dataRoot the value of {@code --data}, which is a parent of {@link #data} on a server
    * @param mayFormCluster whether the settings let an empty member form a cluster
    */
-  public void check(boolean mayFormCluster) {
-    if (file.normalize().startsWith(data.normalize())) {
+  public void check(Path dataRoot, boolean mayFormCluster) throws IOException {
+    if (realPath(file).startsWith(realPath(dataRoot))) {
       throw new SettingsException("--member-record must be outside --data, on another disk.");
     }
     if (mayFormCluster && Files.exists(file) && isUnused()) {
@@ -45,6 +46,15 @@ public record MemberRecord(Path file, Path data) {
           "Mount the data disk, or correct --data. If the disk is lost for good, see docs/operate/recovery/disks.md. To start a new, empty cluster, delete %s."
               .formatted(file));
     }
+  }
+
+  /** Resolves the symbolic links in the part of a path that exists. */
+  private static Path realPath(Path path) throws IOException {
+    var absolute = path.toAbsolutePath().normalize();
+    var parent = absolute.getParent();
+    return parent == null || Files.exists(absolute)
+        ? absolute.toRealPath()
+        : realPath(parent).resolve(absolute.getFileName());
   }
 
   /** A damaged member file counts as used, so that the member reports the damage. */

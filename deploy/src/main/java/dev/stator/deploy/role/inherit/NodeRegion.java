@@ -4,6 +4,8 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.NodeRecord;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ final class NodeRegion {
   private NodeRegion() {}
 
   /**
-   * Returns null if the map has no nodes.
+   * Returns null if the map has no nodes, or if the zone does not identify a region.
    *
    * @param nodeId empty for a new node
    */
@@ -25,8 +27,34 @@ final class NodeRegion {
     if (self != null && keepsOwn(map, self, others)) {
       return self.region();
     }
+    if (sharesZoneNames(map, others)) {
+      return null;
+    }
     var sameZone = others.stream().filter(node -> node.az().equals(az)).toList();
     return usual(map, sameZone.isEmpty() ? others : sameZone);
+  }
+
+  /**
+   * Whether two regions use the same zone name. A node with the default region counts only if it
+   * has replicas, because a new one may be about to inherit another region.
+   */
+  private static boolean sharesZoneNames(ClusterImage map, List<NodeRecord> nodes) {
+    if (nodes.stream().map(NodeRecord::region).distinct().count() < 2) {
+      return false;
+    }
+    var withReplicas = new HashSet<String>();
+    map.partitions().values().forEach(partition -> withReplicas.addAll(partition.replicas()));
+    var regionsByZone = new HashMap<String, String>();
+    for (var node : nodes) {
+      boolean counts =
+          withReplicas.contains(node.nodeId())
+              || !node.region().equals(RouterRecord.DEFAULT_SCOPE.region());
+      if (counts
+          && !regionsByZone.computeIfAbsent(node.az(), _ -> node.region()).equals(node.region())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The nodes of an earlier release, or of a stretched cluster, can differ on purpose. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -16,12 +17,21 @@ import org.slf4j.LoggerFactory;
  * @param values the cluster's values when the role last saw them
  * @param pinned the account and region that the role has served with while it did not set them.
  *     They override {@code values}, so that an unchanged configuration serves the same tables
+ * @param provisional whether a router has pinned them before the cluster's first table
+ * @param ownObjectStore the last value of {@code object-store} that the role has set, or empty
  */
-record SavedSettings(String clusterId, Map<String, String> values, Map<String, String> pinned) {
-  static final SavedSettings NONE = new SavedSettings("", Map.of(), Map.of());
+record SavedSettings(
+    String clusterId,
+    Map<String, String> values,
+    Map<String, String> pinned,
+    boolean provisional,
+    String ownObjectStore) {
+  static final SavedSettings NONE = new SavedSettings("", Map.of(), Map.of(), false, "");
 
   private static final String CLUSTER = "cluster";
   private static final String PINNED = "pinned.";
+  private static final String PROVISIONAL = "provisional";
+  private static final String OWN_OBJECT_STORE = "own.object-store";
 
   /** Returns the value that the role inherits, or null. */
   @Nullable String get(String name) {
@@ -40,7 +50,11 @@ record SavedSettings(String clusterId, Map<String, String> values, Map<String, S
       pinnedEntries.forEach((key, value) -> pinned.put(key.substring(PINNED.length()), value));
       pinnedEntries.clear();
       String clusterId = values.remove(CLUSTER);
-      return clusterId == null ? NONE : new SavedSettings(clusterId, values, pinned);
+      boolean provisional = Boolean.parseBoolean(values.remove(PROVISIONAL));
+      String ownObjectStore = Objects.requireNonNullElse(values.remove(OWN_OBJECT_STORE), "");
+      return clusterId == null
+          ? NONE
+          : new SavedSettings(clusterId, values, pinned, provisional, ownObjectStore);
     } catch (IOException | UncheckedIOException e) {
       LoggerFactory.getLogger(SavedSettings.class)
           .warn("Cannot read {}; using the cluster map instead: {}", file, e.getMessage());
@@ -51,6 +65,8 @@ record SavedSettings(String clusterId, Map<String, String> values, Map<String, S
   void write(Path directory) throws IOException {
     var entries = new TreeMap<>(values);
     entries.put(CLUSTER, clusterId);
+    entries.put(PROVISIONAL, String.valueOf(provisional));
+    entries.put(OWN_OBJECT_STORE, ownObjectStore);
     pinned.forEach((name, value) -> entries.put(PINNED + name, value));
     file(directory).write(RouterRecord.encode(entries) + "\n", /* fsync= */ true);
   }

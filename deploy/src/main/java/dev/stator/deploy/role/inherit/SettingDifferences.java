@@ -20,6 +20,7 @@ import java.util.TreeSet;
 
 /** Compares the settings that a role runs with to those of its cluster. */
 final class SettingDifferences {
+  private static final String CLUSTER = "the cluster";
   private static final String LEADER = "the control plane's leader";
 
   private SettingDifferences() {}
@@ -53,7 +54,10 @@ final class SettingDifferences {
       names.addAll(LeaderRecord.OBJECT_STORE_OPTIONS);
     }
     if (!ofLeader.isEmpty()) {
-      findings.addAll(compare(names, own, ofLeader, LEADER));
+      for (String name : names) {
+        String whose = LeaderRecord.INHERITED.contains(name) ? CLUSTER : LEADER;
+        findings.addAll(compare(List.of(name), own, ofLeader, whose));
+      }
     }
     return findings;
   }
@@ -73,7 +77,7 @@ final class SettingDifferences {
                   .formatted(flags)));
     } else {
       var names = List.of(ACCOUNT, REGION).stream().filter(recorded::containsKey).toList();
-      findings.addAll(compare(names, own, recorded, "the cluster"));
+      findings.addAll(compare(names, own, recorded, CLUSTER));
     }
     if (map.properties().containsKey(RouterRecord.KEY)) {
       findings.addAll(

@@ -1,5 +1,6 @@
 package dev.stator.deploy.role.inherit;
 
+import static dev.stator.deploy.role.inherit.LeaderRecord.OBJECT_STORE;
 import static dev.stator.deploy.role.inherit.RouterRecord.ACCOUNT;
 import static dev.stator.deploy.role.inherit.RouterRecord.KINESIS_ENDPOINT;
 import static dev.stator.deploy.role.inherit.RouterRecord.REGION;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * cluster's record do not affect it. This has two consequences. Removing a wrong setting restores
  * the earlier value, whatever was recorded in the meantime. And a directory of an earlier release,
  * whose map has no record, keeps the defaults that it has served with.
+ *
+ * <p>A router's pin from before the cluster's first table is provisional. If the first tables are
+ * created under another account or region, the router inherits those.
  */
 public final class SettingsInheritance {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsInheritance.class);
@@ -69,19 +73,40 @@ public final class SettingsInheritance {
     for (var setting : schema.settings()) {
       String name = setting.name();
       String value = current.get(name);
-      if (value != null && inherits(name) && !value.equals(given.text(name).orElse(null))) {
-        LOG.info("The {} inherits {} = {} from the cluster", role.id(), name, value);
+      if (name.equals(OBJECT_STORE) && hasRemovedObjectStore()) {
+        LOG.warn(
+            "The {} runs without an object store, because object-store = {} was removed from its settings. To use the store, set it again.",
+            role.id(),
+            value);
+        running = running.withInherited(setting, Settings.NONE);
+      } else if (value != null && inherits(name) && !value.equals(given.text(name).orElse(null))) {
+        LOG.info(
+            "The {} inherits {} = {} from the cluster.{}", role.id(), name, value, advice(name));
         running = running.withInherited(setting, value);
       }
     }
     return running;
   }
 
+  private String advice(String name) {
+    return LeaderRecord.OBJECT_STORE_OPTIONS.contains(name)
+        ? ""
+        : " To use the default instead, set %s = %s."
+            .formatted(name, given.text(name).orElse(Settings.NONE));
+  }
+
   /** The options of the cluster's object store may not suit another one. */
   private boolean inherits(String name) {
     return !given.isSet(name)
         && !(LeaderRecord.OBJECT_STORE_OPTIONS.contains(name)
-            && given.isSet(LeaderRecord.OBJECT_STORE));
+            && (given.isSet(OBJECT_STORE) || hasRemovedObjectStore()));
+  }
+
+  /**
+   * If the role inherited that store, removing the setting from all servers would have no effect.
+   */
+  private boolean hasRemovedObjectStore() {
+    return !given.isSet(OBJECT_STORE) && current.ownObjectStore().equals(current.get(OBJECT_STORE));
   }
 
   /** Takes the cluster's values from a map. They apply from the next start. */
@@ -89,10 +114,18 @@ public final class SettingsInheritance {
     if (map.clusterId().isEmpty()) {
       return;
     }
-    var values = clusterValues(map);
-    var pinned = new TreeMap<String, String>();
-    if (map.clusterId().equals(current.clusterId())) {
-      pinned.putAll(current.pinned());
+    var known = map.clusterId().equals(current.clusterId()) ? current : SavedSettings.NONE;
+    var values = clusterValues(map, known);
+    var pinned = new TreeMap<>(known.pinned());
+    boolean provisional =
+        pinned.isEmpty()
+            ? role == ProcessRole.ROUTER && map.clusterVersion() >= RouterRecord.SINCE_VERSION
+            : known.provisional();
+    if (provisional && !map.tables().isEmpty()) {
+      provisional = false;
+      if (!new TableScope(served(ACCOUNT, known), served(REGION, known)).hasTables(map)) {
+        pinned.clear();
+      }
     }
     if (!map.partitions().isEmpty()) {
       for (String name : pinnedNames()) {
@@ -104,20 +137,23 @@ public final class SettingsInheritance {
         }
       }
     }
-    current = new SavedSettings(map.clusterId(), values, pinned);
+    String ownObjectStore =
+        given.isSet(OBJECT_STORE) ? givenText(OBJECT_STORE) : known.ownObjectStore();
+    current = new SavedSettings(map.clusterId(), values, pinned, provisional, ownObjectStore);
   }
 
-  private Map<String, String> clusterValues(ClusterImage map) {
-    var values = new TreeMap<>(LeaderRecord.read(map));
-    if (values.isEmpty() && map.clusterId().equals(current.clusterId())) {
-      values.putAll(current.values()); // A leader of an earlier release records nothing.
+  private String served(String name, SavedSettings known) {
+    return given.isSet(name) ? givenText(name) : known.pinned().getOrDefault(name, givenText(name));
+  }
+
+  private Map<String, String> clusterValues(ClusterImage map, SavedSettings known) {
+    // A leader of an earlier release erases the record, so a missing value stays as it was.
+    var values = new TreeMap<>(known.values());
+    if (LeaderRecord.coversObjectStore(map)) {
+      LeaderRecord.OBJECT_STORE_SETTINGS.forEach(values::remove);
     }
+    values.putAll(LeaderRecord.read(map));
     values.keySet().retainAll(LeaderRecord.INHERITED);
-    if (given.isSet(LeaderRecord.OBJECT_STORE)) {
-      // Otherwise removing the setting from all servers would not turn the store off.
-      values.remove(LeaderRecord.OBJECT_STORE);
-      LeaderRecord.OBJECT_STORE_OPTIONS.forEach(values::remove);
-    }
     if (role == ProcessRole.ROUTER && map.clusterVersion() >= RouterRecord.SINCE_VERSION) {
       var ofRouters = RouterRecord.read(map);
       ofRouters.keySet().retainAll(List.of(ACCOUNT, REGION, KINESIS_ENDPOINT));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.stator.control.core.reconcile.StartupSettingsReconciler;
 import dev.stator.deploy.role.RoleCommand;
 import dev.stator.deploy.settings.Environment;
 import dev.stator.deploy.settings.Settings;
@@ -28,10 +29,13 @@ import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +52,7 @@ class SettingsInheritanceTest {
   private ClusterProperties properties = ClusterProperties.EMPTY;
   private String clusterId = "cluster";
   private int clusterVersion = 5;
+  private List<String> replicas = List.of("n1");
   private boolean formed = true;
   private boolean reachable = true;
   private long mapVersion;
@@ -101,7 +106,7 @@ class SettingsInheritanceTest {
     var partitions = new TreeMap<Bytes, PartitionRecord>();
     if (formed) {
       partitions.put(
-          Bytes.EMPTY, new PartitionRecord(1, Bytes.EMPTY, null, 1, List.of("n1"), "n1", true));
+          Bytes.EMPTY, new PartitionRecord(1, Bytes.EMPTY, null, 1, replicas, "n1", true));
     }
     return reachable
         ? new ClusterImage(clusterId, ++mapVersion, nodes, partitions, tables)
@@ -190,6 +195,30 @@ class SettingsInheritanceTest {
   }
 
   @Test
+  void aRouterThatStartedBeforeTheFirstTableTakesTheRegionOfThatTable() throws IOException {
+    var running = router("running", "");
+    router("stopped", "");
+    table(DEFAULT, "eu-west-1");
+    running.watch.runRound();
+    assertTrue(running.restarts);
+    assertTrue(router("stopped", "").restarts);
+    for (String name : List.of("running", "stopped")) {
+      assertEquals(DEFAULT + "/eu-west-1", router(name, "").scope());
+    }
+  }
+
+  @Test
+  void aRouterKeepsARegionThatHasHadTables() throws IOException {
+    var router = router("r", "");
+    table(DEFAULT, "us-east-1");
+    router.watch.runRound();
+    tables.clear();
+    table(DEFAULT, "eu-west-1");
+    assertFalse(router("r", "").restarts);
+    assertEquals(DEFAULT + "/us-east-1", router("r", "").scope());
+  }
+
+  @Test
   void aRouterThatMovesToAnotherClusterInheritsAgain() throws IOException {
     router("r", "");
     clusterId = "another";
@@ -222,13 +251,14 @@ class SettingsInheritanceTest {
   @Test
   void anUpgradeDoesNotChangeWhatARouterServes() throws IOException {
     clusterVersion = 4;
+    router("before-tables", "");
     table(OTHER, "eu-west-1");
     new MapFile(Files.createDirectory(directory.resolve("stopped")).resolve("map")).store(map());
     assertEquals(DEFAULT + "/us-east-1", router("running", "").scope());
 
     clusterVersion = 5;
     assertEquals(OTHER + "/eu-west-1", router("new", "").scope());
-    for (String name : List.of("running", "stopped", "stopped")) {
+    for (String name : List.of("running", "stopped", "stopped", "before-tables")) {
       var router = router(name, "");
       assertEquals(DEFAULT + "/us-east-1", router.scope());
       assertFalse(router.restarts);
@@ -271,6 +301,23 @@ class SettingsInheritanceTest {
   }
 
   @Test
+  void aNewNodeInheritsNoRegionIfTwoRegionsShareAZoneName() throws IOException {
+    record(DEFAULT, "eu-west-1");
+    node("n1", "eu-west-1", "A");
+    node("n2", "eu-west-1", "B");
+    node("n3", "us-east-1", "A");
+    // A node that has the default region and no replicas may be about to inherit.
+    assertEquals("eu-west-1", new Start(STORAGE_NODE, "early", "--az A").value("region"));
+    replicas = List.of("n1", "n2", "n3");
+    for (String az : List.of("A", "B", "C")) {
+      assertEquals("us-east-1", new Start(STORAGE_NODE, az, "--az " + az).value("region"));
+    }
+    formed = false;
+    node("n3", "ap-south-1", "A");
+    assertEquals("us-east-1", new Start(STORAGE_NODE, "third", "--az A").value("region"));
+  }
+
+  @Test
   void theObjectStoreIsInheritedAsAWhole() throws IOException {
     leaderHas(
         "object-store", "s3://backups/a",
@@ -286,7 +333,7 @@ class SettingsInheritanceTest {
     assertEquals("", own.value("object-store-endpoint"));
     assertEquals(
         List.of(
-            "WARNING It runs with no object-store, but the control plane's leader has object-store = s3://backups/a."),
+            "WARNING It runs with no object-store, but the cluster has object-store = s3://backups/a."),
         new Start(STORAGE_NODE, "off", "--az A --object-store none").differences());
   }
 
@@ -295,7 +342,77 @@ class SettingsInheritanceTest {
     leaderHas("object-store", "/backups");
     var _ = new Start(CONTROL_PLANE, "c", "--object-store /backups");
 
-    assertEquals("", new Start(CONTROL_PLANE, "c", "").value("object-store"));
+    for (int start = 0; start < 2; start++) {
+      assertEquals("none", new Start(CONTROL_PLANE, "c", "").value("object-store"));
+    }
+  }
+
+  @Test
+  void removingAWrongObjectStoreRestoresThatOfTheCluster() throws IOException {
+    leaderHas("object-store", "/backups");
+    var _ = new Start(CONTROL_PLANE, "c", "--object-store /wrong");
+    assertEquals("/backups", new Start(CONTROL_PLANE, "c", "").value("object-store"));
+  }
+
+  @Test
+  void onlyALeaderThatSetsAValueChangesIt() throws IOException {
+    leaderHas();
+    var unset = new Start(CONTROL_PLANE, "unset", "");
+    String flags = "--stream-retention-ms 604800000 --object-store s3://backups/a";
+    lead(new Start(CONTROL_PLANE, "set", flags + " --object-store-region eu-west-1"));
+    var inheriting = new Start(CONTROL_PLANE, "inheriting", "");
+    lead(new Start(CONTROL_PLANE, "set", flags));
+    lead(unset);
+    lead(inheriting);
+    var joined = new Start(CONTROL_PLANE, "joined", "");
+    assertEquals("s3://backups/a", joined.value("object-store"));
+    assertEquals(unset.value("object-store-region"), joined.value("object-store-region"));
+    assertEquals("604800000", joined.value("stream-retention-ms"));
+    assertEquals(2, unset.differences().size(), unset.differences()::toString);
+
+    var off = new Start(CONTROL_PLANE, "set", "");
+    lead(off);
+    assertEquals(List.of(), off.differences());
+    joined.watch.runRound();
+    assertEquals("", new Start(CONTROL_PLANE, "joined", "").value("object-store"));
+  }
+
+  @Test
+  void aLeaderRecordsTheDefaultsOfANewCluster() throws IOException {
+    lead(new Start(CONTROL_PLANE, "c", ""));
+    assertEquals(1, router("r", "--election-timeout-ms 3000").differences().size());
+  }
+
+  /** Records the member's settings, as it does when it becomes the leader. */
+  private void lead(Start member) {
+    var running = member.inheritance.running();
+    new StartupSettingsReconciler(LeaderRecord.toRecord(running), LeaderRecord.unset(running))
+        .changes(map())
+        .forEach(change -> properties = properties.with(change.key(), change.value()));
+  }
+
+  @Test
+  void theLogExplainsHowToGetTheDefaultOfARemovedSetting() throws IOException {
+    leaderHas("stream-retention-ms", "604800000", "object-store", "/backups");
+    var _ =
+        new Start(CONTROL_PLANE, "c", "--stream-retention-ms 604800000 --object-store /backups");
+    var lines = new ArrayList<String>();
+    var logger = Logger.getLogger(SettingsInheritance.class.getName());
+    var thread = Thread.currentThread();
+    logger.setLevel(Level.INFO);
+    logger.setFilter(
+        event -> !thread.equals(Thread.currentThread()) || lines.add(event.getMessage()));
+    try {
+      var _ = new Start(CONTROL_PLANE, "c", "");
+    } finally {
+      logger.setFilter(null);
+      logger.setLevel(null);
+    }
+    assertEquals(
+        List.of(
+            "The control-plane inherits stream-retention-ms = 604800000 from the cluster. To use the default instead, set stream-retention-ms = 86400000.",
+            "The control-plane runs without an object store, because object-store = /backups was removed from its settings. To use the store, set it again."),
+        lines);
   }
 
   @Test
@@ -303,6 +420,8 @@ class SettingsInheritanceTest {
     leaderHas("object-store", "/backups");
     var _ = new Start(STORAGE_NODE, "n", "--az A");
     properties = ClusterProperties.EMPTY;
+    var _ = new Start(STORAGE_NODE, "n", "--az A");
+    leaderHas();
     var _ = new Start(STORAGE_NODE, "n", "--az A");
 
     assertEquals("/backups", new Start(STORAGE_NODE, "n", "--az A").value("object-store"));
