@@ -36,10 +36,10 @@ class ErrorTextTest {
       The only place that reads the text of the operating system:
         SystemError=1
       Text that a released version stores or sends, and that therefore cannot change:
-        ClusterCheck=1 DiskFacts=2 FaultCauseCodec=2 KinesisDestination=1 MoveSteps=1 PeerClient=1
+        ClusterCheck=1 DiskFacts=2 FaultCauseCodec=2 KinesisDestination=1 PeerClient=1
       Messages and codes of DynamoDB's API, which conformance tests fix:
         CallResult=2 ErrorText=1 LegacyErrorMessages=2 RequestAuditor=1 RestoreBackupCommand=1
-        SerializationErrors=1 TransactionCompiler=1 Violation=1
+        SerializationErrors=1 StartKeyRules=1 Violation=1
       Untranslated text of a library or service that has no code for the error:
         ChannelDiagnosis=2 CsvRowReader=2 DiagnosticsClient=1 JsonItemReader=2 MachineFacts=1
         PeerConnection=1 S3Calls=1 TlsFailure=1 TlsFailures=2 VaultClient=1
@@ -56,7 +56,7 @@ class ErrorTextTest {
       "(?:contains|startsWith|endsWith|equals|equalsIgnoreCase|matches|indexOf|compareTo)";
   private static final String PHRASE = "\"[^\"\\n]*[A-Za-z:] [A-Za-z][^\"\\n]*\"";
   private static final String MESSAGE =
-      "(?:get\\w*(?:Message|Description|Reason)\\(\\)|\\b(?:message|reason|description|detail|problem|fault|error|why)\\b(?:\\(\\))?)";
+      "(?:get\\w*(?:Message|Description|Reason)\\(\\)|\\be\\.text\\(\\)|\\bdescribe\\(\\w+\\)|\\b(?:message|reason|description|detail|problem|fault|error|why)\\b(?:\\(\\))?)";
   private static final String CONSTANT = "\\b(?:(\\w++)\\.)?([A-Z][A-Z_]++)\\b";
   private static final String CALL = "\\." + COMPARES + "\\(\\s*";
   private static final List<Pattern> DIRECT =
@@ -107,6 +107,7 @@ class ErrorTextTest {
         "text.contains(Other.NEEDS_KEY)",
         "revive(Other.NEEDS_KEY::equals)",
         "IO_ERROR.matcher(e.getMessage()).find()",
+        "IO_ERROR.matcher(e.text()).find()",
         "switch (e.getMessage()) {}"
       })
   void theSearchFindsEachForm(String code) {

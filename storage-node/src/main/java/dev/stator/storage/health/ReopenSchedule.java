@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * Decides when to reopen the replicas that an I/O error or a damaged Raft log has stopped. Unlike a
@@ -27,6 +28,9 @@ final class ReopenSchedule {
 
   /** A replica that has run this long starts again with the shortest delay. */
   static final Duration STABLE_AFTER = Duration.ofMinutes(1);
+
+  /** RocksDB names the file that it cannot read only in its message. */
+  private static final Pattern STORE_FILE = Pattern.compile("\\b\\d+\\.sst\\b");
 
   private static final class Attempts {
     final Backoff backoff = new Backoff(DELAY_MIN, DELAY_MAX);
@@ -52,7 +56,7 @@ final class ReopenSchedule {
 
   /** Reopening would hide an unreadable block of a store until it is read again. */
   private static boolean prefersRebuild(Throwable fault) {
-    return Faults.describe(fault).contains(".sst")
+    return STORE_FILE.matcher(Faults.describe(fault)).find()
         || fault instanceof Faults.ClosedByRatisException;
   }
 

@@ -72,6 +72,12 @@ class ReopenScheduleTest {
   }
 
   @Test
+  void theNameOfTheDataDirectoryDoesNotDelayReopening() {
+    var fault = new IOException("/srv/db1.sstore/log: Input/output error");
+    assertEquals(List.of(1), checksThatReopen(fault, 2));
+  }
+
+  @Test
   void aFailedAttemptIsRepeatedWhateverItsFault() {
     assertEquals(List.of(1), checksThatReopen(ioError, 2));
     assertEquals(List.of(), checksThatReopen(unknown, 3));

@@ -54,7 +54,8 @@ final class MoveSteps {
   /** The balancer can choose another target, and its job may be delaying a repair. */
   private static final Duration AUTOMATIC_STALL_TIMEOUT = Duration.ofMinutes(5);
 
-  private static final String WAITS = "waits for ";
+  /** Whether a move has begun to copy. Another leader can change that, so it holds for one term. */
+  private record CopyState(long term, boolean begun) {}
 
   private final NodeReports reports;
   private final JobAdmission admission;
@@ -63,6 +64,7 @@ final class MoveSteps {
   private final StalledJobs unreachableTargets;
   private final StalledJobs vectorWaits;
   private final Map<Long, MoveProgress> progressByJob = new ConcurrentHashMap<>();
+  private final Map<Long, CopyState> copyStates = new ConcurrentHashMap<>();
 
   MoveSteps(
       NodeReports reports, PartitionLeaders leaders, StalledJobs stalls, LongSupplier nanoTime) {
@@ -78,6 +80,7 @@ final class MoveSteps {
     unreachableTargets.retainOnly(jobIds);
     vectorWaits.retainOnly(jobIds);
     progressByJob.keySet().retainAll(jobIds);
+    copyStates.keySet().retainAll(jobIds);
   }
 
   boolean step(ReconcileContext context, Metadata metadata, JobRecord job, Move move)
@@ -104,7 +107,7 @@ final class MoveSteps {
     }
     var leader = ServingLeader.of(context, image, reports, partition);
     if (leader == null) {
-      JobUpdates.progress(context, job, WAITS + "a leader of the partition");
+      JobUpdates.progress(context, job, "waits for a leader of the partition");
       return false;
     }
     var voters = leader.replica().voters();
@@ -180,12 +183,12 @@ final class MoveSteps {
         return JobUpdates.failed(
             context, job, "Node " + move.to() + " does not answer; nothing was changed.");
       }
-      JobUpdates.progress(context, job, WAITS + move.to() + ", which does not answer");
+      JobUpdates.progress(context, job, "waits for " + move.to() + ", which does not answer");
       return false;
     }
     unreachableTargets.clear(job.jobId());
     // Once the copy has begun, the leader completes the voter change even if the job fails.
-    if (job.progress().isEmpty() || job.progress().startsWith(WAITS)) {
+    if (!hasBegunCopy(context, metadata.image(), job, move)) {
       var crowding = admission.crowding(metadata, move);
       if (crowding != null) {
         return JobUpdates.failed(context, job, crowding);
@@ -195,12 +198,26 @@ final class MoveSteps {
         return awaitVectorIndexes(context, job, verifying);
       }
       JobUpdates.progress(context, job, "copies to " + move.to());
+      copyStates.put(job.jobId(), new CopyState(context.term(), true));
     }
     var joining = partition.withReplicas(replaced(partition, move));
     var created = context.orders().createReplica(target, joining, List.of(), false);
     return created instanceof OrderResult.Done
         ? null
         : retryOrFail(context, job, move.to() + " cannot join: " + created);
+  }
+
+  /** A new leader asks the target. Before a job's first step, a replica there is an earlier one. */
+  private boolean hasBegunCopy(
+      ReconcileContext context, ClusterImage image, JobRecord job, Move move) {
+    var state = copyStates.get(job.jobId());
+    if (state == null || state.term() != context.term()) {
+      boolean begun =
+          !job.progress().isEmpty() && currentStatus(context, image, move.to(), move) != null;
+      state = new CopyState(context.term(), begun);
+      copyStates.put(job.jobId(), state);
+    }
+    return state.begun();
   }
 
   /**
@@ -243,7 +260,7 @@ final class MoveSteps {
           "Node %s is still building a vector index; nothing was changed. Try again when it is ready."
               .formatted(nodeId));
     }
-    JobUpdates.progress(context, job, WAITS + "the vector indexes on " + nodeId);
+    JobUpdates.progress(context, job, "waits for the vector indexes on " + nodeId);
     return false;
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.control.core.metadata.MetadataCommand.FormCluster;
+import dev.stator.control.core.metadata.MetadataCommand.NoteProgress;
 import dev.stator.control.core.reconcile.ControlPlaneFixture;
 import dev.stator.model.cluster.JobRecord.State;
 import dev.stator.model.cluster.JobSpec;
@@ -191,6 +192,48 @@ class JobsTest extends ControlPlaneFixture {
     nodes.verifyingVectors.clear();
     control.settle();
     assertWell(1, Set.of("n1", "n4", "n5"), "the index is complete");
+  }
+
+  @Test
+  void aMoveThatHasNotBegunWaitsWhateverItsProgressSays() throws InterruptedException {
+    cluster(4);
+    nodes.verifyingVectors.add("n1");
+    var move = submit(new JobSpec.Move(1, "n3", "n4"));
+    control.commit(new NoteProgress(move, "waiting for a leader"));
+    control.rounds(3);
+    assertEquals("waits for the vector indexes on n1", job(move).progress());
+    assertEquals(Set.of("n1", "n2", "n3"), nodes.holders(1));
+  }
+
+  @Test
+  void anEarlierReplicaOnTheTargetDoesNotEndTheWait() throws InterruptedException {
+    cluster(4);
+    nodes.verifyingVectors.add("n1");
+    nodes.createReplica(image().nodes().get("n4"), partition(1), List.of(), false);
+    var move = submit(new JobSpec.Move(1, "n3", "n4"));
+    control.rounds(3);
+    assertEquals("waits for the vector indexes on n1", job(move).progress());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMoveThatCopiesContinuesAfterItHasWaitedForALeader(boolean failover)
+      throws InterruptedException {
+    cluster(4);
+    nodes.answerChange(new OrderResult.Refused("busy"));
+    var move = submit(new JobSpec.Move(1, "n3", "n4"));
+    control.rounds(1);
+    var leader = group(1).leader;
+    group(1).leader = null;
+    if (failover) {
+      control.crashAt(control.effects(), true);
+    }
+    control.rounds(2);
+    assertEquals("waits for a leader of the partition", job(move).progress());
+    group(1).leader = leader;
+    nodes.verifyingVectors.add("n1");
+    control.rounds(10);
+    assertEquals(State.DONE, job(move).state());
   }
 
   @Test

@@ -12,6 +12,7 @@ public final class RequestException extends RuntimeException {
   private final ErrorCode code;
   private final transient List<ThrottlingReason> throttlingReasons;
   private final OverloadCause overloadCause;
+  private final boolean emptyKeyValue;
 
   public RequestException(ErrorCode code, String message) {
     this(code, message, List.of());
@@ -19,27 +20,44 @@ public final class RequestException extends RuntimeException {
 
   public RequestException(
       ErrorCode code, String message, List<ThrottlingReason> throttlingReasons) {
-    this(code, message, throttlingReasons, OverloadCause.NODE_BUSY);
+    this(code, message, throttlingReasons, OverloadCause.NODE_BUSY, /* emptyKeyValue= */ false);
   }
 
   private RequestException(
       ErrorCode code,
       String message,
       List<ThrottlingReason> throttlingReasons,
-      OverloadCause overloadCause) {
+      OverloadCause overloadCause,
+      boolean emptyKeyValue) {
     super(message, null, false, false);
     this.code = code;
     this.throttlingReasons = List.copyOf(throttlingReasons);
     this.overloadCause = overloadCause;
+    this.emptyKeyValue = emptyKeyValue;
   }
 
   /** Returns a throttling error that no capacity limit caused. */
   public static RequestException overloaded(OverloadCause cause, String message) {
-    return new RequestException(ErrorCode.THROTTLING, message, List.of(), cause);
+    return new RequestException(
+        ErrorCode.THROTTLING, message, List.of(), cause, /* emptyKeyValue= */ false);
   }
 
   public static RequestException validation(String message) {
     return new RequestException(ErrorCode.VALIDATION, message);
+  }
+
+  /** Returns a validation error about an empty value of a table key or index key. */
+  public static RequestException emptyKeyValue(String message) {
+    return new RequestException(
+        ErrorCode.VALIDATION,
+        message,
+        List.of(),
+        OverloadCause.NODE_BUSY,
+        /* emptyKeyValue= */ true);
+  }
+
+  public boolean isEmptyKeyValue() {
+    return emptyKeyValue;
   }
 
   public ErrorCode code() {

@@ -141,7 +141,7 @@ public final class IndexKeys {
       return mismatch(misfit.indexName, misfit.attribute, Items.type(misfit.value));
     }
     if (misfit.empty()) {
-      return RequestException.validation(
+      return RequestException.emptyKeyValue(
           NOT_VALID
               + "A value specified for a secondary index key is not supported. "
               + misfit.emptyValue()
@@ -168,7 +168,7 @@ public final class IndexKeys {
           "The update expression attempted to update the secondary index key to unsupported type");
     }
     if (misfit.empty()) {
-      return RequestException.validation(
+      return RequestException.emptyKeyValue(
           NOT_VALID
               + "The update expression attempted to update a secondary index key to a value that is not supported. "
               + misfit.emptyValue());

@@ -34,7 +34,7 @@ final class KeyErrors {
    */
   static void checkLength(KeyAttribute attribute, int length, boolean partitionKey) {
     if (length == 0) {
-      throw RequestException.validation(
+      throw RequestException.emptyKeyValue(
           "One or more parameter values are not valid. The AttributeValue for a key attribute cannot contain an empty "
               + (attribute.type() == KeyType.S ? "string" : "binary")
               + " value. Key: "

@@ -15,7 +15,7 @@ public final class StartKeyRules {
   /** The errors in a value that DynamoDB reports without mentioning the start key. */
   private static final Pattern UNPREFIXED_ERRORS =
       Pattern.compile(
-          "contains duplicates|number set|numeric value|significant digits|number with magnitude|cannot contain an empty");
+          "contains duplicates|number set|numeric value|significant digits|number with magnitude");
 
   private StartKeyRules() {}
 
@@ -64,7 +64,9 @@ public final class StartKeyRules {
 
   /** Returns the error to report for an invalid value in a start key. */
   public static RequestException valueError(RequestException e) {
-    return UNPREFIXED_ERRORS.matcher(e.text()).find() ? e : invalid(e.text());
+    return e.isEmptyKeyValue() || UNPREFIXED_ERRORS.matcher(e.text()).find()
+        ? e
+        : invalid(e.text());
   }
 
   static RequestException invalid(String why) {

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * caller checks them first.
  */
 public final class TransactionCompiler {
-  /** The words that all errors about an empty value of a table key or index key share. */
-  private static final String EMPTY_KEY_VALUE = "cannot contain an empty";
-
   private TransactionCompiler() {}
 
   /**
@@ -59,7 +56,7 @@ public final class TransactionCompiler {
       try {
         plans.add(parts.get(i).get());
       } catch (RequestException e) {
-        if (e.code() != ErrorCode.VALIDATION || e.text().contains(EMPTY_KEY_VALUE)) {
+        if (e.code() != ErrorCode.VALIDATION || e.isEmptyKeyValue()) {
           throw e;
         }
         if (cancelled == null) {

@@ -101,6 +101,20 @@ class TransactionFailuresTest {
   }
 
   @Test
+  void theNameOfAKeyDoesNotDecideWhetherAnErrorCancelsTheTransaction() {
+    String key = "cannot contain an empty";
+    router.call(
+        "CreateTable",
+        "{'TableName':'Odd','BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'%s','AttributeType':'S'}],'KeySchema':[{'AttributeName':'%s','KeyType':'HASH'}]}"
+            .formatted(key, key));
+    String write = "{'TransactItems':[{'Put':{'TableName':'Odd','Item':{'" + key + "':%s}}}]}";
+    String wrongType = router.call("TransactWriteItems", write.formatted("{'N':'1'}"));
+    assertTrue(wrongType.contains("#TransactionCanceledException"), wrongType);
+    String empty = router.call("TransactWriteItems", write.formatted("{'S':''}"));
+    assertTrue(empty.contains("#ValidationException"), empty);
+  }
+
+  @Test
   void clusterOfVersionOneRejectsTransactions() {
     router.cluster.clusterVersion(1);
     assertContains("stator upgrade finalize", router.call("TransactWriteItems", WRITE));
