@@ -35,7 +35,7 @@ final class ServerRole implements Role {
   /** A surviving node reconnects once a second, and sends two heartbeats a second. */
   private static final Duration FOUNDING_DELAY = Duration.ofSeconds(3);
 
-  /** How long a new server with a member waits for a map, before its other roles start anyway. */
+  /** Limits the wait of a new server with a member for a map. Its other roles then start anyway. */
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(15);
 
   private final ServerSettings own;

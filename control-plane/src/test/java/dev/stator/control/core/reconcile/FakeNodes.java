@@ -42,7 +42,7 @@ public final class FakeNodes implements OrderClient {
   /** Whether an earlier order splits the partition just after the leader has refused a split. */
   public boolean lateOrderSplits;
 
-  /** How many orders to delete a replica's files have been given. */
+  /** The number of orders to delete a replica's files. */
   public int deletions;
 
   /** The Raft term that every replica reports. */
