@@ -296,6 +296,7 @@ class InternalPortsTest {
             "RouterHeartbeat",
             "ReportUsage",
             "AnnounceDaxRouter",
+            "CheckReplaced",
             "ReportTraffic",
             "ReadSeries",
             "ReadUsage",

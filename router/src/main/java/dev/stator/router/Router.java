@@ -100,8 +100,8 @@ public final class Router implements AutoCloseable {
   }
 
   /**
-   * Starts a router. It serves immediately, but requests for items wait until it has a cluster map,
-   * from its data folder or the control plane.
+   * Starts a router. It serves after the {@link ReplacementCheck}, but requests for items wait
+   * until it has a cluster map, from its data folder or the control plane.
    *
    * @throws IOException when the port is in use or the data folder cannot be written
    */
@@ -147,6 +147,7 @@ public final class Router implements AutoCloseable {
                   image -> versionFile.raise(image.clusterVersion())));
       channels.setClusterId(() -> map.image().clusterId());
       routes.start(map::image, controlPlane, node -> config.inProcess().apply(node) != null);
+      ReplacementCheck.await(map, controlPlane, ReplacementCheck.TIMEOUT);
       var findings = new FindingSources();
       MapFindings.addTo(findings, map::image);
       var boundPort = new AtomicInteger(config.port());

@@ -87,6 +87,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
     "MembershipService/JoinMember",
     "MembershipService/RemoveMember",
     "MemberService/Greet",
+    "ReplacementService/CheckReplaced",
     "ReplacementService/ReinstateCluster",
     "MemberCounterService/ExchangeCounters",
     "set_table",
@@ -99,6 +100,7 @@ class LostControlRepliesTest extends LostRepliesFixture {
     addAndRemoveTrigger(cluster, cluster.createTable());
     tagAndDeleteTable(cluster);
     new ReplacementClient(cluster.client).reinstate(/* force= */ false);
+    assertFalse(new ReplacementClient(cluster.client).isReplaced(Await.TIMEOUT));
     var change = PropertyChange.replace("setting/test", null, "once");
     assertTrue(
         new PropertiesClient(cluster.client).change(List.of(change), Await.TIMEOUT).isPresent());

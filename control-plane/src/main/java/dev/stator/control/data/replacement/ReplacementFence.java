@@ -17,6 +17,10 @@ import dev.stator.runtime.retry.Poll;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -126,6 +130,20 @@ public final class ReplacementFence {
       }
     }
     return awaitsFirstReading() || isReplaced() ? SHORT_INTERVAL : INTERVAL;
+  }
+
+  /** Runs a round now. If that fails or times out, returns the last known state. */
+  public boolean check(Duration timeout) throws InterruptedException, ExecutionException {
+    var round = new FutureTask<>(this::runRound);
+    Thread.ofVirtual().name("replacement-check").start(round);
+    try {
+      round.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      LOG.debug("The check for a replacement has timed out");
+    } finally {
+      round.cancel(true);
+    }
+    return isReplaced();
   }
 
   /**

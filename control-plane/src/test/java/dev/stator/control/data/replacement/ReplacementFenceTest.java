@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,29 @@ class ReplacementFenceTest {
     assertEquals(!replaced, fence.findings().getFirst().message().startsWith("Triggers wait"));
     nanos.addAndGet(ReplacementFence.FIRST_READING_TIMEOUT.toNanos());
     assertEquals(!replaced, fence.allowsTriggers());
+  }
+
+  @Test
+  void aCheckReadsTheMarkerAndPublishesIt() throws Exception {
+    assertFalse(fence.check(Await.TIMEOUT));
+    replace();
+    assertTrue(fence.check(Await.TIMEOUT));
+    assertTrue(ReplacedProperty.isSet(services.image()));
+  }
+
+  @Test
+  void aCheckThatHangsReturnsTheLastKnownState() throws Exception {
+    replace();
+    fence =
+        ReplacementFence.install(
+            services.stores(),
+            services::image,
+            () -> {
+              new CountDownLatch(1).await();
+              return leader;
+            },
+            nanos::get);
+    Await.until("a check has read the marker", () -> fence.check(Duration.ofMillis(100)));
   }
 
   @Test

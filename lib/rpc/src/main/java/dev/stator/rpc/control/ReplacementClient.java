@@ -1,10 +1,11 @@
 package dev.stator.rpc.control;
 
+import dev.stator.proto.wire.CheckReplacedRequest;
 import dev.stator.proto.wire.ReinstateClusterRequest;
 import dev.stator.proto.wire.ReplacementServiceGrpc;
 import java.time.Duration;
 
-/** Reinstates a cluster that a restore has replaced. Blocks; thread-safe. */
+/** Detects and reinstates a cluster that a restore has replaced. Blocks; thread-safe. */
 public final class ReplacementClient {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -15,6 +16,21 @@ public final class ReplacementClient {
 
   public ReplacementClient(ControlPlaneClient controlPlane) {
     this.calls = controlPlane.calls();
+  }
+
+  /**
+   * Makes the leader read the cluster's marker, and returns whether the cluster is replaced.
+   *
+   * @throws RefusedException if the leader runs an earlier release
+   * @throws ControlPlaneUnavailableException if no leader responds
+   */
+  public boolean isReplaced(Duration timeout) {
+    return calls
+        .leader(
+            ReplacementServiceGrpc::newBlockingStub,
+            timeout,
+            stub -> stub.checkReplaced(CheckReplacedRequest.getDefaultInstance()))
+        .getReplaced();
   }
 
   /**

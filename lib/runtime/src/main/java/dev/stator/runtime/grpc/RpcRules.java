@@ -109,7 +109,9 @@ public final class RpcRules {
         .audited("FetchSavedMetadata", ADMIN)
         .allow("DescribeRestore", CONTROL_PLANE, ADMIN)
         .audited("RestoreMetadata", ADMIN);
-    new Service(rules, "ReplacementService", CONTROL_PLANE).audited("ReinstateCluster", ADMIN);
+    new Service(rules, "ReplacementService", CONTROL_PLANE)
+        .audited("ReinstateCluster", ADMIN)
+        .allow("CheckReplaced", ROUTER);
     new Service(rules, "ScrubService", CONTROL_PLANE)
         .allow("CompareMembers", ADMIN)
         .allow("MemberDigest", CONTROL_PLANE)

@@ -29,11 +29,7 @@ public final class Tables {
 
   /** Refuses a write if a restore has replaced this cluster. SDKs do not retry the error. */
   public void requireWritable() {
-    if (ReplacedProperty.isSet(map.get())) {
-      throw new RequestException(
-          ErrorCode.ACCESS_DENIED,
-          "This cluster is read-only, because a restore has replaced it. Send writes to its replacement. To use this cluster again, an operator must run 'stator cluster reinstate'.");
-    }
+    ReplacedProperty.requireUnset(map.get());
   }
 
   /** Returns the table if it exists and its items can be read and written. */

@@ -112,6 +112,9 @@ public final class IamApi {
               .permissions(call, operation.action())
               .forEach(permission -> require(caller, permission));
           operation.handler().accept(call);
+          if (!draft.isEmpty()) {
+            identities.store().requireWritable();
+          }
           return call.out();
         });
   }

@@ -7,7 +7,9 @@ import static dev.stator.router.security.identity.IamFixture.policy;
 import static dev.stator.router.security.identity.IamFixture.trust;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.router.security.identity.Credential;
 import dev.stator.router.security.identity.CredentialLookup.Failure;
 import dev.stator.router.security.identity.IamFixture;
@@ -40,6 +42,19 @@ class AssumeRoleTest {
     iam.putPolicy("Role", "app", allow("iam:*", "*"));
     assertEquals("OK", other.call(session, "ListUsers").code());
     assertEquals("ValidationError", other.call(session, "GetUser").code());
+  }
+
+  @Test
+  void aReplacedClusterIssuesSessionsButChangesNoIdentity() {
+    iam.role("app", trust(ACCOUNT));
+    iam.setProperty(ReplacedProperty.KEY, ReplacedProperty.VALUE);
+    var before = iam.map.properties();
+    var refused = iam.router.call(iam.admin, "CreateUser", "UserName=ann");
+    assertEquals("AccessDenied", refused.code());
+    assertTrue(refused.one("Message").contains("stator cluster reinstate"));
+    assertEquals("OK", iam.code("ListUsers"));
+    assertEquals("OK", assume(iam.admin, "app").code());
+    assertEquals(before, iam.map.properties());
   }
 
   @Test

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.clusterbackup.ReplacedProperty;
+import dev.stator.model.error.RequestException;
 import dev.stator.router.security.identity.IamFixture.Caller;
 import dev.stator.router.security.identity.copy.CopyPlan;
 import dev.stator.router.security.identity.copy.IdentityCopier;
@@ -38,6 +40,12 @@ class IdentityCopierTest {
     us.ok("AttachGroupPolicy", "GroupName=team", "PolicyArn=" + ARN + "policy/list");
     us.ok("AddUserToGroup", "GroupName=team", "UserName=app");
     us.role("reader", trust(ARN + "user/app"));
+  }
+
+  @Test
+  void aReplacedClusterImportsNothing() {
+    eu.setProperty(ReplacedProperty.KEY, ReplacedProperty.VALUE);
+    assertThrows(RequestException.class, () -> copy(us, eu, false));
   }
 
   private String name(IamFixture region) {

@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.global.exchange;
 
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.global.GlobalTable;
 import dev.stator.model.global.Replica;
 import dev.stator.proto.global.GlobalTableCodec;
@@ -48,6 +49,11 @@ public final class GlobalTableService extends GlobalTableServiceGrpc.GlobalTable
     if (self == null || received.replica(caller) == null) {
       throw Status.PERMISSION_DENIED
           .withDescription("Both regions must have an entry in the global table's record.")
+          .asRuntimeException();
+    }
+    if (ReplacedProperty.isSet(properties.image())) {
+      throw Status.UNAVAILABLE
+          .withDescription("A restore has replaced the cluster of this region.")
           .asRuntimeException();
     }
     return properties.update(image -> {

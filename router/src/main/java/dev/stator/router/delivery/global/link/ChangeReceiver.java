@@ -1,5 +1,6 @@
 package dev.stator.router.delivery.global.link;
 
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.global.link.ChangeBatch;
 import dev.stator.model.global.link.ReplicationState;
 import dev.stator.router.delivery.global.LocalReplica;
@@ -31,6 +32,7 @@ final class ChangeReceiver implements LinkService.Replicas {
 
   @Override
   public boolean apply(ChangeBatch batch) throws InterruptedException {
+    ReplacedProperty.requireUnset(services.map().image());
     var admission = awaitAdmission(batch);
     if (admission == null) {
       return false;

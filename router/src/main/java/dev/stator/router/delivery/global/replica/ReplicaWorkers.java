@@ -3,6 +3,7 @@ package dev.stator.router.delivery.global.replica;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.global.GlobalTable;
 import dev.stator.model.global.Replica;
 import dev.stator.router.delivery.feed.RouterAssignment;
@@ -141,7 +142,8 @@ public final class ReplicaWorkers implements AutoCloseable {
 
     @Override
     public Duration run() {
-      if (assignment.owns(GlobalTable.PROPERTY_PREFIX + globalId)) {
+      if (assignment.owns(GlobalTable.PROPERTY_PREFIX + globalId)
+          && !ReplacedProperty.isSet(properties.image())) {
         attempt();
       }
       return backoff.next();

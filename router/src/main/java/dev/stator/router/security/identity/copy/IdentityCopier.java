@@ -71,6 +71,7 @@ public final class IdentityCopier {
    *     concurrent change causes a conflict
    */
   public void apply(IdentitySnapshot source, String sourceRegion, boolean overwrite) {
+    store.requireWritable();
     for (int batch = 0; batch < BATCHES_MAX; batch++) {
       if (store.update(draft -> applyBatch(draft, source, sourceRegion, overwrite))) {
         return;

@@ -119,7 +119,7 @@ public final class IdentityDraft {
     }
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return changes.isEmpty();
   }
 

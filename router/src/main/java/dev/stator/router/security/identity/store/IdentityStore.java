@@ -1,6 +1,7 @@
 package dev.stator.router.security.identity.store;
 
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.router.security.identity.entity.IamError;
 import dev.stator.router.support.property.PropertyStore;
 import dev.stator.runtime.security.MasterKey;
@@ -74,6 +75,11 @@ public final class IdentityStore {
     } finally {
       writeLock.unlock();
     }
+  }
+
+  /** Refuses a client's change if a restore has replaced this cluster. */
+  public void requireWritable() {
+    ReplacedProperty.requireUnset(properties.image());
   }
 
   private void lockForWriting() {

@@ -32,7 +32,7 @@ public final class LinkService extends LinkServiceGrpc.LinkServiceImplBase {
      * Applies a batch. Returns false if the replica does not admit its source or is not its target.
      *
      * @throws IllegalArgumentException if a change is malformed
-     * @throws RequestException if storage is unavailable or overloaded
+     * @throws RequestException if storage is unavailable or overloaded, or the cluster is replaced
      */
     boolean apply(ChangeBatch batch) throws InterruptedException;
   }
