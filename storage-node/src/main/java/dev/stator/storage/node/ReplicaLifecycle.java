@@ -94,19 +94,25 @@ final class ReplicaLifecycle {
     var voters = partition == null ? entry.peers() : Replicas.addresses(partition, map);
     var comparison = replicas.compareWithVoters(partitionId, voters);
     return comparison == LogComparison.UNKNOWN
-            && (map.clusterVersion() < HISTORIES_SINCE_VERSION || hasRecentLeader(partitionId))
+            && (map.clusterVersion() < HISTORIES_SINCE_VERSION
+                || followsVoter(partitionId, partition))
         ? LogComparison.CONTAINED
         : comparison;
   }
 
   /**
    * A replica follows only a leader that has its committed entries. This covers the removals of a
-   * merge that this node's map does not show yet.
+   * merge that this node's map does not show yet. A leader that is no voter proves nothing, because
+   * strays can elect each other.
    */
-  private boolean hasRecentLeader(long partitionId) {
+  private boolean followsVoter(long partitionId, @Nullable PartitionRecord mapped) {
     var replica = replicas.get(partitionId);
     var status = replica == null ? null : replica.partition().log().status();
-    return status != null && status.alive() && status.leaderContactMillis() < RECENT_CONTACT_MILLIS;
+    return status != null
+        && status.alive()
+        && status.leaderContactMillis() < RECENT_CONTACT_MILLIS
+        && (mapped == null
+            || mapped.replicas().stream().anyMatch(id -> id.equals(status.leader())));
   }
 
   private OrderResult createLocked(

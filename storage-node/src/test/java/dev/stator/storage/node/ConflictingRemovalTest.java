@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.Bytes;
+import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.FencingToken;
@@ -50,6 +52,25 @@ class ConflictingRemovalTest extends StorageNodesFixture {
             client("na").status().replicas().stream()
                 .anyMatch(replica -> replica.role().equals(GroupStatus.CONFLICT)));
     assertRemovalRefused("Partition 1 has conflicting histories");
+  }
+
+  @Test
+  void straysThatElectEachOtherConfirmNothing() throws Exception {
+    clusterVersion = ClusterVersion.LATEST;
+    createPartition();
+    assertEquals(new OrderResult.Done(), propose(new LogCommand.SetTable(Commands.TABLE)));
+    assertVerifiedEqual(1, 3);
+    lead("nb");
+    publish(new PartitionRecord(1, Bytes.EMPTY, null, 1, List.of("nc"), "nc", true));
+    var stray = Objects.requireNonNull(nodes.get("na"));
+    Await.until(
+        "na has the map",
+        () ->
+            stray.map().partitions().values().stream()
+                .anyMatch(each -> each.replicas().size() == 1));
+    stopNode("nc");
+
+    assertRemovalRefused("No voter of partition 1 has confirmed");
   }
 
   /** Leaves all nodes stopped. Only A has the acknowledged write. */
