@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRole;
+import dev.stator.proto.node.ReplicaReport;
 import dev.stator.runtime.file.DurableFile;
+import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.Soak;
 import dev.stator.testing.TestProcess;
@@ -43,7 +45,7 @@ class ConflictingHistoriesTest {
   private TestCluster cluster;
   private TestClient client;
   private List<String> nodeIds;
-  private TestProcess.Result doctor;
+  private long partitionId;
 
   @AfterEach
   void close() {
@@ -75,7 +77,7 @@ class ConflictingHistoriesTest {
     client = cluster.client;
     createTable("Orders");
     nodeIds = cluster.nodes().stream().map(this::nodeId).toList();
-    long partitionId = client.partitionOf(client.segmentStart("Orders", 0, 1)).partitionId();
+    partitionId = client.partitionOf(client.segmentStart("Orders", 0, 1)).partitionId();
     machine(C).forEach(ServerProcess::kill);
     machine(B).forEach(ServerProcess::pause);
     for (var process : machine(B)) {
@@ -101,7 +103,16 @@ class ConflictingHistoriesTest {
       awaitLog(member(machine), "Stopped the control plane, because");
       awaitLog(node(machine), "Stopped partition " + partitionId + ", because");
     }
-    doctor = TestProcess.run(client.stator("doctor"));
+    client.await("doctor reports both conflicts", this::doctorReportsConflicts);
+  }
+
+  /** Its calls can time out on a slow machine, and it then reports less. */
+  private boolean doctorReportsConflicts() {
+    var doctor = TestProcess.run(client.stator("doctor"));
+    System.out.println(doctor.output());
+    return doctor.exitCode() == 1
+        && Stream.of("members", "replicas")
+            .allMatch(holders -> doctor.output().contains(holders + " have conflicting histories"));
   }
 
   private void choose(int chosen) throws IOException {
@@ -133,10 +144,16 @@ class ConflictingHistoriesTest {
     restored.values().forEach(process -> process.awaitOutput("restore"));
     expect(client.stator("metadata", "restore", backup, "--yes", "--accept-data-loss"), 0);
 
-    client.await(
-        "status reports the conflict",
-        () -> TestProcess.run(client.stator("cluster", "status")).output().contains("CONFLICT"));
-    expect(client.stator("cluster", "recover", "--all", "--accept-data-loss"), 1, "--from");
+    client.await("all nodes report the conflict", this::allNodesReportTheConflict);
+    try (var refused =
+        TestProcess.start(client.stator("cluster", "recover", "--all", "--accept-data-loss"))) {
+      client.await(
+          "status reports the conflict",
+          () -> TestProcess.run(client.stator("cluster", "status")).output().contains("CONFLICT"));
+      var result = refused.awaitExit(Await.TIMEOUT);
+      assertEquals(1, result.exitCode(), result.output());
+      assertTrue(result.output().contains("--from"), result.output());
+    }
     expect(client.stator("cluster", "recover", "--all", "--from", nodeId, "--accept-data-loss"), 0);
   }
 
@@ -151,11 +168,13 @@ class ConflictingHistoriesTest {
       assertFalse(content.contains(lost), content);
     }
     put(kept, "after");
-    assertEquals(1, doctor.exitCode(), doctor.output());
-    for (String holders : List.of("members", "replicas")) {
-      assertTrue(
-          doctor.output().contains(holders + " have conflicting histories"), doctor.output());
-    }
+  }
+
+  private boolean allNodesReportTheConflict() {
+    var snapshot = cluster.admin().snapshot();
+    return nodeIds.stream()
+        .map(nodeId -> snapshot.replica(nodeId, partitionId))
+        .allMatch(replica -> replica != null && replica.role().equals(ReplicaReport.CONFLICT));
   }
 
   private String nodeId(ServerProcess process) {

@@ -81,6 +81,14 @@ final class PartitionReconstruction {
     return leaders.containsKey(partition.partitionId());
   }
 
+  /** Such a partition elects no leader until it is recovered. */
+  boolean hasConflict(PartitionRecord partition) {
+    return replicas.stream()
+        .anyMatch(replica ->
+            replica.partitionId() == partition.partitionId()
+                && replica.role().equals(ReplicaReport.CONFLICT));
+  }
+
   /** Returns the voters of a partition that are missing from the map and from the survey. */
   List<String> unknownVoters(PartitionRecord partition) {
     var leader = leaders.get(partition.partitionId());

@@ -171,13 +171,13 @@ public final class RestorePlanner {
     return nodes;
   }
 
-  /** Returns whether every partition has a leader. */
+  /** Returns whether every partition that can elect a leader has one. */
   private boolean checkPartitions(
       Collection<PartitionRecord> partitions, PartitionReconstruction reconstruction) {
     boolean allLed = true;
     for (var partition : partitions) {
       if (partition.active() && !reconstruction.hasLeader(partition)) {
-        allLed = false;
+        allLed &= reconstruction.hasConflict(partition);
         risks.add(
             "Partition %d has no leader, so its range and replicas cannot be confirmed."
                 .formatted(partition.partitionId()));

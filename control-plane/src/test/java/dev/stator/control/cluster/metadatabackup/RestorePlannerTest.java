@@ -146,6 +146,17 @@ class RestorePlannerTest {
   }
 
   @Test
+  void noLeaderIsAwaitedForAPartitionWithConflictingHistories() {
+    var stopped = Samples.replicaInRole(right, ReplicaReport.CONFLICT);
+    replicas = List.of(replica(left, false), stopped);
+    assertFalse(plan().settled());
+
+    replicas = List.of(replica(left, true), stopped);
+    assertTrue(plan().settled());
+    assertRisks("Partition 2 has no leader");
+  }
+
+  @Test
   void onlyJobsAtTheCurrentRangeEpochContinue() {
     var merge = new JobSpec.Merge(1, 2);
     jobs =

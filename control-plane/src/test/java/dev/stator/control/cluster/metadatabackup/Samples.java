@@ -64,11 +64,15 @@ final class Samples {
   }
 
   static ReplicaReport replica(PartitionRecord partition, boolean leads) {
+    return replicaInRole(partition, leads ? "LEADER" : "FOLLOWER");
+  }
+
+  static ReplicaReport replicaInRole(PartitionRecord partition, String role) {
     return new ReplicaReport(
         partition.partitionId(),
-        leads ? "LEADER" : "FOLLOWER",
+        role,
         "n1",
-        leads,
+        role.equals("LEADER"),
         1,
         9,
         9,
