@@ -234,8 +234,7 @@ public final class StorageClient implements AutoCloseable {
         || (outcome instanceof Outcome.Rejected rejected
             && rejected.error() == ErrorCode.TRANSACTION_CONFLICT
             && loop.mayHaveBeenApplied())) {
-      throw new RequestException(
-          ErrorCode.INTERNAL_SERVER_ERROR, "Whether the write took effect is unknown.");
+      throw RetryLoop.unknownOutcome();
     }
     return outcome;
   }

@@ -116,6 +116,33 @@ class RetryBudgetTest extends StorageClientFixture {
     assertEquals(0, controller.inFlightCost());
   }
 
+  @Test
+  void aWriteThatMayHaveBeenAppliedGoesToANewLeaderWithoutWaitingForAdmission() {
+    var controller = new AdmissionController(1, () -> 0, () -> 1, _ -> {});
+    var admission = new RouterAdmission(controller, () -> 0);
+    var permit = new RequestPermit(admission, () -> false, false, RequestTimeline.NONE);
+    var memory =
+        new RequestMemory(new MemoryAccount(1 << 20), Duration.ZERO, RequestTimeline.NONE, permit);
+    permit.acquire(1, 100 << 10);
+    var others = Stream.generate(() -> controller.submit(2, 1 << 20)).limit(2).toList();
+    nodes.when(
+        "n1",
+        _ -> {
+          client.leaders.learn(7, "n2");
+          return CompletableFuture.completedFuture(new StorageReply.Unknown("n2"));
+        });
+    nodes.answers("n2", WRITTEN);
+
+    var outcome =
+        CompletableFuture.supplyAsync(
+            () -> client.write(TABLE, KEY, _ -> COMMAND, memory), Thread::startVirtualThread);
+
+    Await.until("the write waits or ends", () -> controller.waiting() == 1 || outcome.isDone());
+    assertEquals(APPLIED, outcome.getNow(null));
+    others.forEach(AdmissionController.Ticket::close);
+    permit.close();
+  }
+
   @ParameterizedTest
   @CsvSource({"true, THROTTLING", "false, SERVICE_UNAVAILABLE"})
   void aWriteThatNeverGetsItsTurnIsThrottledIfTheLeaderServesOthers(

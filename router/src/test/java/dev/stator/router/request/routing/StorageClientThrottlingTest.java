@@ -45,6 +45,19 @@ class StorageClientThrottlingTest extends StorageClientFixture {
   }
 
   @Test
+  void noThrottlingErrorLeavesTheLoopOnceAWriteMayHaveBeenApplied() {
+    nodes.answers("n1", new StorageReply.Unknown("n2"));
+    nodes.when(
+        "n2",
+        _ -> {
+          throw RequestException.overloaded(OverloadCause.ROUTER_MEMORY, "No memory");
+        });
+
+    assertEquals(
+        ErrorCode.INTERNAL_SERVER_ERROR, assertThrows(RequestException.class, this::write).code());
+  }
+
+  @Test
   void aWriteThatASilentNodeRefusesLateIsThrottled() {
     var late = new CompletableFuture<StorageReply>();
     client = client(new RoutingLimits(Await.TIMEOUT.toMillis(), 100, 1, 20, 4, 100));
