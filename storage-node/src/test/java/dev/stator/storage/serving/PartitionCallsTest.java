@@ -52,6 +52,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which thread serves a call, and how much memory a write needs. */
 class PartitionCallsTest {
@@ -179,6 +181,38 @@ class PartitionCallsTest {
         new RangeRead(
             tableId, Keyspace.sliceRange(tableId), false, 1_000, 1 << 20, true, null, null, false);
     return partition.call(new StorageCall.Range(TestReplica.ID, read), context);
+  }
+
+  /** This log serves strongly consistent reads, and is too far behind for the others. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void everyStronglyConsistentReadGoesThroughTheLog(boolean consistent) {
+    log.fallBehind(1_000_000);
+    int tableId = Commands.TABLE.tableId();
+    var key = Commands.row(Commands.TABLE, "hot");
+    var range =
+        new RangeRead(
+            tableId,
+            Keyspace.sliceRange(tableId),
+            false,
+            1,
+            1 << 20,
+            consistent,
+            null,
+            null,
+            false);
+    for (var call :
+        List.of(
+            new StorageCall.Get(TestReplica.ID, tableId, key, consistent),
+            new StorageCall.GetMany(TestReplica.ID, tableId, List.of(key), consistent),
+            new StorageCall.Range(TestReplica.ID, range))) {
+      var reply = partition.call(call);
+      while (!pool.isEmpty()) {
+        pool.remove().run();
+      }
+
+      assertEquals(!consistent, reply.join() instanceof StorageReply.Unavailable, call::toString);
+    }
   }
 
   @Test

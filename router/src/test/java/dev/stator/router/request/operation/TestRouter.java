@@ -78,6 +78,9 @@ public final class TestRouter {
   /** The changes of the latest write of properties. */
   public List<PropertyChange> lastPropertyWrite = List.of();
 
+  /** If not null, replaces the writer that always conflicts. */
+  public PropertyStore.@Nullable Writer propertyWriter;
+
   public TestRouter() {
     this(new SignatureV4("000000000000", "us-east-1"));
   }
@@ -87,13 +90,26 @@ public final class TestRouter {
   }
 
   public TestRouter(Authenticator authenticator, RouterAdmission admission) {
+    this(authenticator, admission, /* readsFromLeaders= */ true);
+  }
+
+  /** Returns a router of a cluster. The others make every read strongly consistent. */
+  public static TestRouter readingFromAnyReplica() {
+    return new TestRouter(
+        new SignatureV4("000000000000", "us-east-1"),
+        RouterAdmission.ofProcess(),
+        /* readsFromLeaders= */ false);
+  }
+
+  private TestRouter(
+      Authenticator authenticator, RouterAdmission admission, boolean readsFromLeaders) {
     Supplier<ClusterImage> map = () -> cluster.image().withProperties(properties);
     var storage =
         new StorageClient(
             map,
             cluster,
             new RoutingLimits(Await.TIMEOUT.toMillis(), 1_200, 1, 4, 5, 8_192),
-            true,
+            readsFromLeaders,
             new RoutingMetrics(registry),
             Scheduler.SYSTEM);
     var tables = new Tables(cluster::image);
@@ -126,7 +142,10 @@ public final class TestRouter {
     var properties =
         new PropertyStore(
             map,
-            (_, changes) -> {
+            (basis, changes) -> {
+              if (propertyWriter != null) {
+                return propertyWriter.write(basis, changes);
+              }
               lastPropertyWrite = changes;
               duringPropertyWrite.run();
               return false;
