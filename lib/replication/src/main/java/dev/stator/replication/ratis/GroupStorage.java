@@ -51,6 +51,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
   private final HistoryGuard history;
   private volatile @Nullable FsyncMark mark;
   private volatile @Nullable LogDurability durability;
+  private volatile @Nullable FlushBridge flushIndex;
 
   GroupStorage(
       HardState state,
@@ -191,7 +192,7 @@ final class GroupStorage implements RaftStorageMetadataFile {
               opened.getFlushIndex(),
               log.timer(),
               e -> executor.execute(() -> faults.stop(e)));
-      FlushBridge.install(opened, listener);
+      flushIndex = FlushBridge.install(opened, listener);
       history.recorder().open();
       PollingBridge.stopApplyPolling(log.division());
       CandidateTimeouts.install(log.division(), log.candidacy()::extraWaitNanos);
@@ -240,6 +241,11 @@ final class GroupStorage implements RaftStorageMetadataFile {
   /** See {@link LogDurability#truncating}. */
   void truncating(long index) {
     Objects.requireNonNull(durability).truncating(index);
+  }
+
+  /** See {@link FlushBridge#expectSnapshot}. */
+  void expectSnapshot() {
+    Objects.requireNonNull(flushIndex).expectSnapshot();
   }
 
   void syncMark() {

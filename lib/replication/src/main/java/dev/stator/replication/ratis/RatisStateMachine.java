@@ -457,8 +457,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
         firstInLog);
   }
 
+  /** Ratis calls this just before it replaces the log with a snapshot, on the same thread. */
   @Override
   public void pause() {
+    storage.expectSnapshot();
     if (getLifeCycleState() == LifeCycle.State.RUNNING) {
       getLifeCycle().transition(LifeCycle.State.PAUSING);
       getLifeCycle().transition(LifeCycle.State.PAUSED);
