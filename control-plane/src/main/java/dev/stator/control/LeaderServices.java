@@ -324,7 +324,7 @@ final class LeaderServices {
         new HistoryUpdater(history, member::image, heat::keyLoad, client::copy, member.clock());
     var nodes =
         new NodeHistoryRecorder(
-            config.memberId(), history, reports::alive, member.clock(), System::nanoTime);
+            config.memberId(), history, reports::alive, member.clock(), reports::listened);
     var loop = closing.add(new BackgroundLoop("load-history", () -> updateHistory(updater, nodes)));
     member
         .history()

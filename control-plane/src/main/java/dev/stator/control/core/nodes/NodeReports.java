@@ -44,6 +44,7 @@ public final class NodeReports {
   private final Duration electionTimeout;
   private final LongSupplier nanoTime;
   private final LongSupplier physicalMillis;
+  private final ListeningPeriod listening;
   private final Map<String, LastContact> contacts = new HashMap<>();
 
   /** By partition ID, the nodes whose latest report says that they serve it. Usually just one. */
@@ -58,6 +59,7 @@ public final class NodeReports {
     this.nanoTime = nanoTime;
     this.comparedNanos = nanoTime.getAsLong();
     this.physicalMillis = physicalMillis;
+    this.listening = new ListeningPeriod(nanoTime);
   }
 
   /**
@@ -116,6 +118,7 @@ public final class NodeReports {
 
   /** Like {@link #reported(NodeReport)}, with an ID for {@link #latestWithId}. */
   public synchronized long reported(NodeReport report, long reportId) {
+    listening.heartbeatReceived();
     var known = contacts.get(report.nodeId());
     long ahead = report.physicalMillis() - monotonicMillis();
     var clock = (known == null || !isAlive(known) ? ClockSamples.NONE : known.clock()).with(ahead);
@@ -309,6 +312,14 @@ public final class NodeReports {
   public synchronized boolean alive(String nodeId) {
     var known = contacts.get(nodeId);
     return known != null && isAlive(known);
+  }
+
+  /**
+   * Returns how long this member has been able to receive heartbeats as the leader of a term. Call
+   * it every few seconds, in case no node sends any.
+   */
+  public Duration listened(long term) {
+    return listening.observe(term);
   }
 
   /** Returns the time since the node's last heartbeat, or null if this member has had none. */

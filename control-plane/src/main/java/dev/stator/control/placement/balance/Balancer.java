@@ -54,7 +54,6 @@ public final class Balancer {
   private final JobSubmitter submitter;
   private final LongSupplier nanoTime;
   private final SnapshotBuilder snapshots;
-  private final ListeningPeriod listening;
   private final BalancerMetrics metrics;
   private volatile History history = History.NONE;
   private volatile @Nullable Summary summary;
@@ -91,7 +90,6 @@ public final class Balancer {
     this.submitter = submitter;
     this.nanoTime = nanoTime;
     this.snapshots = new SnapshotBuilder(reports, heat);
-    this.listening = new ListeningPeriod(nanoTime);
     this.metrics = new BalancerMetrics(memberId);
   }
 
@@ -113,7 +111,7 @@ public final class Balancer {
     }
     var last = summary;
     if (last != null && last.term() == term && nanoTime.getAsLong() - last.nextRoundNanos() < 0) {
-      listening.observe(term);
+      reports.listened(term);
       return INTERVAL;
     }
     var round = plan(term);
@@ -126,7 +124,7 @@ public final class Balancer {
     try {
       for (var action : actions) {
         // A round with many actions must not look like a suspended process.
-        listening.observe(term);
+        reports.listened(term);
         if (maySubmit(term) && !submit(term, action)) {
           refused.add(action.job());
         }
@@ -170,7 +168,7 @@ public final class Balancer {
     var last = history;
     var before = last.term() == term ? last : History.NONE;
     var metadata = log.metadata();
-    var listened = listening.observe(term);
+    var listened = reports.listened(term);
     var snapshot = snapshots.build(metadata, listened, before.refused());
     if (listened.compareTo(WARM_UP) < 0 || !isInitialised(metadata.image())) {
       return new Round(metadata, snapshot, new Plan(List.of(), List.of(), before.memory()));

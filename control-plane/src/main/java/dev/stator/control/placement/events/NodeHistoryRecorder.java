@@ -1,7 +1,6 @@
 package dev.stator.control.placement.events;
 
 import dev.stator.control.core.nodes.NodeReports;
-import dev.stator.control.placement.balance.ListeningPeriod;
 import dev.stator.control.placement.history.LoadHistory;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.ClusterHeat;
@@ -11,12 +10,13 @@ import dev.stator.model.history.ClusterEvent.Category;
 import dev.stator.model.history.ClusterEvent.Level;
 import dev.stator.model.history.HistoryRecord.NodeStatus;
 import dev.stator.proto.node.LatencyReport;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,23 +30,24 @@ public final class NodeHistoryRecorder {
   private final LoadHistory history;
   private final Predicate<String> alive;
   private final InstantSource clock;
-  private final ListeningPeriod listening;
+  private final LongFunction<Duration> listened;
   private long recordedTerm = -1;
 
   /**
    * @param alive tests whether a node has sent a heartbeat within {@link NodeReports#SILENCE_MAX}
+   * @param listened see {@link NodeReports#listened}
    */
   public NodeHistoryRecorder(
       String memberId,
       LoadHistory history,
       Predicate<String> alive,
       InstantSource clock,
-      LongSupplier nanoTime) {
+      LongFunction<Duration> listened) {
     this.memberId = memberId;
     this.history = history;
     this.alive = alive;
     this.clock = clock;
-    this.listening = new ListeningPeriod(nanoTime);
+    this.listened = listened;
   }
 
   /** Call this about every two seconds while the member leads. */
@@ -59,7 +60,7 @@ public final class NodeHistoryRecorder {
           "Member %s became the leader of the control plane in term %d.".formatted(memberId, term);
       history.recordEvents(List.of(ClusterEvent.info(Category.CONTROL_PLANE, text).at(now, 0)));
     }
-    boolean listenedLongEnough = listening.observe(term).compareTo(NodeReports.SILENCE_MAX) >= 0;
+    boolean listenedLongEnough = listened.apply(term).compareTo(NodeReports.SILENCE_MAX) >= 0;
     history.recordNodeLoad(heat, latencies);
     for (var node : image.nodes().values()) {
       String nodeId = node.nodeId();

@@ -31,6 +31,10 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
 
   long term = 1;
   Duration proposalTime = Duration.ZERO;
+
+  /** How long each round takes to plan. Heartbeats arrive meanwhile. */
+  int planningSeconds;
+
   Balancer balancer;
 
   @SuppressWarnings("NullAway.Init")
@@ -71,6 +75,10 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
   }
 
   private ClusterHeat heat(ClusterImage image) {
+    for (int i = 0; i < planningSeconds; i++) {
+      control.pass(Duration.ofSeconds(1));
+      nodes.reports().forEach(control.reports()::reported);
+    }
     var partitions = new HashMap<Long, PartitionHeat>();
     for (var partition : image.partitions().values()) {
       long id = partition.partitionId();

@@ -81,6 +81,15 @@ class BalancerTest extends BalancerFixture {
   }
 
   @Test
+  void slowPlanningDoesNotRestartTheNodeTimeout() throws InterruptedException {
+    start("az3");
+    planningSeconds = 6;
+    nodes.stop("n3", true);
+
+    runUntil("the rebuild starts", () -> !jobs("REBUILD").isEmpty());
+  }
+
+  @Test
   void aLongRoundDoesNotRestartTheNodeTimeout() throws InterruptedException {
     start("az3");
     proposalTime = Duration.ofSeconds(3);

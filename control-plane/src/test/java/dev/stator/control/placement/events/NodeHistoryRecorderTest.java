@@ -2,6 +2,7 @@ package dev.stator.control.placement.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.stator.control.core.nodes.NodeReports;
 import dev.stator.control.placement.history.HistoryUpdater;
 import dev.stator.control.placement.history.LoadHistory;
 import dev.stator.model.cluster.ClusterImage;
@@ -40,8 +41,9 @@ class NodeHistoryRecorderTest {
   private @Nullable NodeProcess process;
 
   private NodeHistoryRecorder monitor(String memberId) {
+    var reports = new NodeReports(() -> now * 1_000_000, () -> now);
     return new NodeHistoryRecorder(
-        memberId, history, _ -> process != null, clock, () -> now * 1_000_000);
+        memberId, history, _ -> process != null, clock, reports::listened);
   }
 
   private void pass(int seconds) {

@@ -1,4 +1,4 @@
-package dev.stator.control.placement.balance;
+package dev.stator.control.core.nodes;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -8,8 +8,11 @@ import java.util.function.LongSupplier;
  * be known to have been silent for longer. The period restarts with each term, and after the
  * process was suspended. Thread-safe.
  */
-public final class ListeningPeriod {
-  /** A longer gap between two rounds means that the process was not running. */
+final class ListeningPeriod {
+  /**
+   * A longer gap without a heartbeat or a call of {@link #observe} means that the process was not
+   * running.
+   */
   private static final Duration GAP_MAX = Duration.ofSeconds(5);
 
   private final LongSupplier nanoTime;
@@ -17,12 +20,17 @@ public final class ListeningPeriod {
   private long sinceNanos;
   private long lastNanos;
 
-  public ListeningPeriod(LongSupplier nanoTime) {
+  ListeningPeriod(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
+  /** Records a heartbeat, which shows that the process runs, however slow its rounds are. */
+  synchronized void heartbeatReceived() {
+    observe(term);
+  }
+
   /** Records that this member leads in the given term, and returns the length of the period. */
-  public synchronized Duration observe(long currentTerm) {
+  synchronized Duration observe(long currentTerm) {
     long now = nanoTime.getAsLong();
     if (currentTerm != term || now - lastNanos > GAP_MAX.toNanos()) {
       term = currentTerm;
