@@ -17,6 +17,7 @@ import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OrderResults;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.service.NodeOrders.PlannedTrim;
 import dev.stator.storage.snapshot.SnapshotSender;
 import dev.stator.storage.store.StoreClosedException;
 import dev.stator.storage.stream.StreamTrimPlanner;
@@ -173,19 +174,19 @@ public final class LeaderAdminHandler {
     return new VersionedResult(OrderResults.of(proposal), version);
   }
 
-  OrderResult trimStream(long partitionId, long expectedTerm, int tableId, long keepMillis) {
+  PlannedTrim planTrim(long partitionId, long expectedTerm, int tableId, long keepMillis) {
     var replica = replicas.get(partitionId);
     long term = replica == null ? 0 : replica.partition().log().servingTerm();
     if (replica == null || term == 0 || (expectedTerm != 0 && expectedTerm != term)) {
-      return new OrderResult.NotLeader(
-          replica == null ? null : replica.partition().log().status().leader());
+      return new PlannedTrim(notLeader(partitionId));
     }
     if (keepMillis < 0) {
-      return new OrderResult.Impossible("The age of the records to keep is negative");
+      return new PlannedTrim(
+          new OrderResult.Impossible("The age of the records to keep is negative"));
     }
     long nowMillis = replica.state().deletionMillis();
     if (nowMillis == 0 && keepMillis > 0) {
-      return new OrderResult.Refused("The leader does not trust its clock");
+      return new PlannedTrim(new OrderResult.Refused("The leader does not trust its clock"));
     }
     try {
       var trim =
@@ -193,13 +194,30 @@ public final class LeaderAdminHandler {
               .trimTable(tableId, keepMillis == 0 ? Long.MAX_VALUE : nowMillis - keepMillis);
       // An empty command confirms that this node still leads, and so has seen all records.
       var body = Objects.requireNonNullElse(trim, new LogCommand.TrimStreams(0, List.of()));
-      return OrderResults.of(proposal(partitionId, term, CommandCodec.encode(LogCommand.of(body))));
+      return new PlannedTrim(new OrderResult.Done(), CommandCodec.encode(LogCommand.of(body)));
     } catch (KeyUnavailableException e) {
-      return new OrderResult.Impossible(
-          "The table's key is unavailable, so the age of its records is unknown. Only the whole stream can be trimmed");
+      return new PlannedTrim(
+          new OrderResult.Impossible(
+              "The table's key is unavailable, so the age of its records is unknown. Only the whole stream can be trimmed"));
     } catch (StoreClosedException | ReplicaEmptyException e) {
-      return new OrderResult.NotLeader(null);
+      return new PlannedTrim(new OrderResult.NotLeader(null));
     }
+  }
+
+  OrderResult trimStream(long partitionId, long expectedTerm, Bytes command) {
+    if (!(CommandCodec.decode(command).body() instanceof LogCommand.TrimStreams)) {
+      return new OrderResult.Impossible("The command does not trim a stream");
+    }
+    long term = currentTerm(partitionId);
+    return expectedTerm != 0 && expectedTerm != term
+        ? notLeader(partitionId)
+        : OrderResults.of(proposal(partitionId, term, command));
+  }
+
+  private OrderResult notLeader(long partitionId) {
+    var replica = replicas.get(partitionId);
+    return new OrderResult.NotLeader(
+        replica == null ? null : replica.partition().log().status().leader());
   }
 
   Verification verify(long partitionId, long verifyId) {

@@ -116,8 +116,13 @@ public final class NodeOrderHandler implements NodeOrders {
   }
 
   @Override
-  public OrderResult trimStream(long partitionId, long term, int tableId, long keepMillis) {
-    return leaders.trimStream(partitionId, term, tableId, keepMillis);
+  public PlannedTrim planTrim(long partitionId, long term, int tableId, long keepMillis) {
+    return leaders.planTrim(partitionId, term, tableId, keepMillis);
+  }
+
+  @Override
+  public OrderResult trimStream(long partitionId, long term, Bytes command) {
+    return leaders.trimStream(partitionId, term, command);
   }
 
   @Override

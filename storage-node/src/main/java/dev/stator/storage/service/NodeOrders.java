@@ -55,8 +55,22 @@ public interface NodeOrders {
   /** Freezes a partition that this node leads, for a merge. */
   OrderResult freezePartition(FreezeOrder order);
 
-  /** Deletes a table's stream records in a partition that this node leads, except the newest. */
-  OrderResult trimStream(long partitionId, long term, int tableId, long keepMillis);
+  /**
+   * The records that a trim deletes.
+   *
+   * @param command an encoded TrimStreams command if the result is Done, and otherwise empty
+   */
+  record PlannedTrim(OrderResult result, Bytes command) {
+    public PlannedTrim(OrderResult refusal) {
+      this(refusal, Bytes.EMPTY);
+    }
+  }
+
+  /** Chooses a table's stream records in a partition that this node leads, except the newest. */
+  PlannedTrim planTrim(long partitionId, long term, int tableId, long keepMillis);
+
+  /** Proposes the command of a {@link PlannedTrim}. */
+  OrderResult trimStream(long partitionId, long term, Bytes command);
 
   /** Flushes the replica's store. */
   OrderResult flushReplica(long partitionId);

@@ -203,15 +203,25 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
 
   @Override
   public void trimStream(TrimStreamRequest request, StreamObserver<OrderReply> reply) {
-    answer(
-        reply,
-        node ->
-            NodeCodec.encode(
-                node.trimStream(
-                    request.getPartitionId(),
-                    request.getTerm(),
-                    request.getTableId(),
-                    request.getKeepMillis())));
+    answer(reply, node -> trimStream(node, request));
+  }
+
+  /** A client of an earlier release plans and trims with one call. */
+  private static OrderReply trimStream(NodeOrders node, TrimStreamRequest request) {
+    long partitionId = request.getPartitionId();
+    var command = bytes(request.getPlannedTrim());
+    if (command.isEmpty()) {
+      var plan =
+          node.planTrim(
+              partitionId, request.getTerm(), request.getTableId(), request.getKeepMillis());
+      command = plan.command();
+      if (command.isEmpty() || request.getPlanOnly()) {
+        return NodeCodec.encode(plan.result()).toBuilder()
+            .setPlannedTrim(ByteString.copyFrom(command.buffer()))
+            .build();
+      }
+    }
+    return NodeCodec.encode(node.trimStream(partitionId, request.getTerm(), command));
   }
 
   @Override

@@ -6,21 +6,36 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import dev.stator.model.Bytes;
 import dev.stator.model.recovery.ResumeOrder;
+import dev.stator.model.table.StreamView;
 import dev.stator.proto.cluster.ClusterCodec;
+import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.node.FencingToken;
 import dev.stator.proto.node.NodeCodec;
 import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.wire.DataTaskServiceGrpc;
 import dev.stator.proto.wire.NodeServiceGrpc;
 import dev.stator.proto.wire.ReplicaRecoveryServiceGrpc;
+import dev.stator.proto.wire.TrimStreamRequest;
+import dev.stator.rpc.node.NodeClient;
+import dev.stator.storage.fixture.Commands;
 import dev.stator.testing.Await;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -97,6 +112,64 @@ class LateOrdersTest extends StorageNodesFixture {
                 atSameLeader),
         () -> assertInstanceOf(OrderResult.NotLeader.class, atNextLeader),
         () -> assertEquals(3, client("nb").status().replica(1).voters().size()));
+  }
+
+  @Test
+  void aLateStreamTrimKeepsNewerRecords() {
+    createPartition();
+    publish(partition());
+    propose(new LogCommand.SetTable(Commands.streamed(StreamView.NEW_IMAGE, 1)));
+    put("old", 1);
+    var sent = new ArrayList<TrimStreamRequest>();
+
+    // Repeated, because an election would make the leader refuse the late calls.
+    Await.until(
+        "a trim and its late copies run in one term",
+        () -> {
+          String leader = leader();
+          var channel = channels.to(nodes.get(leader).serviceAddress());
+          sent.clear();
+          var result =
+              new NodeClient(
+                      ClientInterceptors.intercept(channel, recordTrims(sent)), Await.TIMEOUT)
+                  .trimStream(1, term(leader), Commands.TABLE.tableId(), Duration.ZERO);
+          put("new", steps.incrementAndGet());
+          var node = NodeServiceGrpc.newBlockingStub(channel);
+          return result instanceof OrderResult.Done
+              && sent.stream().allMatch(late -> node.trimStream(late).getDone());
+        });
+
+    assertEquals(1, await(this::streamRecords));
+  }
+
+  private static ClientInterceptor recordTrims(List<TrimStreamRequest> sent) {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, R> ClientCall<Q, R> interceptCall(
+          MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+          @Override
+          public void sendMessage(Q message) {
+            sent.add((TrimStreamRequest) message);
+            super.sendMessage(message);
+          }
+        };
+      }
+    };
+  }
+
+  /** Returns null if the leader has changed. */
+  private @Nullable Integer streamRecords() {
+    var exchange = nodes.get(leader()).exchange();
+    var list = new StorageCall.Shards(1, Commands.TABLE.tableId(), Commands.LABEL, Bytes.EMPTY);
+    if (!(exchange.call(list).join() instanceof StorageReply.Shards(var shards, _, _))) {
+      return null;
+    }
+    var shard = shards.getFirst();
+    var read = new StorageCall.Changes(1, shard.id(), shard.start(), 100, 1 << 20);
+    return exchange.call(read).join() instanceof StorageReply.Changes(var page)
+        ? page.changes().size()
+        : null;
   }
 
   private long term(String id) {

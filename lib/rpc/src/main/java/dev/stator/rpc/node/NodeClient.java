@@ -295,10 +295,11 @@ public final class NodeClient {
   }
 
   /**
-   * Asks the partition's leader to delete a table's stream records older than {@code keep}.
+   * Asks the partition's leader to delete a table's stream records older than {@code keep}. One
+   * call chooses the records and a second deletes them, so a late copy of either deletes no others.
    *
    * @param term the partition's Raft term. A leader in another term replies {@link
-   *     OrderResult.NotLeader} with its own ID, because a late call would delete newer records
+   *     OrderResult.NotLeader} with its own ID
    */
   public OrderResult trimStream(long partitionId, long term, int tableId, Duration keep) {
     var request =
@@ -306,9 +307,15 @@ public final class NodeClient {
             .setPartitionId(partitionId)
             .setTableId(tableId)
             .setTerm(term)
-            .setKeepMillis(keep.toMillis())
-            .build();
-    return order(node -> node.trimStream(request));
+            .setKeepMillis(keep.toMillis());
+    return order(node -> {
+      var plan = node.trimStream(request.setPlanOnly(true).build());
+      // There is no command after a refusal, or if a node of an earlier release has trimmed.
+      return plan.getPlannedTrim().isEmpty()
+          ? plan
+          : node.trimStream(
+              request.setPlanOnly(false).setPlannedTrim(plan.getPlannedTrim()).build());
+    });
   }
 
   /** Makes what the node's replica has applied durable. */
