@@ -49,7 +49,17 @@ public final class BackupRequests {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{3,255}");
 
   /** A new job, and the changes that submit it. */
-  public record Submission(DataJob job, List<PropertyChange> changes) {}
+  public record Submission(DataJob job, List<PropertyChange> changes) {
+    /** Returns the submission of the same job with more attributes. */
+    public Submission with(Map<String, String> attributes) {
+      var changed = job.with(attributes);
+      return new Submission(
+          changed,
+          changes.stream()
+              .map(change -> change.key().equals(job.property()) ? changed.creation() : change)
+              .toList());
+    }
+  }
 
   private BackupRequests() {}
 

@@ -128,6 +128,7 @@ public enum PropertyFamily {
       key("data-job/", ROUTER, "DataJobCodec").custom(),
       key("pitr/listing/", ROUTER, "ListingPage"),
       key("last-export", ROUTER, "ExportSpec").custom(),
+      key("last-backup", ROUTER, "CreateBackup"),
       key("last-bulk-put", ROUTER, "StartBulkPutItems"),
       key("pitr/lookup/", ROUTER, "PitrProperties").custom()),
 

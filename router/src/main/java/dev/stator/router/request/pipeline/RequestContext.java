@@ -175,7 +175,8 @@ public final class RequestContext {
     return position == NOT_IN_BATCH ? writeId() : writeId().part(position);
   }
 
-  private synchronized WriteId writeId() {
+  /** Returns the ID under which the request's retries are deduplicated. */
+  public synchronized WriteId writeId() {
     var id = writeId;
     if (id == null) {
       id = writeIds.get();

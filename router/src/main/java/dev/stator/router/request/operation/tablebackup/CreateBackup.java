@@ -2,19 +2,25 @@ package dev.stator.router.request.operation.tablebackup;
 
 import dev.stator.coordination.tablebackup.BackupRequests;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.datajob.DataJob;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.tablebackup.BackupRecord;
+import dev.stator.model.write.SdkAttempt;
 import dev.stator.proto.tablebackup.BackupRecords;
 import dev.stator.router.request.datajob.DataJobs;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
+import dev.stator.router.request.pipeline.WriteId;
 import dev.stator.router.support.property.PropertyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +30,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CreateBackup implements OperationHandler {
   private static final Duration CUT_TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long after its start a backup answers the retries of its request. */
+  private static final Duration RETRY_WINDOW = Duration.ofMinutes(10);
+
+  // The attributes of a job that identify its request.
+  private static final String REQUEST = "request";
+  private static final String FIRST_ATTEMPT = "firstAttempt";
+
+  /** Every submission replaces it, so one that is based on an outdated map is decided again. */
+  private static final String LAST_JOB_PROPERTY = "last-backup";
+
+  private static final int LAST_JOB_SINCE_VERSION = 5;
 
   @Override
   public Reply handle(Call call) {
@@ -44,7 +62,7 @@ public final class CreateBackup implements OperationHandler {
     String name = call.members().requiredText("BackupName");
     return call.services()
         .properties()
-        .update(image -> {
+        .updateContended(image -> {
           var table = image.table(arn.account(), arn.region(), arn.name());
           if (table == null) {
             throw new RequestException(ErrorCode.TABLE_NOT_FOUND, "Table not found: " + arn.name());
@@ -52,9 +70,71 @@ public final class CreateBackup implements OperationHandler {
           DataJobs.requireSupported(image);
           call.reauthorize(table, "");
           call.tables().keys().requireAccessible(table);
-          var submission = BackupRequests.create(image, table, name, "", call.nowMillis());
-          return new PropertyStore.Edit<>(submission.changes(), submission.job());
+          var id = call.context().writeId();
+          var earlier = earlierAttempt(image, table, id, call.nowMillis());
+          return earlier != null
+              ? new PropertyStore.Edit<>(List.of(), earlier)
+              : withRequest(
+                  image, BackupRequests.create(image, table, name, "", call.nowMillis()), id);
         });
+  }
+
+  /**
+   * Returns the job of another attempt of the request, unless its backup was given up. As with
+   * writes, a first attempt never receives another request's result.
+   */
+  private static @Nullable DataJob earlierAttempt(
+      ClusterImage image, TableRecord table, WriteId id, long nowMillis) {
+    String request = id.requestId().hex();
+    for (var job :
+        DataJob.ofTable(image, table.account(), table.region(), table.name()).reversed()) {
+      if (!request.equals(job.attributes().get(REQUEST))
+          || !table.tableUuid().equals(job.attribute(BackupRequests.TABLE_UUID))
+          || nowMillis - job.startedMillis() > RETRY_WINDOW.toMillis()) {
+        continue;
+      }
+      var backup = BackupRecords.find(image, job.id());
+      if (job.failure() != null
+          || backup == null
+          || backup.status() == BackupRecord.Status.DELETING) {
+        continue;
+      }
+      if (!id.isNew()) {
+        return job;
+      }
+      if (!job.attributes().containsKey(FIRST_ATTEMPT)) {
+        throw RequestException.validation(
+            "This request created no backup: it is a first attempt, but a retry with the same invocation ID and body has already created one. If this is a new backup, send it with a new invocation ID.");
+      }
+    }
+    return null;
+  }
+
+  /** Records the request in its job, if the client's retries can be recognized. */
+  private static PropertyStore.Edit<DataJob> withRequest(
+      ClusterImage image, BackupRequests.Submission submission, WriteId id) {
+    if (id.isNew() && !(id.attempt() instanceof SdkAttempt.First)) {
+      return new PropertyStore.Edit<>(submission.changes(), submission.job());
+    }
+    String request = id.requestId().hex();
+    var recorded =
+        submission.with(
+            id.isNew()
+                ? Map.of(REQUEST, request, FIRST_ATTEMPT, "true")
+                : Map.of(REQUEST, request));
+    var changes = new ArrayList<>(recorded.changes());
+    if (image.clusterVersion() >= LAST_JOB_SINCE_VERSION) {
+      String last = image.properties().get(LAST_JOB_PROPERTY);
+      String next =
+          new JsonOutput()
+              .beginObject()
+              .name("id")
+              .text(recorded.job().id())
+              .endObject()
+              .toString();
+      changes.add(PropertyChange.replace(LAST_JOB_PROPERTY, last, next));
+    }
+    return new PropertyStore.Edit<>(changes, recorded.job());
   }
 
   /** Also true if the job has failed. */
