@@ -22,8 +22,11 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
   private static final String LIST = "list";
   private static final String NUMBER = "n";
 
+  private final ItemApis apis;
+
   DynamoEntries(DynamoDbClient client, String table) {
     super(client, table);
+    apis = new ItemApis(client);
   }
 
   @Override
@@ -36,12 +39,12 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
 
   @Override
   public Answer<Boolean> insert(long entry) {
-    return putItem(key(entry));
+    return write(() -> apis.put(table, key(entry)));
   }
 
   @Override
   public Answer<Boolean> delete(long entry) {
-    return deleteItem(key(entry));
+    return write(() -> apis.delete(table, key(entry)));
   }
 
   @Override

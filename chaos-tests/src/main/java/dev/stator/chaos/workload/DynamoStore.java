@@ -30,6 +30,7 @@ import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
+import software.amazon.awssdk.services.dynamodb.model.DuplicateItemException;
 import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.ScanResponse;
@@ -65,6 +66,7 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
 
   private final DynamoDbClient client;
   private final List<String> tables;
+  private final ItemApis apis;
   private final DynamoEntries entries;
   private final DynamoIndexed indexed;
   private final DynamoDbStreamsClient streams;
@@ -84,6 +86,7 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
     this.tables = List.copyOf(tables);
     client = to(routers, security, DynamoDbClient.builder()).build();
     streams = to(routers, security, DynamoDbStreamsClient.builder()).build();
+    apis = new ItemApis(client);
     entries = new DynamoEntries(client, entryTable);
     indexed = new DynamoIndexed(client, indexedTable);
     streamed = new DynamoStreamed(client, streams, streamedTable);
@@ -179,9 +182,7 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
   @Override
   public Answer<Long> read(String key) {
     return call(() -> {
-      var item =
-          client.getItem(b -> b.tableName(table(key)).key(key(key)).consistentRead(true)).item();
-      var value = item.get(VALUE);
+      var value = apis.read(table(key), KEY, AttributeValue.fromS(key)).get(VALUE);
       return value == null ? 0L : Long.parseLong(value.n());
     });
   }
@@ -189,9 +190,7 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
   @Override
   public Answer<Long> write(String key, long value) {
     return call(() -> {
-      client.putItem(b ->
-          b.tableName(table(key))
-              .item(Map.of(KEY, AttributeValue.fromS(key), VALUE, number(value))));
+      apis.put(table(key), Map.of(KEY, AttributeValue.fromS(key), VALUE, number(value)));
       return value;
     });
   }
@@ -199,25 +198,50 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
   @Override
   public Answer<Boolean> compareAndSet(String key, long expected, long value) {
     try {
-      client.updateItem(b -> {
-        b.tableName(table(key)).key(key(key)).updateExpression("SET #v = :new");
-        b.expressionAttributeNames(Map.of("#v", VALUE));
-        if (expected == 0) {
-          b.conditionExpression("attribute_not_exists(#v)");
-          b.expressionAttributeValues(Map.of(":new", number(value)));
-        } else {
-          b.conditionExpression("#v = :old");
-          b.expressionAttributeValues(Map.of(":new", number(value), ":old", number(expected)));
-        }
-      });
+      if (value % 2 == 0) {
+        updateIfEqual(key, expected, value);
+      } else {
+        executeIfEqual(key, expected, value);
+      }
       return new Answer.Known<>(true);
-    } catch (ConditionalCheckFailedException refused) {
+    } catch (ConditionalCheckFailedException | DuplicateItemException refused) {
       // The refusal is that of the last attempt; an earlier one may still be on its way.
       var attempts = refused.numAttempts();
       return attempts != null && attempts > 1 ? unknown(refused) : new Answer.Known<>(false);
     } catch (SdkException failed) {
       return unknown(failed);
     }
+  }
+
+  private void updateIfEqual(String key, long expected, long value) {
+    client.updateItem(b -> {
+      b.tableName(table(key)).key(key(key)).updateExpression("SET #v = :new");
+      b.expressionAttributeNames(Map.of("#v", VALUE));
+      if (expected == 0) {
+        b.conditionExpression("attribute_not_exists(#v)");
+        b.expressionAttributeValues(Map.of(":new", number(value)));
+      } else {
+        b.conditionExpression("#v = :old");
+        b.expressionAttributeValues(Map.of(":new", number(value), ":old", number(expected)));
+      }
+    });
+  }
+
+  /** Like {@link #updateIfEqual}, in PartiQL. Every item has a number. */
+  private void executeIfEqual(String key, long expected, long value) {
+    var id = AttributeValue.fromS(key);
+    client.executeStatement(b -> {
+      if (expected == 0) {
+        b.statement(
+            "INSERT INTO \"%s\" VALUE {'%s': ?, '%s': ?}".formatted(table(key), KEY, VALUE));
+        b.parameters(id, number(value));
+      } else {
+        b.statement(
+            "UPDATE \"%1$s\" SET %3$s = ? WHERE %2$s = ? AND %3$s = ?"
+                .formatted(table(key), KEY, VALUE));
+        b.parameters(number(value), id, number(expected));
+      }
+    });
   }
 
   @Override

@@ -47,7 +47,7 @@ abstract class DynamoTable {
     return write(() -> client.deleteItem(b -> b.tableName(table).key(key)));
   }
 
-  private static Answer<Boolean> write(Runnable request) {
+  static Answer<Boolean> write(Runnable request) {
     return call(() -> {
       request.run();
       return true;
