@@ -17,6 +17,9 @@ public sealed interface TransactionCommand extends LogCommand.Body {
   /** The cluster version that added Execute, Claim and Release. */
   int EXECUTE_VERSION = 3;
 
+  /** The cluster version from which two-phase commit can decide in a ledger row beside an item. */
+  int DECISION_BESIDE_ITEM_VERSION = 5;
+
   @Override
   default int minSemanticsVersion() {
     return 2;
@@ -48,6 +51,13 @@ public sealed interface TransactionCommand extends LogCommand.Body {
     public Prepare {
       writes = List.copyOf(writes);
     }
+
+    @Override
+    public int minSemanticsVersion() {
+      return id.hasPrefix()
+          ? DECISION_BESIDE_ITEM_VERSION
+          : TransactionCommand.super.minSemanticsVersion();
+    }
   }
 
   /**
@@ -64,6 +74,7 @@ public sealed interface TransactionCommand extends LogCommand.Body {
    * Releases an attempt's locks, and applies the write of each lock whose version matches. The
    * outcome is Each, with Applied for an item that changed and otherwise Done.
    *
+   * @param id the attempt, with its own ledger key or that of its token
    * @param commitVersion the highest version of all locks of the transaction, in any partition.
    *     With 0, each change gets its own version as its commit version
    */

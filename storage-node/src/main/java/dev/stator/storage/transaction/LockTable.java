@@ -113,11 +113,18 @@ final class LockTable {
   private void index(Bytes key, StoredLock lock) {
     var id = new TransactionId(Bytes.wrap(lock.id().ledgerKey().toArray()), lock.id().attempt());
     holders.put(Bytes.wrap(key.toArray()), new Holder(id, lock.notAfterMillis(), lock.version()));
-    memoryBytes.addAndGet(LockUsage.bytesOf(key));
+    memoryBytes.addAndGet(bytesOf(key, id));
   }
 
   private void forget(Bytes key) {
-    holders.remove(key);
-    memoryBytes.addAndGet(-LockUsage.bytesOf(key));
+    var holder = holders.remove(key);
+    if (holder != null) {
+      memoryBytes.addAndGet(-bytesOf(key, holder.id()));
+    }
+  }
+
+  /** The prefix of a ledger key can be as long as an item's key. */
+  private static long bytesOf(Bytes key, TransactionId id) {
+    return LockUsage.bytesOf(key) + id.ledgerKey().length() - id.tokenKey().length();
   }
 }

@@ -222,7 +222,10 @@ final class Participant {
   private Outcome finish(TransactionCommand.Finish finish, LockRef ref, ApplyContext entry) {
     var key = ref.rowKey();
     var holder = locks.holder(key);
-    if (holder == null || !holder.id().equals(finish.id())) {
+    // A router of 0.4.0 that replays a token names the token's row, wherever the decision is. Locks
+    // with a prefix exist only from version 5, so this changes the result of no earlier entry.
+    if (holder == null
+        || !(holder.id().equals(finish.id()) || holder.id().withoutPrefix().equals(finish.id()))) {
       return new Outcome.Done();
     }
     // Only a KeylessReplay of version 2 entries gives the prepared lock a lower version. A later

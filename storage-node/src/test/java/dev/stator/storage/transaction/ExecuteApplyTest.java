@@ -84,7 +84,11 @@ class ExecuteApplyTest {
     return protocol == Protocol.TWO_PHASE
         ? new WriteCoordinator(transaction, _ -> 1)
         : SinglePartitionCoordinator.of(
-            transaction, notAfter, protocol == Protocol.TWO_ROUNDS, _ -> 1);
+            transaction,
+            notAfter,
+            protocol == Protocol.TWO_ROUNDS,
+            _ -> 1,
+            next -> new WriteCoordinator(next, _ -> 1));
   }
 
   private TransactionResult run(Protocol protocol, String fingerprint, ItemWrite... writes) {

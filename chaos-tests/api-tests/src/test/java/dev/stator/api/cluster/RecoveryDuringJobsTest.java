@@ -8,13 +8,23 @@ import dev.stator.admin.recovery.RecoveryAdmin;
 import dev.stator.admin.recovery.RecoveryReport;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
+import dev.stator.model.Bytes;
 import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
+import dev.stator.model.item.ItemWriter;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.Keyspace;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryOptions.Fallback;
+import dev.stator.model.table.TableSchema;
 import dev.stator.model.transaction.TransactionId;
+import dev.stator.model.write.ItemWrite;
+import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.TransactionCommand;
+import dev.stator.rpc.node.ItemClient;
 import dev.stator.testing.Await;
 import dev.stator.testing.Soak;
 import dev.stator.testing.cluster.TestClient;
@@ -167,38 +177,28 @@ class RecoveryDuringJobsTest {
     var halves = splitAndFill("Ledger");
     var lost = fixture.admin().image().partition(halves.right).range();
     var table = client.table("Ledger");
-    String token =
-        Stream.iterate(0, n -> n + 1)
-            .map(n -> "token" + n)
-            .filter(each ->
-                lost.contains(TransactionId.ledgerKey(table.account(), table.region(), each)))
-            .findFirst()
-            .orElseThrow();
     var ids = halves.lower.stream().limit(2).collect(Collectors.toSet());
-    // These conditions do not fit into one command, so the transaction needs two-phase commit.
-    String condition =
-        "`ConditionExpression`:`v <> :a AND v <> :b`,`ExpressionAttributeValues`:{`:a`:{`S`:`%1$s`},`:b`:{`S`:`%1$s`}}"
-            .formatted("x".repeat(300_000));
-    String deletes =
-        ids.stream()
-            .map(id ->
-                "{`Delete`:{`TableName`:`Ledger`,`Key`:{`id`:{`S`:`%s`}},%s}}"
-                    .formatted(id, condition))
-            .collect(Collectors.joining(","));
     restartWithout(halves.right, "n1", "n2", "n3");
     client.await("the items serve", () -> fixture.ids("Ledger", 0).equals(halves.lower));
-    var caller =
-        Thread.ofVirtual()
-            .start(() ->
-                client.attempt(
-                    "TransactWriteItems",
-                    "{`ClientRequestToken`:`%s`,`TransactItems`:[%s]}".formatted(token, deletes)));
+
+    // A router has died after this Prepare. The transaction's first item is in the lost partition.
+    var decision =
+        new TransactionId(TransactionId.ledgerKey(table.account(), table.region(), "token"), 1)
+            .withPrefix(rowKey(table.schema(), halves.upper.iterator().next()));
+    var deletes = ids.stream().map(id -> delete(table.schema(), id)).toList();
+    var prepare = new TransactionCommand.Prepare(decision, Long.MAX_VALUE / 2, deletes);
+    var call = new StorageCall.Write(halves.left, CommandCodec.encode(LogCommand.of(prepare)));
     client.await(
         "the transaction is reported",
-        () ->
-            AffectedTransactions.list(fixture.admin(), List.of(lost)).transactions().stream()
-                .anyMatch(each -> !each.committed() && idsOf(each).equals(ids)));
-    caller.interrupt();
+        () -> {
+          for (var node : fixture.admin().image().nodes().values()) {
+            var _ =
+                new ItemClient(fixture.admin().channel(node.serviceAddress()), Await.TIMEOUT)
+                    .call(call);
+          }
+          return AffectedTransactions.list(fixture.admin(), List.of(lost)).transactions().stream()
+              .anyMatch(each -> !each.committed() && idsOf(each).equals(ids));
+        });
     fixture.awaitPlan(EMPTY, reports -> reports.size() == 1 && reports.getFirst().starts());
     TestClient.expect(
         client.stator("cluster", "recover", "--all", "--empty", "--accept-data-loss", "--json"),
@@ -216,6 +216,21 @@ class RecoveryDuringJobsTest {
     var kept = fixture.ids("Ledger");
     assertTrue(kept.containsAll(ids) || Collections.disjoint(kept, ids), kept.toString());
     assertHealthy();
+  }
+
+  private static Bytes rowKey(TableSchema table, String id) {
+    return Keyspace.baseRow(
+        table, new ItemWriter().beginItem().name("id").string(id).endItem().take());
+  }
+
+  private static ItemWrite delete(TableSchema table, String id) {
+    return new ItemWrite(
+        table.tableId(),
+        table.version(),
+        rowKey(table, id),
+        new ItemWrite.Operation.Delete(),
+        null,
+        ItemWrite.Returns.NONE);
   }
 
   private static Set<String> idsOf(AffectedTransactions.Transaction transaction) {

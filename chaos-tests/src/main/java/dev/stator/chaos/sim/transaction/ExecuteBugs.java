@@ -67,7 +67,10 @@ final class ExecuteBugs {
         TransactionCommand.Decide.class,
         (command, decide, entry, next) -> {
           var outcome = next.apply(command, entry);
-          return resolvesClaim(decide) && outcome instanceof Outcome.Decided
+          return resolvesClaim(decide)
+                  && outcome instanceof Outcome.Decided(var winner)
+                  && winner != null
+                  && winner.locks().isEmpty()
               ? NOT_COMMITTED
               : outcome;
         });
@@ -85,6 +88,6 @@ final class ExecuteBugs {
   }
 
   private static boolean resolvesClaim(TransactionCommand.Decide decide) {
-    return decide.id().hasPrefix();
+    return decide.id().hasPrefix() && decide.commit() == null;
   }
 }

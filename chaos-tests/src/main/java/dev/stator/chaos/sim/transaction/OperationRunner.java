@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Does the router's part of each operation, with the real coordinator and read validation. */
@@ -37,13 +38,19 @@ final class OperationRunner {
 
   private final EventLoop loop;
   private final SimulatedTables tables;
+  private final OutageCheck outageCheck;
   private final StepDriver coordinators;
   private final TransactionBug bug;
 
   OperationRunner(
-      EventLoop loop, SimulatedTables tables, int entryItemBytesMax, TransactionBug bug) {
+      EventLoop loop,
+      SimulatedTables tables,
+      OutageCheck outageCheck,
+      int entryItemBytesMax,
+      TransactionBug bug) {
     this.loop = loop;
     this.tables = tables;
+    this.outageCheck = outageCheck;
     this.coordinators = new StepDriver(loop, "coordinator", CRASH_PERCENT, entryItemBytesMax);
     this.bug = bug;
   }
@@ -107,15 +114,23 @@ final class OperationRunner {
   private StepFunction<TransactionResult> coordinator(
       WriteTransaction transaction, SimulatedRouter router) {
     if (loop.random().nextInt(ONE_FROM_EARLIER_RELEASE) == 0) {
+      outageCheck.exempt(transaction.id());
       return new EarlierRelease(new WriteCoordinator(transaction, router));
     }
+    var partitioner = outageCheck.track(transaction, router);
+    Function<WriteTransaction, WriteCoordinator> twoPhase =
+        attempt ->
+            bug == TransactionBug.DECISION_IN_TOKEN_ROW
+                ? new WriteCoordinator(attempt, partitioner)
+                : WriteCoordinator.of(attempt, _ -> attempt.notAfterMillis(), partitioner);
     var single =
         SinglePartitionCoordinator.of(
             transaction,
             transaction.notAfterMillis(),
             loop.random().nextInt(ONE_ALWAYS_CLAIMS) == 0,
-            router);
-    return single != null ? single : new WriteCoordinator(transaction, router);
+            partitioner,
+            twoPhase);
+    return single != null ? single : twoPhase.apply(transaction);
   }
 
   /** A coordinator that does not know claims, and so decodes them as Done. */

@@ -77,9 +77,15 @@ final class SimulatedCluster implements AutoCloseable {
     return Objects.requireNonNull(byStart.floorEntry(key)).getValue();
   }
 
-  /** Starts a split at the key or a merge, unless a job is running. */
+  boolean isJobRunning() {
+    return jobRuns;
+  }
+
+  /**
+   * Starts a split at the key or a merge, unless a job is running or a partition is unavailable.
+   */
   void startJob(Bytes splitKey) {
-    if (jobRuns) {
+    if (jobRuns || !byStart.values().stream().allMatch(SimulatedPartition::isAvailable)) {
       return;
     }
     var partitions = partitions();

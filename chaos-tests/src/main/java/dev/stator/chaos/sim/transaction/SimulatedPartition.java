@@ -54,6 +54,7 @@ final class SimulatedPartition implements AutoCloseable {
   private final List<Entry> log = new ArrayList<>();
   private final List<Proposal> proposals = new ArrayList<>();
   private long skewMillis;
+  private boolean available = true;
   private PartitionStateMachine state;
 
   private SimulatedPartition(Host host, long id) {
@@ -117,6 +118,15 @@ final class SimulatedPartition implements AutoCloseable {
 
   long id() {
     return id;
+  }
+
+  /** An unavailable partition has no majority. It receives no requests and recovers nothing. */
+  boolean isAvailable() {
+    return available;
+  }
+
+  void setAvailable(boolean available) {
+    this.available = available;
   }
 
   PartitionStateMachine state() {

@@ -2,13 +2,16 @@ package dev.stator.chaos.sim.transaction;
 
 import dev.stator.coordination.transaction.Partitioner;
 import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -56,6 +59,7 @@ final class SimulatedRouter implements Partitioner {
 
   private final EventLoop loop;
   private final SimulatedCluster cluster;
+  private final Set<Long> unresponsive = new HashSet<>();
   private NavigableMap<Bytes, SimulatedPartition> map;
 
   SimulatedRouter(EventLoop loop, SimulatedCluster cluster) {
@@ -76,6 +80,16 @@ final class SimulatedRouter implements Partitioner {
   @Override
   public long partitionOf(Bytes key) {
     return target(key).id();
+  }
+
+  @Override
+  public boolean isUnresponsive(Bytes key) {
+    return unresponsive.contains(partitionOf(key));
+  }
+
+  /** Returns the range of a key's partition in this router's map. */
+  KeyRange rangeOf(Bytes key) {
+    return new KeyRange(Objects.requireNonNull(map.floorKey(key)), map.higherKey(key));
   }
 
   private SimulatedPartition target(Bytes key) {
@@ -116,7 +130,11 @@ final class SimulatedRouter implements Partitioner {
   private <T> int transmit(Bytes key, Handler<T> handler, Responder<T> responder) {
     var partition = target(key);
     Runnable arrival =
-        () -> handler.handle(partition, response -> deliver(() -> responder.respond(response)));
+        () -> {
+          if (partition.isAvailable()) {
+            handler.handle(partition, response -> deliver(() -> responder.respond(response)));
+          }
+        };
     deliver(arrival);
     if (!loop.fault(DUPLICATED_PERCENT)) {
       return 1;
@@ -156,6 +174,7 @@ final class SimulatedRouter implements Partitioner {
               handler,
               response -> {
                 if (response != null) {
+                  unresponsive.remove(partitionOf(key));
                   end(response);
                 } else {
                   map = cluster.map();
@@ -172,6 +191,7 @@ final class SimulatedRouter implements Partitioner {
       if (ended || failedTry != tries) {
         return;
       }
+      unresponsive.add(partitionOf(key));
       if (giveUp || tries == TRIES_MAX) {
         loop.count("request without response");
         end(null);

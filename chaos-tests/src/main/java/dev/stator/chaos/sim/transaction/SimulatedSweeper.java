@@ -45,7 +45,7 @@ final class SimulatedSweeper {
     for (var partition : cluster.partitions()) {
       for (var open : partition.openTransactions()) {
         seen.add(open.id());
-        if (seenBefore.contains(open.id())) {
+        if (partition.isAvailable() && seenBefore.contains(open.id())) {
           recoveries.run(
               bug.recovery(new Recovery(open, router)), router, _ -> loop.count("recovery"));
         }

@@ -73,7 +73,12 @@ final class StepDriver {
               requests.stream().map(Request::routingKey).toList(),
               i -> handler(requests.get(i)),
               outcomes -> {
-                countClaim(requests.getFirst().command(), outcomes.getFirst());
+                countClaim(requests.getLast().command(), outcomes.getLast());
+                if (requests.size() > 1
+                    && requests.getLast().command() instanceof TransactionCommand.Claim) {
+                  loop.count(
+                      outcomes.getLast() == null ? "locks without a claim" : "Claim with Prepare");
+                }
                 advance(function, function.next(outcomes), router, then);
               });
       case Step.Return<R>(var result, var followUp) -> {
@@ -125,10 +130,13 @@ final class StepDriver {
     if (outcome instanceof Outcome.Claimed(var holder)
         && !(command instanceof TransactionCommand.Claim(_, var own) && own.equals(holder))) {
       loop.count(role + " " + command.getClass().getSimpleName() + " met a claim");
-    } else if (command instanceof TransactionCommand.Decide(var id, _, _)
+    } else if (command instanceof TransactionCommand.Decide(var id, _, var commit)
         && id.hasPrefix()
         && outcome instanceof Outcome.Decided(var winner)) {
-      loop.count(winner == null ? "claimant aborted" : "claimant had committed");
+      loop.count(
+          winner == null
+              ? "claimant aborted"
+              : commit == null ? "claimant had committed" : "commit beside an item");
     }
   }
 

@@ -76,6 +76,9 @@ enum TransactionBug {
   /** A two-phase commit is granted although the token is claimed. */
   CLAIM_IGNORED_BY_COMMIT,
 
+  /** Two-phase commit always decides in the token's row, as it does before cluster version 5. */
+  DECISION_IN_TOKEN_ROW,
+
   /** The child of a split starts without ledger rows. */
   LEDGER_LOST_IN_SPLIT,
 
@@ -122,7 +125,12 @@ enum TransactionBug {
       case CLAIMANT_NOT_ABORTED -> intercepting(ExecuteBugs::claimantNotAborted);
       case COMMITTED_CLAIM_RELEASED -> intercepting(ExecuteBugs::committedClaimReleased);
       case CLAIM_IGNORED_BY_COMMIT -> intercepting(ExecuteBugs::claimIgnoredByCommit);
-      case NONE, PARTIAL_COMMIT, READ_NOT_VALIDATED, TOKEN_IGNORED, ONE_ROUND_READ_NOT_VALIDATED ->
+      case NONE,
+          PARTIAL_COMMIT,
+          DECISION_IN_TOKEN_ROW,
+          READ_NOT_VALIDATED,
+          TOKEN_IGNORED,
+          ONE_ROUND_READ_NOT_VALIDATED ->
           Features.STANDARD;
     };
   }

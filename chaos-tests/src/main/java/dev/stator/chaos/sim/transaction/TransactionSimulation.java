@@ -16,16 +16,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One seed of the simulation. Clients run all transaction workloads under faults. The faults then
- * stop, recovery gets time to finish, and the histories and the partitions are checked.
+ * One seed of the simulation. Clients run all transaction workloads under faults, and at last with
+ * one partition unavailable. The faults then stop, recovery gets time to finish, and the histories
+ * and the partitions are checked.
  */
 final class TransactionSimulation {
   /**
-   * The name of the verdict on the partitions' rows. The others have the names of the workloads.
+   * The name of the verdict on the partitions' rows. Each workload has a verdict of its own name.
    */
   static final String CLEANUP = "cleanup";
 
+  /** The name of the verdict of {@link OutageCheck}. */
+  static final String OUTAGE = "outage";
+
   private static final int ACTIVE_MILLIS = 5_000;
+  private static final int OUTAGE_MILLIS = 1_500;
   private static final int QUIET_MILLIS = 2_000;
   private static final int CLIENTS_PER_WORKLOAD = 3;
   private static final int THINK_MILLIS_MAX = 30;
@@ -56,6 +61,7 @@ final class TransactionSimulation {
   private final OperationRunner runner;
   private final SimulatedSweeper sweeper;
   private final List<TransactionWorkload> workloads = TransactionWorkload.all();
+  private final OutageCheck outageCheck = new OutageCheck();
   private int runningCalls;
 
   private TransactionSimulation(EventLoop loop, SimulatedCluster cluster, TransactionBug bug) {
@@ -65,7 +71,7 @@ final class TransactionSimulation {
     this.cluster = cluster;
     this.tables = new SimulatedTables(loop, cluster);
     this.routers = List.of(new SimulatedRouter(loop, cluster), new SimulatedRouter(loop, cluster));
-    this.runner = new OperationRunner(loop, tables, entryItemBytesMax, bug);
+    this.runner = new OperationRunner(loop, tables, outageCheck, entryItemBytesMax, bug);
     this.sweeper = new SimulatedSweeper(loop, cluster, entryItemBytesMax, bug);
   }
 
@@ -74,7 +80,7 @@ final class TransactionSimulation {
     try (var cluster = new SimulatedCluster(loop, bug.features())) {
       var simulation = new TransactionSimulation(loop, cluster, bug);
       simulation.simulate();
-      return simulation.check();
+      return simulation.check(simulation.endWithOutage());
     } catch (RuntimeException e) {
       throw new IllegalStateException("The simulation of seed " + seed + " failed", e);
     }
@@ -97,8 +103,22 @@ final class TransactionSimulation {
           loop.count("clock jump");
         });
     loop.runFor(ACTIVE_MILLIS);
+  }
+
+  /** One partition fails while the clients run, and returns some time after they have stopped. */
+  private Verdict endWithOutage() {
+    while (cluster.isJobRunning()) {
+      loop.runFor(1);
+    }
+    var partition = loop.pick(cluster.partitions());
+    partition.setAvailable(false);
+    loop.runFor(OUTAGE_MILLIS);
     loop.deactivate();
     loop.runFor(QUIET_MILLIS);
+    var verdict = outageCheck.check(cluster, partition);
+    partition.setAvailable(true);
+    loop.runFor(QUIET_MILLIS);
+    return verdict;
   }
 
   private void runClient(int client, TransactionWorkload workload) {
@@ -129,13 +149,14 @@ final class TransactionSimulation {
         : SimulatedTables.rowKey(name);
   }
 
-  private Report check() {
+  private Report check(Verdict outage) {
     if (runningCalls != 0) {
       throw new IllegalStateException(runningCalls + " calls did not end");
     }
     var verdicts = new LinkedHashMap<String, Verdict>();
     workloads.forEach(
         workload -> verdicts.put(workload.name(), workload.check(finalItems(workload))));
+    verdicts.put(OUTAGE, outage);
     verdicts.put(CLEANUP, checkCleanup());
     return new Report(verdicts, loop.counts());
   }

@@ -63,6 +63,9 @@ class TransactionSimulationTest {
           "Execute answered Stale",
           "coordinator Claim met a claim",
           "coordinator Decide met a claim",
+          "Claim with Prepare",
+          "locks without a claim",
+          "commit beside an item",
           "claimant aborted",
           "claimant had committed",
           "snapshot in one round",
@@ -137,6 +140,7 @@ class TransactionSimulationTest {
     "CLAIMANT_NOT_ABORTED, token",
     "COMMITTED_CLAIM_RELEASED, token",
     "CLAIM_IGNORED_BY_COMMIT, token",
+    "DECISION_IN_TOKEN_ROW, outage",
     "LEDGER_LOST_IN_SPLIT,",
     "ONE_ROUND_READ_NOT_VALIDATED,"
   })
@@ -147,7 +151,8 @@ class TransactionSimulationTest {
       for (var verdict : TransactionSimulation.run(seed, bug).verdicts().entrySet()) {
         boolean counts =
             checker == null
-                ? !verdict.getKey().equals(TransactionSimulation.CLEANUP)
+                ? !List.of(TransactionSimulation.CLEANUP, TransactionSimulation.OUTAGE)
+                    .contains(verdict.getKey())
                 : verdict.getKey().equals(checker);
         if (counts && verdict.getValue() instanceof Verdict.Violation) {
           System.out.println(bug + " was found by seed " + seed + ": " + verdict);

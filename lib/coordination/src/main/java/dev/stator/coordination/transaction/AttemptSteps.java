@@ -1,5 +1,7 @@
 package dev.stator.coordination.transaction;
 
+import dev.stator.model.Bytes;
+import dev.stator.model.key.Keyspace;
 import dev.stator.model.transaction.CommitRecord;
 import dev.stator.model.transaction.TokenClaim;
 import dev.stator.model.transaction.TransactionId;
@@ -55,56 +57,83 @@ final class AttemptSteps {
     return new Request(id.ledgerKey(), new TransactionCommand.Decide(id, notAfterMillis, null));
   }
 
+  /**
+   * Returns an attempt with a ledger key in the partition of an item, or null if there is none. The
+   * whole key is needed only if a split has divided the item's collection.
+   */
+  static @Nullable TransactionId besideItem(
+      TransactionId id, Bytes rowKey, Partitioner partitioner) {
+    long partition = partitioner.partitionOf(rowKey);
+    for (var prefix : List.of(rowKey.slice(0, Keyspace.FIXED_PREFIX), rowKey)) {
+      var decision = id.withPrefix(prefix);
+      if (partitioner.partitionOf(decision.ledgerKey()) == partition) {
+        return decision;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the request that claims the token for an attempt. */
+  static Request claim(TokenClaim claim) {
+    var tokenKey = claim.decision().tokenKey();
+    return new Request(tokenKey, new TransactionCommand.Claim(tokenKey, claim));
+  }
+
   /** Returns the request that removes an attempt's claim on the token. */
-  Request release(TokenClaim claim) {
-    var ledgerKey = transaction.id().ledgerKey();
-    return new Request(
-        ledgerKey,
-        new TransactionCommand.Release(new TransactionId(ledgerKey, claim.decision().attempt())));
+  static Request release(TokenClaim claim) {
+    var id = claim.decision().withoutPrefix();
+    return new Request(id.ledgerKey(), new TransactionCommand.Release(id));
   }
 
   /**
    * Ends an attempt that can no longer commit, by what the ledger knows of its token.
    *
-   * @param answer the ledger's Decided or Claimed
+   * @param ledgerKey the row that has answered
+   * @param answer its Decided or Claimed
    * @param ifUnused the result if no other attempt has committed the token
    */
-  Step<TransactionResult> afterAbort(@Nullable Outcome answer, TransactionResult ifUnused) {
+  Step<TransactionResult> afterAbort(
+      Bytes ledgerKey, @Nullable Outcome answer, TransactionResult ifUnused) {
     return switch (answer) {
-      case Outcome.Decided(var winner) -> winner == null ? end(ifUnused) : replay(winner);
+      case Outcome.Decided(var winner) ->
+          winner == null ? end(ifUnused) : replay(ledgerKey, winner);
       case Outcome.Claimed(var claim) -> resolve(claim, ifUnused);
       case null, default -> end(new TransactionResult.Unknown());
     };
   }
 
   /**
-   * Aborts the attempt that has claimed the token, and frees the token, unless it has committed.
+   * Aborts the attempt that has claimed the token, and frees the token, unless it has committed. If
+   * the token is known to hold locks, the claimant is left to its coordinator or to recovery.
    */
   private Step<TransactionResult> resolve(TokenClaim claim, TransactionResult ifUnused) {
+    var decision = claim.decision();
+    if (ifUnused instanceof TransactionResult.InProgress) {
+      // The ledger does not store an abort whose deadline has passed, so this only reads the row.
+      return send(abort(decision, 0), answer -> afterAbort(decision.ledgerKey(), answer, ifUnused));
+    }
     return send(
-        abort(claim.decision(), claim.notAfterMillis()),
+        abort(decision, claim.notAfterMillis()),
         answer ->
             answer instanceof Outcome.Decided(var winner) && winner == null
                 ? send(release(claim), _ -> end(ifUnused))
-                : afterAbort(answer, ifUnused));
+                : afterAbort(decision.ledgerKey(), answer, ifUnused));
   }
 
-  private Step<TransactionResult> replay(CommitRecord winner) {
+  private Step<TransactionResult> replay(Bytes ledgerKey, CommitRecord winner) {
     return winner.fingerprint().equals(transaction.fingerprint())
-        ? finish(winner, new TransactionResult.Replayed(winner.itemSizes()))
+        ? finish(ledgerKey, winner, new TransactionResult.Replayed(winner.itemSizes()))
         : end(new TransactionResult.FingerprintMismatch());
   }
 
   /** Applies the locks that a commit has left, and then returns the result. */
-  Step<TransactionResult> finish(CommitRecord winner, TransactionResult result) {
+  Step<TransactionResult> finish(Bytes ledgerKey, CommitRecord winner, TransactionResult result) {
     if (winner.locks().isEmpty()) {
       return end(result);
     }
     var release =
         new LockRelease(
-            new TransactionId(transaction.id().ledgerKey(), winner.attempt()),
-            winner.locks(),
-            partitioner);
+            new TransactionId(ledgerKey, winner.attempt()), winner.locks(), partitioner);
     return unlock(
         release,
         () ->

@@ -9,6 +9,7 @@ import dev.stator.proto.log.LogCommand;
 import dev.stator.proto.log.TransactionCodec;
 import dev.stator.proto.log.TransactionCommand;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -25,7 +26,10 @@ final class LockAcquisition {
   private final long[] sizes;
 
   /** The positions of the writes in each request of the next round. */
-  private List<List<Integer>> groups;
+  private List<List<Integer>> groups = List.of();
+
+  /** The positions of the writes that wait until the next round is answered. */
+  private List<Integer> deferred = List.of();
 
   LockAcquisition(WriteTransaction transaction, Partitioner partitioner) {
     this.transaction = transaction;
@@ -42,18 +46,37 @@ final class LockAcquisition {
         sendable.add(i);
       }
     }
-    this.groups = group(sendable);
+    planRound(sendable);
+  }
+
+  /**
+   * Asks unresponsive partitions first. An attempt that fails on them then has locked nothing
+   * elsewhere.
+   */
+  private void planRound(List<Integer> positions) {
+    var all = group(positions);
+    var first = new ArrayList<List<Integer>>();
+    var others = new ArrayList<Integer>();
+    for (var group : all) {
+      if (partitioner.isUnresponsive(rowKey(group.getFirst()))) {
+        first.add(group);
+      } else {
+        others.addAll(group);
+      }
+    }
+    groups = first.isEmpty() ? all : first;
+    deferred = first.isEmpty() ? List.of() : others;
   }
 
   private List<List<Integer>> group(List<Integer> positions) {
     var all = new ArrayList<List<Integer>>();
     var open = new HashMap<Long, List<Integer>>();
+    long bytesMax = COMMAND_BYTES_MAX - transaction.id().ledgerKey().length();
     for (int position : positions) {
       long partition = partitioner.partitionOf(rowKey(position));
       var group = open.get(partition);
       if (group == null
-          || group.stream().mapToLong(each -> sizes[each]).sum() + sizes[position]
-              > COMMAND_BYTES_MAX) {
+          || group.stream().mapToLong(each -> sizes[each]).sum() + sizes[position] > bytesMax) {
         group = new ArrayList<>();
         open.put(partition, group);
         all.add(group);
@@ -81,10 +104,12 @@ final class LockAcquisition {
   }
 
   void accept(List<? extends @Nullable Outcome> replies) {
-    var skipped = new ArrayList<Integer>();
+    var skipped = new ArrayList<>(deferred);
+    boolean answered = true;
     for (int i = 0; i < groups.size(); i++) {
       var group = groups.get(i);
       Outcome reply = replies.get(i);
+      answered &= reply != null;
       for (int k = 0; k < group.size(); k++) {
         var outcome = reply instanceof Outcome.Each(var each) ? each.get(k) : reply;
         if (outcome instanceof Outcome.Moved) {
@@ -94,7 +119,12 @@ final class LockAcquisition {
         }
       }
     }
-    groups = group(skipped);
+    planRound(answered ? skipped : List.of());
+  }
+
+  /** Whether a partition has refused a Prepare because it is not upgraded yet. */
+  boolean needsUpgrade() {
+    return Arrays.stream(outcomes).anyMatch(Outcome.Stale.class::isInstance);
   }
 
   /** Returns the outcomes of the writes that hold a lock, in their order. */

@@ -2,7 +2,12 @@ package dev.stator.coordination.transaction;
 
 import dev.stator.model.Bytes;
 
-/** Tells which keys probably share a partition. A wrong answer costs a round, but is safe. */
+/** What a process believes about partitions. A wrong answer costs time, but is safe. */
 public interface Partitioner {
   long partitionOf(Bytes key);
+
+  /** Whether the last call to the key's partition found no leader. */
+  default boolean isUnresponsive(Bytes key) {
+    return false;
+  }
 }

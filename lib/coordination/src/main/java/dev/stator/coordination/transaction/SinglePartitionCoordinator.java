@@ -1,15 +1,13 @@
 package dev.stator.coordination.transaction;
 
-import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
-import dev.stator.model.key.Keyspace;
 import dev.stator.model.transaction.TokenClaim;
-import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.TransactionCodec;
 import dev.stator.proto.log.TransactionCommand;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,16 +52,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SinglePartitionCoordinator implements StepFunction<TransactionResult> {
   private final WriteTransaction transaction;
-  private final Partitioner partitioner;
+  private final Function<WriteTransaction, WriteCoordinator> fallback;
   private final AttemptSteps steps;
 
   /** Where and until when Execute decides the attempt. It is sent only if {@link #claims}. */
   private final TokenClaim claim;
 
   private SinglePartitionCoordinator(
-      WriteTransaction transaction, TokenClaim claim, Partitioner partitioner) {
+      WriteTransaction transaction,
+      TokenClaim claim,
+      Partitioner partitioner,
+      Function<WriteTransaction, WriteCoordinator> fallback) {
     this.transaction = transaction;
-    this.partitioner = partitioner;
+    this.fallback = fallback;
     this.claim = claim;
     this.steps = new AttemptSteps(transaction, partitioner);
   }
@@ -73,12 +74,14 @@ public final class SinglePartitionCoordinator implements StepFunction<Transactio
    *
    * @param notAfterMillis the attempt's deadline by the clock of the items' partition
    * @param alwaysClaim whether to use two rounds even if the token is in that partition
+   * @param fallback creates the coordinator of an attempt that needs two-phase commit after all
    */
   public static @Nullable SinglePartitionCoordinator of(
       WriteTransaction transaction,
       long notAfterMillis,
       boolean alwaysClaim,
-      Partitioner partitioner) {
+      Partitioner partitioner,
+      Function<WriteTransaction, WriteCoordinator> fallback) {
     var writes = transaction.writes();
     if (writes.isEmpty()) {
       return null;
@@ -92,7 +95,7 @@ public final class SinglePartitionCoordinator implements StepFunction<Transactio
     }
     var decision = transaction.id();
     if (alwaysClaim || partitioner.partitionOf(decision.ledgerKey()) != partition) {
-      decision = besideItem(decision, firstKey, partition, partitioner);
+      decision = AttemptSteps.besideItem(decision, firstKey, partitioner);
     }
     if (decision == null
         || decision.ledgerKey().length()
@@ -101,19 +104,7 @@ public final class SinglePartitionCoordinator implements StepFunction<Transactio
       return null;
     }
     return new SinglePartitionCoordinator(
-        transaction, new TokenClaim(decision, notAfterMillis), partitioner);
-  }
-
-  /** The whole key is needed only if a split has divided the item's collection. */
-  private static @Nullable TransactionId besideItem(
-      TransactionId id, Bytes rowKey, long partition, Partitioner partitioner) {
-    for (var prefix : List.of(rowKey.slice(0, Keyspace.FIXED_PREFIX), rowKey)) {
-      var decision = id.withPrefix(prefix);
-      if (partitioner.partitionOf(decision.ledgerKey()) == partition) {
-        return decision;
-      }
-    }
-    return null;
+        transaction, new TokenClaim(decision, notAfterMillis), partitioner, fallback);
   }
 
   private boolean claims() {
@@ -133,14 +124,14 @@ public final class SinglePartitionCoordinator implements StepFunction<Transactio
   private Step<TransactionResult> claim() {
     var ledgerKey = transaction.id().ledgerKey();
     return steps.send(
-        new Request(ledgerKey, new TransactionCommand.Claim(ledgerKey, claim)),
+        AttemptSteps.claim(claim),
         answer ->
             switch (answer) {
               case Outcome.Claimed(var holder) when holder.equals(claim) -> execute();
               case Outcome.Claimed _, Outcome.Decided _ ->
-                  steps.afterAbort(answer, TransactionResult.Aborted.BY_LEDGER);
+                  steps.afterAbort(ledgerKey, answer, TransactionResult.Aborted.BY_LEDGER);
               case Outcome.Stale _ -> twoPhaseCommit();
-              case null, default -> AttemptSteps.end(TransactionResult.Aborted.NO_ANSWER);
+              case null, default -> AttemptSteps.end(TransactionResult.Aborted.TOKEN_UNAVAILABLE);
             });
   }
 
@@ -163,7 +154,9 @@ public final class SinglePartitionCoordinator implements StepFunction<Transactio
                       () -> AttemptSteps.end(TransactionResult.Aborted.expired(clockMillis)));
               case Outcome.Stale _ -> afterRelease(this::twoPhaseCommit);
               case Outcome.Rejected throttled -> throttled(throttled);
-              case null, default -> steps.afterAbort(answer, TransactionResult.Aborted.BY_LEDGER);
+              case null, default ->
+                  steps.afterAbort(
+                      claim.decision().ledgerKey(), answer, TransactionResult.Aborted.BY_LEDGER);
             });
   }
 
@@ -195,25 +188,20 @@ public final class SinglePartitionCoordinator implements StepFunction<Transactio
         ? fail(cancelled)
         : steps.send(
             AttemptSteps.abort(claim.decision(), claim.notAfterMillis()),
-            answer -> steps.afterAbort(answer, cancelled));
+            answer -> steps.afterAbort(claim.decision().ledgerKey(), answer, cancelled));
   }
 
   /** The release only saves the token's next request from resolving the claim. */
   private Step<TransactionResult> fail(TransactionResult result) {
-    return new Step.Return<>(result, claims() ? List.of(steps.release(claim)) : List.of());
+    return new Step.Return<>(result, claims() ? List.of(AttemptSteps.release(claim)) : List.of());
   }
 
   private Step<TransactionResult> afterRelease(Supplier<Step<TransactionResult>> then) {
-    return claims() ? steps.send(steps.release(claim), _ -> then.get()) : then.get();
+    return claims() ? steps.send(AttemptSteps.release(claim), _ -> then.get()) : then.get();
   }
 
   /** Uses the next attempt number, because the token's row may have aborted this one. */
   private Step<TransactionResult> twoPhaseCommit() {
-    var id = new TransactionId(transaction.id().ledgerKey(), transaction.id().attempt() + 1);
-    return steps.continueWith(
-        new WriteCoordinator(
-            new WriteTransaction(
-                id, transaction.fingerprint(), transaction.notAfterMillis(), transaction.writes()),
-            partitioner));
+    return steps.continueWith(fallback.apply(transaction.nextAttempt()));
   }
 }

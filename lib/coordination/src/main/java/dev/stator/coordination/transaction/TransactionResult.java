@@ -33,6 +33,8 @@ public sealed interface TransactionResult {
    */
   record Aborted(String why) implements TransactionResult {
     static final Aborted NO_ANSWER = new Aborted("A partition did not answer in time.");
+    static final Aborted TOKEN_UNAVAILABLE =
+        new Aborted("The partition that records its token did not answer in time.");
     static final Aborted BY_LEDGER =
         new Aborted("The transaction took too long, or met another request with its token.");
 

@@ -17,4 +17,10 @@ public record WriteTransaction(
   public WriteTransaction {
     writes = List.copyOf(writes);
   }
+
+  /** Returns the attempt that replaces this one with another protocol. */
+  WriteTransaction nextAttempt() {
+    return new WriteTransaction(
+        new TransactionId(id.ledgerKey(), id.attempt() + 1), fingerprint, notAfterMillis, writes);
+  }
 }

@@ -30,6 +30,11 @@ public record TransactionId(Bytes ledgerKey, long attempt) {
     }
   }
 
+  /** Returns this attempt with the key of its token's row. */
+  public TransactionId withoutPrefix() {
+    return new TransactionId(tokenKey(), attempt);
+  }
+
   /** Returns this attempt with a ledger key that starts with a prefix, and so lies next to it. */
   public TransactionId withPrefix(Bytes prefix) {
     var key = ByteBuffer.allocate(prefix.length() + ledgerKey.length());

@@ -69,7 +69,7 @@ final class TransactionWriter {
    * Why the router could not send a Claim, a Prepare or an Execute, or check the commit condition.
    * The request fails with this error after its locks are discarded.
    */
-  private @Nullable RequestException failure;
+  private volatile @Nullable RequestException failure;
 
   /** The error of the last Prepare or Execute that was throttled. */
   private volatile @Nullable RequestException throttled;
@@ -181,10 +181,10 @@ final class TransactionWriter {
 
   private StepFunction<TransactionResult> coordinator(WriteTransaction transaction) {
     var single = needsLocks ? null : client.singlePartitionCoordinator(transaction);
-    return single != null ? single : new WriteCoordinator(transaction, client);
+    return single != null ? single : client.writeCoordinator(transaction);
   }
 
-  /** Sends the requests of one step, which all have the same kind of command. */
+  /** Sends the requests of one step. They are of one kind, except for a Claim after Prepares. */
   private List<@Nullable Outcome> send(List<Request> requests) {
     if (requests.getFirst().command() instanceof TransactionCommand.Execute execute) {
       protocol = execute.id().hasPrefix() ? Protocol.TWO_ROUNDS : Protocol.ONE_ROUND;
@@ -197,7 +197,7 @@ final class TransactionWriter {
     if (requests.getFirst().command() instanceof TransactionCommand.Prepare) {
       protocol = Protocol.TWO_PHASE;
       try {
-        return client.prepare(requests, deadlineNanos, memory, error -> throttled = error);
+        return client.prepare(requests, deadlineNanos, memory, this::recordThrottled);
       } catch (RequestException e) {
         failure = e;
         return Collections.<@Nullable Outcome>nCopies(requests.size(), null);
@@ -215,6 +215,14 @@ final class TransactionWriter {
       }
     }
     return outcomes;
+  }
+
+  private void recordThrottled(Request sent, RequestException error) {
+    if (sent.command() instanceof TransactionCommand.Claim) {
+      failure = error;
+    } else {
+      throttled = error;
+    }
   }
 
   private @Nullable Outcome execute(Request request) {

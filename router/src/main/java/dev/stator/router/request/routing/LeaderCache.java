@@ -42,6 +42,12 @@ final class LeaderCache {
     return leader != null && leader.confirmed ? leader.nodeId : null;
   }
 
+  /** Whether a call has failed, and no leader has answered since. */
+  boolean isDoubted(PartitionRecord partition) {
+    var leader = leaders.get(partition.partitionId());
+    return leader != null && !leader.confirmed;
+  }
+
   /** Whether the confirmed leader has answered since a {@link System#nanoTime}. */
   boolean hasAnsweredSince(PartitionRecord partition, long nanos) {
     var leader = leaders.get(partition.partitionId());

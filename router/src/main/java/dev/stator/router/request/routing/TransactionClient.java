@@ -3,6 +3,7 @@ package dev.stator.router.request.routing;
 import dev.stator.coordination.transaction.Partitioner;
 import dev.stator.coordination.transaction.Request;
 import dev.stator.coordination.transaction.SinglePartitionCoordinator;
+import dev.stator.coordination.transaction.WriteCoordinator;
 import dev.stator.coordination.transaction.WriteTransaction;
 import dev.stator.model.Bytes;
 import dev.stator.model.encryption.EncryptionState;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -93,13 +95,30 @@ public final class TransactionClient implements Partitioner {
       return null;
     }
     return SinglePartitionCoordinator.of(
-        transaction, client.notAfterMillis(first.rowKey()), /* alwaysClaim= */ encrypted, this);
+        transaction,
+        client.notAfterMillis(first.rowKey()),
+        /* alwaysClaim= */ encrypted,
+        this,
+        this::writeCoordinator);
+  }
+
+  /** Returns the coordinator that runs an attempt with two-phase commit. */
+  public WriteCoordinator writeCoordinator(WriteTransaction transaction) {
+    return client.map.get().clusterVersion() < TransactionCommand.DECISION_BESIDE_ITEM_VERSION
+        ? new WriteCoordinator(transaction, this)
+        : WriteCoordinator.of(transaction, client::notAfterMillis, this);
   }
 
   @Override
   public long partitionOf(Bytes key) {
     var partition = client.locations.image().partitionOf(key);
     return partition == null ? -1 : partition.partitionId();
+  }
+
+  @Override
+  public boolean isUnresponsive(Bytes key) {
+    var partition = client.locations.image().partitionOf(key);
+    return partition != null && client.leaders.isDoubted(partition);
   }
 
   /** Returns the deadline of a request that starts now, in {@link System#nanoTime}. */
@@ -145,7 +164,8 @@ public final class TransactionClient implements Partitioner {
   }
 
   /**
-   * Sends Prepare commands. The outcome of one that a partition throttled is Rejected.
+   * Sends Prepare commands, and the Claim of their attempt if it has one. The outcome of one that a
+   * partition throttled is Rejected.
    *
    * @param throttled receives the error behind each such outcome, on any thread
    * @throws RequestException if there is no memory for the commands. None was sent
@@ -154,10 +174,13 @@ public final class TransactionClient implements Partitioner {
       List<Request> requests,
       long deadlineNanos,
       RequestMemory memory,
-      Consumer<RequestException> throttled) {
+      BiConsumer<Request, RequestException> throttled) {
     var commands =
         requests.stream()
-            .map(request -> request.encode(client.notAfterMillis(request.routingKey())))
+            .map(request ->
+                request.command() instanceof TransactionCommand.Prepare
+                    ? request.encode(client.notAfterMillis(request.routingKey()))
+                    : request.encode())
             .toList();
     long bytes = commands.stream().mapToLong(Bytes::length).sum();
     memory.use(bytes);
@@ -167,7 +190,8 @@ public final class TransactionClient implements Partitioner {
           loop(requests.get(i).routingKey(), true, deadlineNanos, memory), write(commands.get(i)));
     }
     var outcomes = unknownOutcomes(requests.size());
-    calls.await((i, reply) -> outcomes.set(i, prepareOutcome(reply, throttled)));
+    calls.await((i, reply) ->
+        outcomes.set(i, prepareOutcome(reply, error -> throttled.accept(requests.get(i), error))));
     memory.release(bytes);
     for (int i = 0; i < requests.size(); i++) {
       client.learnClock(requests.get(i).routingKey(), outcomes.get(i));

@@ -1,7 +1,9 @@
 package dev.stator.router.request.routing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.coordination.transaction.Request;
 import dev.stator.model.transaction.TransactionId;
@@ -14,7 +16,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** When a decision that a partition rejected as expired is known to have had no effect. */
+/**
+ * When an expired decision is known to have had no effect, and which partitions are asked first.
+ */
 class TransactionClientTest extends StorageClientFixture {
   private static final Outcome EXPIRED = new Outcome.Expired(1_700_000_000_000L);
   private static final StorageReply OVERLOADED = new StorageReply.Overloaded();
@@ -34,6 +38,18 @@ class TransactionClientTest extends StorageClientFixture {
   @Test
   void anUnknownOutcomeOfAnyEarlierRoundLeavesTheDecisionUnknown() {
     assertNull(decideAfter(OVERLOADED, UNKNOWN, STALE));
+  }
+
+  @Test
+  void aPartitionIsUnresponsiveFromAFailedCallUntilItsLeaderAnswers() {
+    var transactions = new TransactionClient(client);
+    assertFalse(transactions.isUnresponsive(KEY));
+    var partition = client.locations.image().partitionOf(KEY);
+    client.leaders.doubt(partition, "n1", "n2");
+    assertTrue(transactions.isUnresponsive(KEY));
+    nodes.answers("n2", WRITTEN);
+    write();
+    assertFalse(transactions.isUnresponsive(KEY));
   }
 
   /** Sends a decision at its request's deadline. It expires after the given replies. */

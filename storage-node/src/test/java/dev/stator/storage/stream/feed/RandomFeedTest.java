@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -233,14 +234,13 @@ class RandomFeedTest {
       var id = new TransactionId(TransactionId.ledgerKey("a", "r", "token" + ++counter), counter);
       var writes = random.ints(0, KEYS).distinct().limit(3).mapToObj(this::randomWrite).toList();
       var write = new WriteTransaction(id, Bytes.utf8("f"), Long.MAX_VALUE / 2, writes);
+      Function<WriteTransaction, WriteCoordinator> twoPhase =
+          attempt -> WriteCoordinator.of(attempt, _ -> attempt.notAfterMillis(), partitions::idOf);
       var single =
           SinglePartitionCoordinator.of(
-              write, write.notAfterMillis(), random.nextBoolean(), partitions::idOf);
+              write, write.notAfterMillis(), random.nextBoolean(), partitions::idOf, twoPhase);
       transactions.add(
-          new Transaction(
-              single != null && random.nextBoolean()
-                  ? single
-                  : new WriteCoordinator(write, partitions::idOf)));
+          new Transaction(single != null && random.nextBoolean() ? single : twoPhase.apply(write)));
     }
     var transaction = pick(transactions);
     switch (transaction.step) {
