@@ -17,6 +17,7 @@ import dev.stator.chaos.fault.Program;
 import dev.stator.chaos.fault.Topology;
 import dev.stator.chaos.fault.disk.IoControl;
 import dev.stator.chaos.fault.mistake.MistakeKind;
+import dev.stator.chaos.workload.transaction.PartitionOutageCheck;
 import dev.stator.runtime.health.LoggedExceptions;
 import dev.stator.runtime.pki.IssueOptions;
 import dev.stator.runtime.pki.SecurityDirectory;
@@ -269,6 +270,15 @@ public final class ChaosRun {
     runLog.say("the cluster is well again");
     Map<String, Verdict> verdicts = new LinkedHashMap<>();
     verdicts.putAll(scenario.judge());
+    if (options.outage()) {
+      try (var store = cluster.storeOnlyBy(0)) {
+        var check = new PartitionOutageCheck(store, driver);
+        verdicts.put(PartitionOutageCheck.CHECKER, check.run(cluster.admin().image()));
+      }
+      cluster.heal();
+      cluster.awaitServing();
+      cluster.awaitFollowed();
+    }
     verdicts.put(ReplicaCheck.CHECKER, ReplicaCheck.compare(cluster, driver.logs(), false));
     verdicts.put(IndexCheck.CHECKER, IndexCheck.compare(cluster, IndexCheck.LONG_TIMEOUT_SECONDS));
     verdicts.put(PROCESSES, processes(driver));

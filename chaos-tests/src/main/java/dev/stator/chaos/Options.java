@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param restores backups and point-in-time restores are checked against a history of transfers
  * @param cache reads of a cached table are checked against the staleness bound
  * @param vectors vector searches are compared with exact search
+ * @param outage at the end, some partitions lose their majority, and the others must stay writable
  * @param largeJvm storage nodes and routers have the JVM options of a large machine
  * @param servers each storage node is a {@code stator server}, and there is no other process
  * @param folder where logs and the history are kept, or null for a temporary one that is kept only
@@ -62,6 +63,7 @@ public record Options(
     boolean restores,
     boolean cache,
     boolean vectors,
+    boolean outage,
     boolean largeJvm,
     boolean servers,
     @Nullable Path folder) {
@@ -92,6 +94,8 @@ public record Options(
                                    seconds, and check every restore against bank transfers (netns driver only)
         --cache                    also read a cached table through every router, and check how stale the reads are
         --vectors                  also write and search a vector index, and compare the results with exact search
+        --outage                   at the end, kill two storage nodes during transactions, and check that the items
+                                   of partitions with a majority stay writable
         --jvm small|large          large: storage nodes and routers use the collector and the optimizing compiler
                                    of a large server (default: small; netns driver only)
         --planted-bug NAME         enable a bug that the checkers must find: %s
@@ -186,6 +190,7 @@ public record Options(
     boolean restores = false;
     boolean cache = false;
     boolean vectors = false;
+    boolean outage = false;
     boolean largeJvm = false;
     boolean servers = false;
     Path folder = null;
@@ -213,6 +218,10 @@ public record Options(
       }
       if (flag.equals("--vectors")) {
         vectors = true;
+        continue;
+      }
+      if (flag.equals("--outage")) {
+        outage = true;
         continue;
       }
       if (i + 1 == arguments.length) {
@@ -291,6 +300,7 @@ public record Options(
             restores,
             cache,
             vectors,
+            outage,
             largeJvm,
             servers,
             folder);
@@ -310,6 +320,10 @@ public record Options(
         && (driver == DriverKind.DOCKER || plantedBug != null || balancer || powerCuts > 0)) {
       throw new IllegalArgumentException(
           "--mistakes needs --driver netns, and excludes --planted-bug, --balancer and --power-cuts");
+    }
+    if (outage && (storageNodes == 3 || servers || balancer || plantedBug != null)) {
+      throw new IllegalArgumentException(
+          "--outage needs 4 or 5 storage nodes, and excludes --servers, --balancer and --planted-bug");
     }
     if (restores && faults.contains(FaultKind.CLOCK_JUMP)) {
       throw new IllegalArgumentException(

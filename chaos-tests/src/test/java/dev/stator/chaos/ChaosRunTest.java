@@ -60,6 +60,12 @@ class ChaosRunTest {
                 + "--storage-nodes 3 --reshape none --load minimal"));
   }
 
+  @Soak
+  @Test
+  void anOutageStaysInItsPartitions() {
+    run(0, words("--outage --faults none --reshape none --load minimal"));
+  }
+
   @Test
   void undoingMistakesOnServersLosesNothing() {
     run(0, words("--servers --mistakes empty-directory:all,copied-config-empty:node" + LIGHT));

@@ -120,6 +120,11 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
     return client;
   }
 
+  /** Returns the tables of numbers, whose only key attribute is the string {@code id}. */
+  public List<String> numberTables() {
+    return tables;
+  }
+
   public EntryStore entries() {
     return entries;
   }
