@@ -63,6 +63,7 @@ public final class Router implements AutoCloseable {
   private final FindingSources findings;
   private final CompletionStage<Void> rejected;
   private final @Nullable AdminBootstrap bootstrap;
+  private final IsolationMonitor isolation;
   private final RegionWiring regions;
   private final String host;
   private final HttpEndpoint http;
@@ -78,6 +79,7 @@ public final class Router implements AutoCloseable {
       FindingSources findings,
       CompletionStage<Void> rejected,
       @Nullable AdminBootstrap bootstrap,
+      IsolationMonitor isolation,
       RegionWiring regions,
       String host,
       HttpEndpoint http,
@@ -90,6 +92,7 @@ public final class Router implements AutoCloseable {
     this.findings = findings;
     this.rejected = rejected;
     this.bootstrap = bootstrap;
+    this.isolation = isolation;
     this.regions = regions;
     this.host = host;
     this.http = http;
@@ -207,6 +210,9 @@ public final class Router implements AutoCloseable {
               services);
       var frontEnd = ConsoleWiring.addTo(apiFrontEnd, config, console);
       frontEnd.operations().blockWhile(health::clientsBlockedBecause);
+      var pauses = parts.add(new PauseMonitor(System::nanoTime));
+      pauses.start();
+      frontEnd.operations().watchPauses(pauses::followsLongPause);
       var api = new InProcessApi(config, frontEnd.operations(), controlPlane, map);
       var status = new ClusterStatus(map::image, controlPlane, path.storage()::knownLeaders);
       var http =
@@ -223,6 +229,15 @@ public final class Router implements AutoCloseable {
                   registry));
       boundPort.set(http.port());
       http.reportTo(health);
+      var isolation =
+          parts.add(
+              new IsolationMonitor(
+                  map::image,
+                  controlPlane::calledAddresses,
+                  IsolationMonitor.Links.of(routes.members()),
+                  IsolationMonitor.Links.of(routes.nodes()),
+                  http::closeConnections));
+      isolation.start();
       health.requireToBeReady(
           "region " + config.region(),
           () -> ReplacedProperty.isSet(map.image()) ? "a restore has replaced this cluster" : null);
@@ -256,8 +271,6 @@ public final class Router implements AutoCloseable {
       findings.add(Finding.Check.CONSUMERS, triggers::findings);
       findings.add(Finding.Check.REGIONS, services.regions().transport()::findings);
       findings.add(Finding.Check.REGIONS, links::findings);
-      var pauses = parts.add(new PauseMonitor(System::nanoTime));
-      pauses.start();
       findings.add(Finding.Check.LATENCY, pauses::findings);
       findings.add(
           Finding.Check.REACHABILITY, () -> RouterRules.ofOwnLinks(routes.problems(), map.image()));
@@ -297,6 +310,7 @@ public final class Router implements AutoCloseable {
           findings,
           rejected,
           path.bootstrap(),
+          isolation,
           services.regions(),
           config.host(),
           http,
@@ -384,7 +398,8 @@ public final class Router implements AutoCloseable {
       var finding = ReplicaRules.noPartitions(image);
       return finding.message() + " " + finding.advice();
     }
-    return bootstrap == null ? null : bootstrap.notReadyBecause();
+    String cutOff = isolation.notReadyBecause();
+    return cutOff != null || bootstrap == null ? cutOff : bootstrap.notReadyBecause();
   }
 
   /** Returns why this router cannot become ready without the operator, or null. */

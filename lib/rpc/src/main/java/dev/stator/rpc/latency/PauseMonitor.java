@@ -7,11 +7,19 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Reports repeated pauses of a router, which has no {@link LatencyMonitor}. Thread-safe. */
+/**
+ * Detects long or repeated pauses of a router, which has no {@link LatencyMonitor}. Thread-safe.
+ */
 public final class PauseMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration WINDOW = Duration.ofSeconds(20);
   private static final int PAUSES_MIN = 3;
+
+  /** Requests that have waited for less are covered by deduplication. */
+  private static final long LONG_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** The longest interval between two retransmissions of TCP on Linux. */
+  private static final long RETRANSMISSION_NANOS_MAX = Duration.ofMinutes(2).toNanos();
 
   private record Pause(long endNanos, long nanos) {}
 
@@ -19,10 +27,12 @@ public final class PauseMonitor implements AutoCloseable {
   private final ArrayDeque<Pause> pauses = new ArrayDeque<>();
   private final BackgroundLoop loop = new BackgroundLoop("pause-monitor", this::sample);
   private long dueNanos;
+  private long lateRequestsEndNanos;
 
   public PauseMonitor(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.dueNanos = nanoTime.getAsLong();
+    this.lateRequestsEndNanos = dueNanos;
   }
 
   public void start() {
@@ -35,9 +45,23 @@ public final class PauseMonitor implements AutoCloseable {
     if (now - dueNanos >= INTERVAL.toNanos()) {
       pauses.add(new Pause(now, now - dueNanos));
     }
+    if (now - dueNanos >= LONG_PAUSE_NANOS) {
+      long end = now + LONG_PAUSE_NANOS + Math.min(now - dueNanos, RETRANSMISSION_NANOS_MAX);
+      lateRequestsEndNanos = end - lateRequestsEndNanos > 0 ? end : lateRequestsEndNanos;
+    }
     pauses.removeIf(pause -> now - pause.endNanos() > WINDOW.toNanos());
     dueNanos = now + INTERVAL.toNanos();
     return INTERVAL;
+  }
+
+  /**
+   * Whether requests that were sent during a long pause may still arrive. If the whole machine was
+   * paused, TCP's backoff can delay them for as long again. Does not wait for the next sample,
+   * because requests resume at the same time as the sampling thread.
+   */
+  public synchronized boolean followsLongPause() {
+    long now = nanoTime.getAsLong();
+    return now - dueNanos >= LONG_PAUSE_NANOS || now - lateRequestsEndNanos < 0;
   }
 
   public synchronized List<Finding> findings() {

@@ -3,15 +3,20 @@ package dev.stator.rpc.relay;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -157,6 +162,30 @@ public final class PeerRoutes implements AutoCloseable {
   public boolean shouldAvoid(String address) {
     var monitored = links.get(address);
     return monitored != null && monitored.link.shouldAvoid();
+  }
+
+  /** Returns the addresses of the servers that answer neither directly nor through a relay. */
+  public Set<String> silent() {
+    return links.values().stream()
+        .flatMap(monitored -> Stream.ofNullable(monitored.link.problem()))
+        .filter(
+            problem -> problem.kind() == LinkProblem.Kind.UNREACHABLE && problem.relay() == null)
+        .map(LinkProblem::address)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Starts to ping servers on the paths that calls take. The result blocks, and returns the
+   * addresses that could not be reached within the timeout.
+   */
+  public Supplier<Set<String>> ping(Set<String> addresses, Duration timeout) {
+    var pings = new HashMap<String, CompletableFuture<RelayService.Ping>>();
+    var options = CallOptions.DEFAULT.withWaitForReady();
+    addresses.forEach(address -> pings.put(address, service.ping(to(address), options, timeout)));
+    return () ->
+        addresses.stream()
+            .filter(address -> !Objects.requireNonNull(pings.get(address)).join().answered())
+            .collect(Collectors.toSet());
   }
 
   /** Returns the faulty links, sorted by peer. */

@@ -1,6 +1,8 @@
 package dev.stator.rpc.latency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,28 @@ class PauseMonitorTest {
       monitor.sample();
     }
     return monitor.findings().size();
+  }
+
+  @Test
+  void aLongPauseIsSeenBeforeTheNextSampleAndForAsLongAgain() {
+    findingsAfter(10, 4_000);
+    assertFalse(monitor.followsLongPause());
+
+    nanos.addAndGet(45_000_000_000L);
+    assertTrue(monitor.followsLongPause());
+    monitor.sample();
+    findingsAfter(1, 6_000); // a shorter pause does not end the period early
+    findingsAfter(39, 1_000);
+    assertTrue(monitor.followsLongPause());
+    findingsAfter(6, 1_000);
+    assertFalse(monitor.followsLongPause());
+  }
+
+  @Test
+  void thePeriodAfterAPauseIsLimited() {
+    findingsAfter(1, 3_600_000);
+    findingsAfter(126, 1_000);
+    assertFalse(monitor.followsLongPause());
   }
 
   @Test

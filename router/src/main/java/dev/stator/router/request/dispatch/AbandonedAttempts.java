@@ -5,6 +5,7 @@ import dev.stator.model.error.RequestException;
 import dev.stator.router.security.auth.SigningTime;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * that its retry may have been applied and forgotten.
  *
  * <p>An old date can also come from a skewed clock, and a closed input from a client that still
- * waits for the response. Only an attempt with both is rejected.
+ * waits for the response. Only an attempt with both is rejected. A proxy can hide the close, so the
+ * date alone counts after a long pause of this process.
  */
 final class AbandonedAttempts {
   /** Deduplication covers a wait of 20 seconds. The rest allows for a client clock that leads. */
@@ -26,12 +28,24 @@ final class AbandonedAttempts {
   /** Most requests have the same date as the previous one. */
   private volatile ParsedDate lastDate = new ParsedDate(null, 0);
 
+  private volatile BooleanSupplier followsLongPause = () -> false;
+
+  void watchPauses(BooleanSupplier followsLongPause) {
+    this.followsLongPause = followsLongPause;
+  }
+
   void check(ApiRequest request) {
     long signedSeconds = secondsOf(request.header("x-amz-date"));
-    if (Math.abs(nowSeconds() - signedSeconds) > AGE_SECONDS_MAX
-        && signedSeconds >= earliestSeconds
-        && SdkHeaders.invocationId(request::header) != null
-        && request.isClosedByClient()) {
+    if (Math.abs(nowSeconds() - signedSeconds) <= AGE_SECONDS_MAX
+        || signedSeconds < earliestSeconds) {
+      return;
+    }
+    if (followsLongPause.getAsBoolean()) {
+      throw new RequestException(
+          ErrorCode.INTERNAL_SERVER_ERROR,
+          "The request was stopped, because its date is not current and the router has been paused. Send it again. If this persists, check the client's clock.");
+    }
+    if (SdkHeaders.invocationId(request::header) != null && request.isClosedByClient()) {
       throw new RequestException(
           ErrorCode.INTERNAL_SERVER_ERROR,
           "The request was stopped, because its date is not current and the client has closed the connection. Keep the connection open until the response arrives.");

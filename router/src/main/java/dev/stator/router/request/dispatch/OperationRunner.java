@@ -31,6 +31,7 @@ import io.prometheus.client.Gauge;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -167,6 +168,11 @@ public final class OperationRunner {
   /** Answers 503 while there is a reason, except to the requests of this process. */
   public void blockWhile(Supplier<@Nullable String> reason) {
     blockedBecause = reason;
+  }
+
+  /** Rejects writes whose date is not current while {@code followsLongPause} holds. */
+  public void watchPauses(BooleanSupplier followsLongPause) {
+    abandoned.watchPauses(followsLongPause);
   }
 
   /** Returns the lab's API faults, which the caller updates with each cluster map. */

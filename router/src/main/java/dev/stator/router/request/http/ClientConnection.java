@@ -54,6 +54,7 @@ public final class ClientConnection {
   private volatile boolean closeCheckBlocks;
   private @Nullable RequestPermit permit;
   private Phase phase = Phase.IDLE;
+  private boolean used;
   private long phaseStartNanos;
   private long progressNanos;
   private long phaseBytes;
@@ -162,6 +163,7 @@ public final class ClientConnection {
 
   /** Starts a request whose headers are complete, and returns its memory. */
   public synchronized RequestMemory beginRequest() {
+    used = true;
     enter(Phase.PROCESSING);
     timeline = new RequestTimeline(phaseStartNanos);
     permit = new RequestPermit(admission, closedByClient, closeCheckBlocks, timeline);
@@ -203,6 +205,11 @@ public final class ClientConnection {
   /** Returns how long the connection has been without a request, or 0 if it has one. */
   public synchronized long idleNanos(long nowNanos) {
     return phase == Phase.IDLE ? nowNanos - phaseStartNanos : 0;
+  }
+
+  /** Whether it has had a request. */
+  synchronized boolean isUsed() {
+    return used;
   }
 
   /** Records that the connection's thread is about to read from the socket. */

@@ -37,6 +37,7 @@ public final class ClientConnections extends Collector implements AcceptQueue.Ob
   private static final long IDLE_SEARCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final int EXCESS_MAX = 128;
+  private static final int NEW_CONNECTION_IDLE_FACTOR = 12;
 
   /** Probes and a few clients must get through, however few files are left. */
   private static final int CONNECTIONS_MIN = 8;
@@ -166,13 +167,23 @@ public final class ClientConnections extends Collector implements AcceptQueue.Ob
   /** Makes the next response on each connection, including future ones, its last. */
   synchronized void disableKeepAlive() {
     keepAlive = false;
+    closeAfterResponse();
+  }
+
+  /** Makes the next response on each current connection its last. */
+  void closeAfterResponse() {
     admitted.forEach(ClientConnection::disableKeepAlive);
   }
 
-  /** Closes the connections that have had no request for longer than {@code idleMin}. */
+  /**
+   * Closes the connections that have had no request for longer than {@code idleMin}. A new one gets
+   * more time, because its client is in the TLS handshake or about to send a request.
+   */
   void closeIdle(Duration idleMin) {
     long nowNanos = nanoClock.getAsLong();
-    closeIf(connection -> connection.idleNanos(nowNanos) > idleMin.toNanos());
+    closeIf(connection ->
+        connection.idleNanos(nowNanos)
+            > idleMin.toNanos() * (connection.isUsed() ? 1 : NEW_CONNECTION_IDLE_FACTOR));
   }
 
   /** Closes all connections, and returns their number. */

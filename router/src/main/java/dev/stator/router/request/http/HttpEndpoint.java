@@ -192,6 +192,12 @@ public final class HttpEndpoint implements AutoCloseable {
     connections.disableKeepAlive();
   }
 
+  /** Closes the idle connections, and the others after their response. New ones are accepted. */
+  public void closeConnections() {
+    connections.closeAfterResponse();
+    connections.closeIdle(DRAIN_IDLE_MIN);
+  }
+
   /** Starts to close the listener. Requests in flight continue. */
   public synchronized void stopAccepting() {
     if (stopper.getState() == Thread.State.NEW) {

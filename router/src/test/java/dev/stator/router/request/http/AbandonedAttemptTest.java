@@ -106,6 +106,28 @@ class AbandonedAttemptTest {
     assertTrue(response.startsWith("HTTP/1.1 200"), response);
   }
 
+  /** A proxy can keep its connection open after its client has left. */
+  @ParameterizedTest
+  @CsvSource({
+    "PutItem, 45, true, 500",
+    "PutItem, 45, false, 500",
+    "BatchWriteItem, 45, true, 500",
+    "TransactWriteItems, 45, true, 500",
+    "DeleteTable, 45, true, 500",
+    "GetItem, 45, true, 200",
+    "PutItem, -9, true, 200"
+  })
+  void afterALongPauseAnOldWriteHasNoEffectOnAnOpenConnection(
+      String operation, long ageSeconds, boolean hasId, int status) throws Exception {
+    connect(false);
+    router.runner.watchPauses(resumed::isDone);
+    send(operation, ageSeconds, "Connection: close\r\n" + (hasId ? invocationId() : ""));
+
+    String response = resume();
+    assertTrue(response.startsWith("HTTP/1.1 " + status), response);
+    assertEquals(ageSeconds > 0, router.call("GetItem", BODIES.get("GetItem")).equals("{}"));
+  }
+
   private void connect(boolean https) throws IOException {
     router.runner.blockWhile(() -> {
       paused.complete(true);

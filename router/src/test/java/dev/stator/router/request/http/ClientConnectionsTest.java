@@ -79,6 +79,28 @@ class ClientConnectionsTest {
   }
 
   @Test
+  void closingAfterAResponseLeavesLaterConnectionsAlone() {
+    var earlier = connections.opened(() -> {});
+    connections.closeAfterResponse();
+    assertFalse(earlier.keepsAlive());
+    assertTrue(connections.opened(() -> {}).keepsAlive());
+  }
+
+  @Test
+  void aDrainWaitsLongerForTheFirstRequestOfAConnection() {
+    var used = open("used");
+    used.beginRequest();
+    used.endRequest();
+    open("new");
+    pass(1);
+    connections.closeIdle(Duration.ofMillis(250));
+    assertEquals(List.of("used"), closed);
+    pass(3);
+    connections.closeIdle(Duration.ofMillis(250));
+    assertEquals(List.of("used", "new"), closed);
+  }
+
+  @Test
   void atTheLimitAnIdleConnectionMakesRoomAndBusyOnesDoNot() {
     open("busy").beginRequest();
     open("idle");
