@@ -18,6 +18,7 @@ import dev.stator.chaos.fault.Topology;
 import dev.stator.chaos.fault.disk.IoControl;
 import dev.stator.chaos.fault.mistake.MistakeKind;
 import dev.stator.chaos.workload.transaction.PartitionOutageCheck;
+import dev.stator.chaos.proxy.LoadBalancer;
 import dev.stator.runtime.health.LoggedExceptions;
 import dev.stator.runtime.pki.IssueOptions;
 import dev.stator.runtime.pki.SecurityDirectory;
@@ -94,6 +95,10 @@ public final class ChaosRun {
     if (unbuilt.isEmpty()
         && options.mistakes().stream().anyMatch(m -> m.kind() == MistakeKind.PREVIOUS_BINARY)) {
       unbuilt = Program.lastReleaseUnable();
+    }
+    var proxy = options.proxy();
+    if (unbuilt.isEmpty() && proxy != null) {
+      unbuilt = proxy.unable();
     }
     if (!unbuilt.isEmpty()) {
       return unbuilt;
@@ -196,7 +201,7 @@ public final class ChaosRun {
             options.balancer() || !options.mistakes().isEmpty()
                 ? BalancerCheck.ZONES
                 : options.storageNodes(),
-            options.load() == Options.Load.MINIMAL ? 1 : ROUTERS,
+            routers(options),
             options.splitNewTables(),
             electionTimeout(options),
             withObjectStore(storageFlags(options), options, folder),
@@ -238,6 +243,10 @@ public final class ChaosRun {
       Options options, Path folder, Driver driver, ClusterUnderTest cluster, RunLog runLog)
       throws IOException, InterruptedException {
     cluster.start();
+    var proxy = options.proxy();
+    if (proxy != null) {
+      cluster.startProxy(proxy, folder.resolve("proxy"));
+    }
     runLog.say("the cluster serves");
     if (options.largeJvm()) {
       runLog.say(LargeServerJvm.verify(cluster.topology(), driver.logs()));
@@ -307,8 +316,16 @@ public final class ChaosRun {
   }
 
   private static Path createSecurityDirectory(Path folder, Options run) throws IOException {
-    var options = IssueOptions.DEFAULTS.withHosts(Topology.routerAddresses(ROUTERS, run.servers()));
+    var options =
+        IssueOptions.DEFAULTS.withHosts(Topology.routerAddresses(routers(run), run.servers()));
     return SecurityDirectory.create(folder.resolve("security"), options, null).path();
+  }
+
+  private static int routers(Options options) {
+    if (options.proxy() != null) {
+      return options.servers() ? LoadBalancer.ROUTERS_MAX : ROUTERS;
+    }
+    return options.load() == Options.Load.MINIMAL ? 1 : ROUTERS;
   }
 
   private static Driver driver(Options options, Path folder, RunLog runLog) throws IOException {

@@ -4,6 +4,8 @@ import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.chaos.fault.Driver;
 import dev.stator.chaos.fault.Topology;
+import dev.stator.chaos.proxy.LoadBalancer;
+import dev.stator.chaos.proxy.ProxyKind;
 import dev.stator.chaos.shell.Shell;
 import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.DynamoStore;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +49,7 @@ public final class ClusterUnderTest implements AutoCloseable {
   private static final Duration HEALTHY_MAX = Duration.ofSeconds(90);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
   private static final Duration JOB_MAX = Duration.ofSeconds(30);
+  private static final int PROXY_PORT = 8443;
   private static final String CANARY = "canary";
   private static final String ENTRIES = "ChaosEntries";
   private static final String INDEXED = "ChaosIndexed";
@@ -60,6 +64,7 @@ public final class ClusterUnderTest implements AutoCloseable {
   private final AdminClient admin;
   private final ClientSecurity security;
   private volatile String notFollowed = "";
+  private volatile @Nullable LoadBalancer proxy;
 
   public ClusterUnderTest(Driver driver, Topology topology) throws IOException {
     this.driver = driver;
@@ -122,13 +127,31 @@ public final class ClusterUnderTest implements AutoCloseable {
     }
   }
 
+  /** Starts a load balancer, through which all later clients send, unless they name a router. */
+  public void startProxy(ProxyKind kind, Path directory) throws IOException {
+    proxy = new LoadBalancer(kind, PROXY_PORT, routers(0), topology.securityDirectory(), directory);
+  }
+
+  /** Returns the load balancer's URL, or null if there is none. */
+  public @Nullable URI proxyEndpoint() {
+    var started = proxy;
+    return started == null ? null : started.endpoint();
+  }
+
   /** A client whose own router is the {@code first}, with the others to fall back on. */
   DynamoStore store(int first) {
-    var routers = new ArrayList<URI>();
-    for (int i = 0; i < topology.routers(); i++) {
-      routers.add(router((first + i) % topology.routers()));
-    }
-    return new DynamoStore(routers, security, tables, ENTRIES, INDEXED, STREAMED);
+    return new DynamoStore(endpoints(first), security, tables, ENTRIES, INDEXED, STREAMED);
+  }
+
+  private List<URI> endpoints(int firstRouter) {
+    var balanced = proxyEndpoint();
+    return balanced == null ? routers(firstRouter) : List.of(balanced);
+  }
+
+  private List<URI> routers(int first) {
+    return IntStream.range(first, first + topology.routers())
+        .mapToObj(i -> router(i % topology.routers()))
+        .toList();
   }
 
   /** A client that knows one router only. */
@@ -138,10 +161,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   /** Returns a JSON client that tries the routers in turn, from the {@code first}. */
   DynamoClient jsonClient(int first) {
-    var routers =
-        IntStream.range(first, first + topology.routers())
-            .mapToObj(i -> HostPort.parse(router(i % topology.routers()).toString()))
-            .toList();
+    var routers = endpoints(first).stream().map(each -> HostPort.parse(each.toString())).toList();
     return new DynamoClient(routers, security, Duration.ofSeconds(12), Duration.ofSeconds(12));
   }
 
@@ -314,6 +334,10 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   @Override
   public void close() {
+    var started = proxy;
+    if (started != null) {
+      started.close();
+    }
     admin.close();
   }
 

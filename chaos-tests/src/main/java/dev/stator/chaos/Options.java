@@ -4,6 +4,7 @@ import dev.stator.chaos.fault.FaultKind;
 import dev.stator.chaos.fault.mistake.Mistake;
 import dev.stator.chaos.fault.mistake.MistakeKind;
 import dev.stator.chaos.fault.mistake.Scope;
+import dev.stator.chaos.proxy.ProxyKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ public record Options(
     boolean outage,
     boolean largeJvm,
     boolean servers,
+    @Nullable ProxyKind proxy,
     @Nullable Path folder) {
 
   static final String USAGE =
@@ -102,6 +104,8 @@ public record Options(
         --reads lease|quorum       how the cluster serves strongly consistent reads (default: lease)
         --servers                  run each storage node as a 'stator server', three of them with a control-plane
                                    member, and no other process (netns driver only)
+        --proxy haproxy|nginx      send the clients' requests through this load balancer, with its file from
+                                   deploy/examples/proxy (netns driver only)
         --control-planes 1|3       number of control-plane members (default: 1)
         --storage-nodes 3|4|5      number of storage nodes; moves need at least 4 (default: 4)
         --split-new-tables N       split every new table into N parts, a power of two (default: 1)
@@ -193,6 +197,7 @@ public record Options(
     boolean outage = false;
     boolean largeJvm = false;
     boolean servers = false;
+    ProxyKind proxy = null;
     Path folder = null;
     for (int i = 0; i < arguments.length; i++) {
       var flag = arguments[i];
@@ -247,6 +252,7 @@ public record Options(
         case "--storage-nodes" -> storageNodes = 3 + oneOf(flag, value, "3", "4", "5");
         case "--split-new-tables" -> splitNewTables = Integer.parseInt(value);
         case "--driver" -> driver = choice(DriverKind.class, value);
+        case "--proxy" -> proxy = choice(ProxyKind.class, value);
         case "--folder" -> folder = Path.of(value).toAbsolutePath();
         default -> throw new IllegalArgumentException("no option " + flag);
       }
@@ -303,6 +309,7 @@ public record Options(
             outage,
             largeJvm,
             servers,
+            proxy,
             folder);
     options.checkFaults();
     return options;
@@ -311,6 +318,9 @@ public record Options(
   private void checkFaults() {
     if (servers && (driver == DriverKind.DOCKER || plantedBug != null)) {
       throw new IllegalArgumentException("--servers needs --driver netns and no --planted-bug");
+    }
+    if (proxy != null && (driver == DriverKind.DOCKER || plantedBug != null)) {
+      throw new IllegalArgumentException("--proxy needs --driver netns and no --planted-bug");
     }
     if (balancer && (powerCuts > 0 || faults.contains(FaultKind.FILE_DAMAGE))) {
       throw new IllegalArgumentException(

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Chaos runs against a multi-process cluster; see docs/internals/chaos.md. System properties:
@@ -42,6 +43,13 @@ class ChaosRunTest {
     var result = attempt(60, words("--split-new-tables 4 --jvm large"));
     assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
     assertTrue(result.output().contains("optimizing compiler on"), result.output());
+  }
+
+  @Soak
+  @ParameterizedTest
+  @ValueSource(strings = {"haproxy", "nginx"})
+  void secureServersBehindALoadBalancerViolateNothing(String proxy) {
+    run(180, words("--servers --secure --faults kill,isolate,long-pause --proxy " + proxy));
   }
 
   /** The first torn write cuts the power of all processes. */

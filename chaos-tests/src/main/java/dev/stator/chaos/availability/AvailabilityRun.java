@@ -10,6 +10,7 @@ import dev.stator.chaos.fault.NetnsDriver;
 import dev.stator.chaos.fault.Program;
 import dev.stator.chaos.fault.Topology;
 import dev.stator.chaos.fault.disk.IoControl;
+import dev.stator.chaos.proxy.ProxyKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +63,12 @@ public final class AvailabilityRun implements Callable<Integer> {
   boolean servers;
 
   @Option(
+      names = "--proxy",
+      description =
+          "Send the load through haproxy or nginx, with its file from deploy/examples/proxy.")
+  @Nullable ProxyKind proxy;
+
+  @Option(
       names = "--etcd",
       paramLabel = "PROGRAM",
       description = "Measure this etcd instead, under the faults that apply to it.")
@@ -89,7 +96,10 @@ public final class AvailabilityRun implements Callable<Integer> {
 
   public static void main(String[] arguments) {
     Logger.getLogger("").setLevel(Level.WARNING);
-    System.exit(new CommandLine(new AvailabilityRun(List.of(arguments))).execute(arguments));
+    System.exit(
+        new CommandLine(new AvailabilityRun(List.of(arguments)))
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .execute(arguments));
   }
 
   @Override
@@ -104,6 +114,14 @@ public final class AvailabilityRun implements Callable<Integer> {
         System.err.println("With --etcd, choose from all-disks-slow, disk-stall and disk-slow.");
         return ChaosRun.WRONG_ARGUMENTS;
       }
+    }
+    if (proxy != null && etcd != null) {
+      System.err.println("--proxy does not apply to --etcd.");
+      return ChaosRun.WRONG_ARGUMENTS;
+    }
+    if (proxy != null && !proxy.unable().isEmpty()) {
+      System.out.println("SKIPPED: " + proxy.unable());
+      return ChaosRun.UNABLE;
     }
     if (!NamespaceSandbox.inside()) {
       return ChaosRun.runInSandbox(AvailabilityRun.class, arguments);
@@ -137,6 +155,9 @@ public final class AvailabilityRun implements Callable<Integer> {
       throws IOException, InterruptedException, ExecutionException {
     try (var cluster = new ClusterUnderTest(driver, topology())) {
       cluster.start();
+      if (proxy != null) {
+        cluster.startProxy(proxy, results.resolve("proxy"));
+      }
       FaultTrials.log("the cluster serves");
       try (var safety = new SafetyCheck(cluster, driver, seed, shortForm ? 1000 : 2000)) {
         var database = new StatorDatabase(cluster, driver, load, seed);

@@ -234,8 +234,10 @@ final class StatorDatabase implements Database {
   }
 
   private HttpRequest call(String operation, String singleQuotedJson) {
-    return FixedRateLoad.post(
-            driver.reach(loadedRouter, Topology.HTTP_PORT), singleQuotedJson.replace('\'', '"'))
+    var endpoint =
+        Objects.requireNonNullElse(
+            cluster.proxyEndpoint(), driver.reach(loadedRouter, Topology.HTTP_PORT));
+    return FixedRateLoad.post(endpoint, singleQuotedJson.replace('\'', '"'))
         .header("X-Amz-Target", "DynamoDB_20120810." + operation)
         .header("Authorization", AUTHORIZATION)
         .header("X-Amz-Date", "20260101T000000Z")

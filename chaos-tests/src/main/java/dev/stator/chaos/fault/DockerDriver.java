@@ -369,7 +369,7 @@ public final class DockerDriver implements Driver {
   @Override
   public String unable(FaultKind kind) {
     return switch (kind) {
-      case KILL, KILL_ALL, PAUSE -> "";
+      case KILL, KILL_ALL, PAUSE, LONG_PAUSE -> "";
       case ISOLATE, PARTITION, ONE_WAY -> needs("iptables");
       case SLOW_LINK -> needs("tc");
       case SKEW -> skewable ? "" : needs(FAKETIME);

@@ -20,7 +20,9 @@ public enum FaultKind {
   FILE_DAMAGE,
   IO_ERROR,
   SLOW_DISK,
-  CLOCK_JUMP;
+  CLOCK_JUMP,
+  /** A router pauses for longer than retries are deduplicated. */
+  LONG_PAUSE;
 
   /** Returns the default faults. They can follow each other before the cluster has recovered. */
   public static Set<FaultKind> basic() {

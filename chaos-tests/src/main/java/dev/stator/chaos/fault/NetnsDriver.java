@@ -85,7 +85,16 @@ public final class NetnsDriver implements Driver {
               ? Ext4Disk.unable(NamespaceSandbox.SCRATCH)
               : IoControl.unable();
       case IO_ERROR, SLOW_DISK -> IoControl.unable();
-      case KILL, KILL_ALL, PAUSE, ISOLATE, PARTITION, ONE_WAY, SLOW_LINK, FULL_DISK, FILE_DAMAGE ->
+      case KILL,
+          KILL_ALL,
+          PAUSE,
+          LONG_PAUSE,
+          ISOLATE,
+          PARTITION,
+          ONE_WAY,
+          SLOW_LINK,
+          FULL_DISK,
+          FILE_DAMAGE ->
           "";
     };
   }

@@ -30,12 +30,7 @@ public sealed interface Fault {
     }
   }
 
-  record Pause(String member) implements Fault {
-    @Override
-    public FaultKind kind() {
-      return FaultKind.PAUSE;
-    }
-
+  record Pause(FaultKind kind, String member) implements Fault {
     @Override
     public void inject(FaultInjector injector, ClusterProbe cluster) throws IOException {
       injector.pause(member);

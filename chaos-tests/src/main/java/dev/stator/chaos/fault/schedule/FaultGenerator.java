@@ -50,7 +50,8 @@ final class FaultGenerator {
     return switch (kind) {
       case KILL -> new Fault.Kill(kind, List.of(anyProcess()));
       case KILL_ALL -> new Fault.Kill(kind, turn % 2 == 0 ? topology.names() : nodes);
-      case PAUSE -> new Fault.Pause(anyProcess());
+      case PAUSE -> new Fault.Pause(kind, anyProcess());
+      case LONG_PAUSE -> new Fault.Pause(kind, inTurn(topology.routerNames(), turn));
       case ISOLATE -> new Fault.Isolate(anyProcess());
       case PARTITION -> partition();
       case ONE_WAY -> oneWay();

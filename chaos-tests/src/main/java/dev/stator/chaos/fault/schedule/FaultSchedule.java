@@ -23,6 +23,7 @@ import java.util.Set;
 public record FaultSchedule(
     List<FaultRound> rounds, int required, Duration duration, int lossIndex) {
   private static final Duration LASTING_MIN = Duration.ofSeconds(3);
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(45);
   private static final int LASTING_SPREAD_MILLIS = 3000;
   private static final Duration CALM_MIN = Duration.ofMillis(500);
   private static final int CALM_SPREAD_MILLIS = 2000;
@@ -70,10 +71,12 @@ public record FaultSchedule(
         waiting.addAll(EnumSet.copyOf(kinds));
         Collections.shuffle(waiting, random);
       }
+      var taken = takeCompatible(waiting, overlap);
       var round =
           new FaultRound(
-              takeCompatible(waiting, overlap).stream().map(generator::next).toList(),
-              LASTING_MIN.plusMillis(random.nextInt(LASTING_SPREAD_MILLIS)),
+              taken.stream().map(generator::next).toList(),
+              (taken.contains(FaultKind.LONG_PAUSE) ? LONG_PAUSE : LASTING_MIN)
+                  .plusMillis(random.nextInt(LASTING_SPREAD_MILLIS)),
               CALM_MIN.plusMillis(random.nextInt(CALM_SPREAD_MILLIS)));
       rounds.add(round);
       millis += round.lasting().plus(round.calm()).toMillis();
@@ -116,7 +119,7 @@ public record FaultSchedule(
       case ISOLATE, PARTITION, ONE_WAY, SLOW_LINK -> Resource.NETWORK;
       case IO_ERROR, SLOW_DISK -> Resource.DISK_CALLS;
       case FULL_DISK -> Resource.DISK_SPACE;
-      case PAUSE -> Resource.SCHEDULING;
+      case PAUSE, LONG_PAUSE -> Resource.SCHEDULING;
       case KILL, KILL_ALL, POWER_CUT, TORN_WRITE, FILE_DAMAGE -> Resource.PROCESS;
     };
   }

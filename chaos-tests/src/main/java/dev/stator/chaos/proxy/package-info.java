@@ -1,0 +1,5 @@
+/** Runs HAProxy or nginx with the files of {@code deploy/examples/proxy}. */
+@NullMarked
+package dev.stator.chaos.proxy;
+
+import org.jspecify.annotations.NullMarked;
