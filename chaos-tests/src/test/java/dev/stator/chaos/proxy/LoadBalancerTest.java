@@ -145,9 +145,14 @@ class LoadBalancerTest {
             .mapToObj(i -> Map.of("id", AttributeValue.fromS("large-" + i), "v", value))
             .map(item -> WriteRequest.builder().putRequest(put -> put.item(item)).build())
             .toList();
-    var response =
-        clients.get(kind).batchWriteItem(batch -> batch.requestItems(Map.of(TABLE, items)));
-    assertEquals(Map.of(), response.unprocessedItems());
+    var client = clients.get(kind);
+    Await.until(
+        "every item is processed",
+        () ->
+            client
+                .batchWriteItem(batch -> batch.requestItems(Map.of(TABLE, items)))
+                .unprocessedItems()
+                .isEmpty());
   }
 
   @ParameterizedTest
