@@ -1,5 +1,8 @@
 package dev.stator.deploy.role;
 
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.Map;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.Values;
@@ -55,17 +58,20 @@ final class Lifecycle extends Collector {
   }
 
   private final Health health;
+  private final IntConsumer exit;
   private final Duration delay;
   private final Duration timeout;
   private final CompletableFuture<Void> failed = new CompletableFuture<>();
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final CompletableFuture<Void> restart = new CompletableFuture<>();
   private volatile Phase phase = Phase.STARTING;
   private Runnable onSignal = () -> {};
   private final List<Consumer<Duration>> drains = new ArrayList<>();
 
-  Lifecycle(Settings settings, Health health) {
+  Lifecycle(Settings settings, Health health, IntConsumer exit) {
     this.health = health;
+    this.exit = exit;
     this.delay = limit(settings.get(SHUTDOWN_DELAY));
     this.timeout = limit(settings.get(SHUTDOWN_TIMEOUT));
     health.requireToBeReady("process", this::notReadyBecause);
@@ -101,7 +107,7 @@ final class Lifecycle extends Collector {
   /** Exits without the shutdown delay. */
   void fail(int exitCode) {
     failed.complete(null);
-    Thread.ofPlatform().name("exit").start(() -> System.exit(exitCode));
+    Thread.ofPlatform().name("exit").start(() -> exit.accept(exitCode));
   }
 
   /**
@@ -127,7 +133,8 @@ final class Lifecycle extends Collector {
     }
     phase = Phase.RUNNING;
     announce.run();
-    watchLiveness(CompletableFuture.anyOf(signalled, restart));
+    started.complete(null);
+    watchLiveness(CompletableFuture.anyOf(signalled, restart), health::notAliveBecause);
     if (restart.isDone() && !signalled.isDone() && !failed.isDone()) {
       phase = Phase.STARTING;
       drain();
@@ -156,10 +163,18 @@ final class Lifecycle extends Collector {
         .forEach(CompletableFuture::join);
   }
 
-  private void watchLiveness(CompletableFuture<?> until) {
+  /** Exits if the check keeps failing during the start, which may then never finish. */
+  void watchStart(Supplier<Map<String, String>> check) {
+    Thread.ofPlatform()
+        .name("start-liveness")
+        .daemon()
+        .start(() -> watchLiveness(started, check));
+  }
+
+  private void watchLiveness(CompletableFuture<?> until, Supplier<Map<String, String>> check) {
     var limit = new LivenessLimit();
     while (!completesWithin(until, LivenessLimit.CHECK_INTERVAL)) {
-      var reasons = health.notAliveBecause();
+      var reasons = check.get();
       if (limit.isReached(reasons.isEmpty())) {
         LOG.error(
             "Exiting, because this process can no longer serve: {}",
@@ -172,6 +187,7 @@ final class Lifecycle extends Collector {
 
   /** Closes the parts of the process. A part that hangs cannot prevent the exit. */
   void close(Runnable closeParts) {
+    started.complete(null);
     var closing =
         CompletableFuture.runAsync(closeParts, Thread.ofPlatform().name("close").daemon()::start);
     try {

@@ -86,7 +86,7 @@ final class RoleProcess implements AutoCloseable {
 
   RoleProcess(Settings settings, Environment environment, ProcessSizing sizing) {
     this.sizing = sizing;
-    this.lifecycle = new Lifecycle(settings, health).register(registry);
+    this.lifecycle = new Lifecycle(settings, health, System::exit).register(registry);
     health.explainUnreadiness(HostResolver.SYSTEM::describeFailures);
     this.settings = settings;
     this.environment = environment;
@@ -267,6 +267,10 @@ final class RoleProcess implements AutoCloseable {
     var watchdog = closing.add(new Watchdog());
     health.requireToBeAlive("threads", watchdog::notAliveBecause);
     watchdog.start();
+    lifecycle.watchStart(() -> {
+      String reason = watchdog.notAliveBecause();
+      return reason == null ? Map.of() : Map.of("threads", reason);
+    });
   }
 
   @Override
