@@ -1,8 +1,5 @@
 package dev.stator.deploy.role;
 
-import java.util.function.IntConsumer;
-import java.util.function.Supplier;
-import java.util.Map;
 import dev.stator.deploy.settings.Setting;
 import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.Values;
@@ -13,12 +10,15 @@ import io.prometheus.client.GaugeMetricFamily;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -165,10 +165,7 @@ final class Lifecycle extends Collector {
 
   /** Exits if the check keeps failing during the start, which may then never finish. */
   void watchStart(Supplier<Map<String, String>> check) {
-    Thread.ofPlatform()
-        .name("start-liveness")
-        .daemon()
-        .start(() -> watchLiveness(started, check));
+    Thread.ofPlatform().name("start-liveness").daemon().start(() -> watchLiveness(started, check));
   }
 
   private void watchLiveness(CompletableFuture<?> until, Supplier<Map<String, String>> check) {
