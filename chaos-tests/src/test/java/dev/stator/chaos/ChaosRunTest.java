@@ -76,7 +76,11 @@ class ChaosRunTest {
 
   @Test
   void undoingMistakesOnServersLosesNothing() {
-    run(0, words("--servers --mistakes empty-directory:all,copied-config-empty:node" + LIGHT));
+    var result =
+        attempt(
+            0, words("--servers --mistakes empty-directory:all,copied-config-empty:node" + LIGHT));
+    assertEquals(ChaosRun.FINE, result.exitCode(), result.output());
+    assertTrue(result.output().contains("with another data directory"), result.output());
   }
 
   @Test

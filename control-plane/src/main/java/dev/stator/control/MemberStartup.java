@@ -35,6 +35,7 @@ final class MemberStartup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberStartup.class);
   private static final Duration JOIN_RETRY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration REGISTER_INTERVAL = Duration.ofMillis(100);
+  private static final Duration OWN_ADDRESS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final ControlPlaneConfig config;
@@ -162,7 +163,13 @@ final class MemberStartup {
 
   /** With a copied config file, this process would take the vote of the member that it names. */
   private void refuseIfRunningElsewhere(Peer self) throws IOException {
-    var other = probe.describe(self.serviceAddress());
+    var channel = channels.openOverNetwork(self.serviceAddress());
+    MemberDescription other;
+    try {
+      other = new MemberProbe(_ -> channel, OWN_ADDRESS_TIMEOUT).describe(self.serviceAddress());
+    } finally {
+      channel.shutdownNow();
+    }
     if (other != null
         && other.memberId().equals(self.id())
         && !other.folderId().equals(folder.folderId())) {

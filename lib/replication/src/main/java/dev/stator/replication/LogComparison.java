@@ -1,6 +1,6 @@
 package dev.stator.replication;
 
-/** How a replica's log relates to those of its group's voters. */
+/** The relation of a replica's log to those of its group's voters. */
 public enum LogComparison {
   /** A voter has committed everything that the replica is known to have committed. */
   CONTAINED,

@@ -32,7 +32,7 @@ abstract class BalancerFixture extends ControlPlaneFixture implements Balancer.C
   long term = 1;
   Duration proposalTime = Duration.ZERO;
 
-  /** How long each round takes to plan. Heartbeats arrive meanwhile. */
+  /** The planning time of each round. Heartbeats arrive meanwhile. */
   int planningSeconds;
 
   Balancer balancer;

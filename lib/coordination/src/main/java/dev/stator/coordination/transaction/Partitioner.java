@@ -2,7 +2,7 @@ package dev.stator.coordination.transaction;
 
 import dev.stator.model.Bytes;
 
-/** What a process believes about partitions. A wrong answer costs time, but is safe. */
+/** A process's view of the partitions. A wrong answer costs time, but is safe. */
 public interface Partitioner {
   long partitionOf(Bytes key);
 

@@ -175,12 +175,17 @@ public final class GrpcChannels implements AutoCloseable {
         .anyMatch(channel -> channel.getState(false) == ConnectivityState.READY);
   }
 
-  @SuppressWarnings("deprecation") // The replacement of nameResolverFactory is a global registry.
   private ManagedChannel open(String address) {
     var direct = inProcess == null ? null : inProcess.channelTo(address, security);
     if (direct != null) {
       return direct.intercept(CallTarget.headers(address, () -> clusterId.get())).build();
     }
+    return openOverNetwork(address);
+  }
+
+  /** Opens a channel over the network, even to an address of this process. The caller closes it. */
+  @SuppressWarnings("deprecation") // The replacement of nameResolverFactory is a global registry.
+  public ManagedChannel openOverNetwork(String address) {
     var stale = new StaleConnections(Hosts.hostOf(address), resolver);
     var builder =
         NettyChannelBuilder.forTarget(PeerNameResolver.TARGET)

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class CreateBackup implements OperationHandler {
   private static final Duration CUT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How long after its start a backup answers the retries of its request. */
+  /** The time after its start in which a backup answers the retries of its request. */
   private static final Duration RETRY_WINDOW = Duration.ofMinutes(10);
 
   // The attributes of a job that identify its request.
