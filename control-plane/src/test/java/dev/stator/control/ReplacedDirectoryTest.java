@@ -8,6 +8,7 @@ import dev.stator.proto.wire.MemberServiceGrpc;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.GenerationHeader;
 import dev.stator.runtime.grpc.GrpcServer;
+import dev.stator.testing.Await;
 import dev.stator.testing.TestPorts;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
@@ -57,6 +58,8 @@ class ReplacedDirectoryTest {
         }
       }
       try (var member = ControlPlane.start(config)) {
+        // On a slow machine the first call times out, and the member asks again after its start.
+        Await.until("the restriction, if it is due", () -> !restricted || member.isOldCopy());
         assertEquals(restricted, member.isOldCopy());
       }
     }
