@@ -131,8 +131,9 @@ class ReturnedDirectoryTest {
     awaitVoters();
 
     // A lagging member may still name the other directory, which no longer restricts this one.
-    control.stop("c1");
-    assertEquals("true", MemberFile.read(folder.resolve("c1")).get("returned"));
+    Await.until(
+        "the directory is marked as returned",
+        () -> "true".equals(MemberFile.read(folder.resolve("c1")).get("returned")));
   }
 
   @Test
