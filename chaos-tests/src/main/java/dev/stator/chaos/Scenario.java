@@ -317,8 +317,8 @@ final class Scenario implements AutoCloseable {
 
   private static Verdict delivered(DynamoStore store, TriggerReceiver receiver) {
     return switch (store.streamed().stream()) {
-      case Answer.Unknown<List<Shard>>(var why) ->
-          new Verdict.Undecided("the stream could not be read: " + why);
+      case Answer.Failed<List<Shard>> failed ->
+          new Verdict.Undecided("the stream could not be read: " + failed.why());
       case Answer.Known<List<Shard>>(var shards) -> receiver.judge(shards);
     };
   }

@@ -43,7 +43,8 @@ public final class CounterWorkload implements Workload<NumberStore> {
     }
     switch (tally.count(store.increment(key(counter)))) {
       case Answer.Known<Long>(var after) -> history.returned(client, invoked, new Increment(after));
-      case Answer.Unknown<Long> lost ->
+      case Answer.NotApplied<Long> _ -> {} // If it counts, the counter exceeds its history.
+      case Answer.Unknown<Long> _ ->
           history.unknown(client, invoked, new Increment(Increment.NOT_SEEN));
     }
   }
@@ -70,8 +71,8 @@ public final class CounterWorkload implements Workload<NumberStore> {
         history.returned(History.FINAL_READER, invoked, new CounterAction.Read(value));
         yield verdict;
       }
-      case Answer.Unknown<Long>(var why) ->
-          new Verdict.Undecided("final read of " + key(counter) + ": " + why);
+      case Answer.Failed<Long> failed ->
+          new Verdict.Undecided("final read of " + key(counter) + ": " + failed.why());
     };
   }
 

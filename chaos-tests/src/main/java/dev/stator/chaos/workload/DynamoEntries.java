@@ -1,4 +1,5 @@
 package dev.stator.chaos.workload;
+import java.util.Collections;
 
 import static dev.stator.chaos.workload.WorkloadTables.attribute;
 import static dev.stator.chaos.workload.WorkloadTables.keys;
@@ -26,7 +27,7 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
 
   DynamoEntries(DynamoDbClient client, String table) {
     super(client, table);
-    apis = new ItemApis(client);
+    apis = new ItemApis(client, key(0)); // Entries start at 1.
   }
 
   @Override
@@ -39,7 +40,7 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
 
   @Override
   public Answer<Boolean> insert(long entry) {
-    return write(() -> apis.put(table, key(entry)));
+    return write(() -> apis.insert(table, key(entry)));
   }
 
   @Override
@@ -48,7 +49,7 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
   }
 
   @Override
-  public Answer<Page> scan(int segment, int segments, int limit, @Nullable Long after) {
+  public Answer<Page> scan(int segment, int segments, int limit, @Nullable String after) {
     return call(() -> {
       var page =
           client.scan(b ->
@@ -57,13 +58,13 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
                   .segment(segment)
                   .totalSegments(segments)
                   .limit(limit)
-                  .exclusiveStartKey(after == null ? null : key(after)));
+                  .exclusiveStartKey(after == null ? null : key(Long.parseLong(after))));
       return page(page.items(), page.hasLastEvaluatedKey() ? page.lastEvaluatedKey() : null);
     });
   }
 
   @Override
-  public Answer<Page> query(int list, boolean forward, int limit, @Nullable Long after) {
+  public Answer<Page> query(int list, boolean forward, int limit, @Nullable String after) {
     return call(() -> {
       var page =
           client.query(b ->
@@ -74,15 +75,39 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
                   .expressionAttributeValues(Map.of(":l", list(list)))
                   .scanIndexForward(forward)
                   .limit(limit)
-                  .exclusiveStartKey(after == null ? null : key(after)));
+                  .exclusiveStartKey(after == null ? null : key(Long.parseLong(after))));
       return page(page.items(), page.hasLastEvaluatedKey() ? page.lastEvaluatedKey() : null);
+    });
+  }
+
+  @Override
+  public Answer<Page> select(
+      List<Integer> lists, boolean forward, int limit, @Nullable String after) {
+    var select = new StringBuilder("SELECT * FROM \"" + table + "\"");
+    if (!lists.isEmpty()) {
+      var parameters = String.join(", ", Collections.nCopies(lists.size(), "?"));
+      select.append(" WHERE \"%s\" IN [%s]".formatted(LIST, parameters));
+    }
+    if (lists.size() == 1) {
+      select.append(" ORDER BY " + NUMBER).append(forward ? " ASC" : " DESC");
+    }
+    var keys = lists.stream().map(DynamoEntries::list).toList();
+    return call(() -> {
+      var page =
+          client.executeStatement(b ->
+              b.statement(select.toString())
+                  .parameters(keys.isEmpty() ? null : keys)
+                  .consistentRead(true)
+                  .limit(limit)
+                  .nextToken(after));
+      return new Page(page.items().stream().map(DynamoEntries::entry).toList(), page.nextToken());
     });
   }
 
   private static Page page(
       List<Map<String, AttributeValue>> items, @Nullable Map<String, AttributeValue> end) {
     return new Page(
-        items.stream().map(DynamoEntries::entry).toList(), end == null ? null : entry(end));
+        items.stream().map(DynamoEntries::entry).toList(), end == null ? null : Long.toString(entry(end)));
   }
 
   private static long entry(Map<String, AttributeValue> item) {

@@ -1,4 +1,5 @@
 package dev.stator.chaos.workload;
+import java.util.Objects;
 
 import static dev.stator.chaos.workload.WorkloadTables.attribute;
 import static dev.stator.chaos.workload.WorkloadTables.keys;
@@ -36,6 +37,7 @@ final class DynamoIndexed extends DynamoTable implements IndexedStore {
   private static final String RANK = "r";
   private static final String VALUE = "v";
   private static final int SHELVES = 40;
+  private static final String LOCAL_BY_RANK = "inShelfByRank";
   private static final String COMES_AND_GOES = "byRankThenGroup";
 
   DynamoIndexed(DynamoDbClient client, String table) {
@@ -52,7 +54,7 @@ final class DynamoIndexed extends DynamoTable implements IndexedStore {
             attribute(RANK, ScalarAttributeType.N))
         .keySchema(keys(SHELF, ID))
         .localSecondaryIndexes(
-            local("inShelfByRank", ProjectionType.ALL, RANK),
+            local(LOCAL_BY_RANK, ProjectionType.ALL, RANK),
             local("inShelfByGroup", ProjectionType.KEYS_ONLY, GROUP))
         .globalSecondaryIndexes(
             index("byGroup", ProjectionType.ALL, List.of(), GROUP, RANK),
@@ -117,6 +119,25 @@ final class DynamoIndexed extends DynamoTable implements IndexedStore {
   @Override
   public Answer<Boolean> delete(int item) {
     return deleteItem(key(item));
+  }
+
+  @Override
+  public Answer<List<Integer>> localRanks(int item) {
+    var values = new HashMap<String, AttributeValue>();
+    key(item).forEach((name, value) -> values.put(":" + name, value));
+    return call(() ->
+        client
+            .queryPaginator(b ->
+                b.tableName(table)
+                    .indexName(LOCAL_BY_RANK)
+                    .consistentRead(true)
+                    .keyConditionExpression(SHELF + " = :" + SHELF)
+                    .filterExpression(ID + " = :" + ID)
+                    .expressionAttributeValues(values))
+            .items()
+            .stream()
+            .map(row -> Integer.valueOf(Objects.requireNonNull(row.get(RANK)).n()))
+            .toList());
   }
 
   @Override

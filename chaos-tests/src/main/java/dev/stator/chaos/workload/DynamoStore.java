@@ -1,4 +1,8 @@
 package dev.stator.chaos.workload;
+import software.amazon.awssdk.services.dynamodb.model.Tag;
+import java.util.HashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 
 import static dev.stator.chaos.workload.DynamoTable.call;
 import static dev.stator.chaos.workload.DynamoTable.number;
@@ -67,6 +71,7 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
   private final DynamoDbClient client;
   private final List<String> tables;
   private final ItemApis apis;
+  private final AtomicInteger increments = new AtomicInteger();
   private final DynamoEntries entries;
   private final DynamoIndexed indexed;
   private final DynamoDbStreamsClient streams;
@@ -86,7 +91,7 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
     this.tables = List.copyOf(tables);
     client = to(routers, security, DynamoDbClient.builder()).build();
     streams = to(routers, security, DynamoDbStreamsClient.builder()).build();
-    apis = new ItemApis(client);
+    apis = new ItemApis(client, key("absent-0"));
     entries = new DynamoEntries(client, entryTable);
     indexed = new DynamoIndexed(client, indexedTable);
     streamed = new DynamoStreamed(client, streams, streamedTable);
@@ -107,13 +112,11 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
         .overrideConfiguration(o ->
             o.apiCallTimeout(CALL)
                 .retryStrategy(
-                    StandardRetryStrategy.builder()
-                        .maxAttempts(ATTEMPTS_MAX)
+                    new WriteAttempts(AwsRetryStrategy.standardRetryStrategy().toBuilder().maxAttempts(ATTEMPTS_MAX)
                         .circuitBreakerEnabled(false)
                         .backoffStrategy(
                             BackoffStrategy.exponentialDelay(
-                                Duration.ofMillis(50), Duration.ofSeconds(1)))
-                        .build()));
+                                Duration.ofMillis(50), Duration.ofSeconds(1))).build())));
   }
 
   public DynamoDbClient client() {
@@ -161,6 +164,18 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
                     == TableStatus.ACTIVE);
   }
 
+  /** Limits the write units per second of each table of numbers or entries. -1 lifts the limit. */
+  public void limitWrites(long units) {
+    var enforce = Tag.builder().key("stator:enforce-capacity").value(String.valueOf(units > 0));
+    for (var table : Stream.concat(tables.stream(), Stream.of(entries.table)).toList()) {
+      var updated =
+          client.updateTable(
+              b -> b.tableName(table).onDemandThroughput(t -> t.maxWriteRequestUnits(units)));
+      var arn = updated.tableDescription().tableArn();
+      client.tagResource(b -> b.resourceArn(arn).tags(enforce.build()));
+    }
+  }
+
   /** The tables of which DescribeTable tells another number of items than a scan finds. */
   public List<String> miscounted() {
     var wrong = new ArrayList<String>();
@@ -194,76 +209,100 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
 
   @Override
   public Answer<Long> write(String key, long value) {
-    return call(() -> {
-      apis.put(table(key), Map.of(KEY, AttributeValue.fromS(key), VALUE, number(value)));
+    return WriteAttempts.call(() -> {
+      apis.put(table(key), item(key, value));
       return value;
     });
   }
 
   @Override
   public Answer<Boolean> compareAndSet(String key, long expected, long value) {
-    try {
-      if (value % 2 == 0) {
-        updateIfEqual(key, expected, value);
-      } else {
+    var answer = DynamoTable.write(() -> {
+      if (value == 0) {
+        deleteIfEqual(key, expected);
+      } else if (value % 2 == 0) {
         executeIfEqual(key, expected, value);
+      } else {
+        writeIfEqual(key, expected, value);
       }
-      return new Answer.Known<>(true);
-    } catch (ConditionalCheckFailedException | DuplicateItemException refused) {
-      // The refusal is that of the last attempt; an earlier one may still be on its way.
-      var attempts = refused.numAttempts();
-      return attempts != null && attempts > 1 ? unknown(refused) : new Answer.Known<>(false);
-    } catch (SdkException failed) {
-      return unknown(failed);
+    });
+    return answer instanceof Answer.NotApplied<Boolean>(var reason, _)
+            && reason == Answer.Reason.CONDITION_FAILED
+        ? new Answer.Known<>(false)
+        : answer;
+  }
+
+  private void deleteIfEqual(String key, long expected) {
+    client.deleteItem(b ->
+        b.tableName(table(key))
+            .key(key(key))
+            .conditionExpression(VALUE + " = :old")
+            .expressionAttributeValues(Map.of(":old", number(expected))));
+  }
+
+  private void writeIfEqual(String key, long expected, long value) {
+    var condition = expected == 0 ? "attribute_not_exists(" + VALUE + ")" : VALUE + " = :old";
+    var values = new HashMap<String, AttributeValue>();
+    if (expected != 0) {
+      values.put(":old", number(expected));
+    }
+    if (value % 4 == 1) {
+      client.putItem(b ->
+          b.tableName(table(key))
+              .item(item(key, value))
+              .conditionExpression(condition)
+              .expressionAttributeValues(values.isEmpty() ? null : values));
+    } else {
+      values.put(":new", number(value));
+      client.updateItem(b ->
+          b.tableName(table(key))
+              .key(key(key))
+              .updateExpression("SET " + VALUE + " = :new")
+              .conditionExpression(condition)
+              .expressionAttributeValues(values));
     }
   }
 
-  private void updateIfEqual(String key, long expected, long value) {
-    client.updateItem(b -> {
-      b.tableName(table(key)).key(key(key)).updateExpression("SET #v = :new");
-      b.expressionAttributeNames(Map.of("#v", VALUE));
-      if (expected == 0) {
-        b.conditionExpression("attribute_not_exists(#v)");
-        b.expressionAttributeValues(Map.of(":new", number(value)));
-      } else {
-        b.conditionExpression("#v = :old");
-        b.expressionAttributeValues(Map.of(":new", number(value), ":old", number(expected)));
-      }
-    });
-  }
-
-  /** Like {@link #updateIfEqual}, in PartiQL. Every item has a number. */
+  /** Like {@link #writeIfEqual}, in PartiQL. Every item has a number. */
   private void executeIfEqual(String key, long expected, long value) {
-    var id = AttributeValue.fromS(key);
-    client.executeStatement(b -> {
-      if (expected == 0) {
-        b.statement(
-            "INSERT INTO \"%s\" VALUE {'%s': ?, '%s': ?}".formatted(table(key), KEY, VALUE));
-        b.parameters(id, number(value));
-      } else {
-        b.statement(
-            "UPDATE \"%1$s\" SET %3$s = ? WHERE %2$s = ? AND %3$s = ?"
-                .formatted(table(key), KEY, VALUE));
-        b.parameters(number(value), id, number(expected));
-      }
-    });
+    var statement =
+        expected == 0
+            ? ItemApis.insertStatement(table(key), item(key, value))
+            : ItemApis.statement(
+                "UPDATE \"%1$s\" SET %3$s = ? WHERE %2$s = ? AND %3$s = ?"
+                    .formatted(table(key), KEY, VALUE),
+                List.of(number(value), AttributeValue.fromS(key), number(expected)));
+    var _ = apis.execute(table(key), statement);
   }
 
   @Override
   public Answer<Long> increment(String key) {
-    return call(() -> {
-      var updated =
-          client.updateItem(b ->
-              b.tableName(table(key))
-                  .key(key(key))
-                  .updateExpression("ADD #v :one")
-                  .expressionAttributeNames(Map.of("#v", VALUE))
-                  .expressionAttributeValues(Map.of(":one", number(1)))
-                  .returnValues(ReturnValue.UPDATED_NEW));
-      var value = updated.attributes().get(VALUE);
+    return WriteAttempts.call(() -> {
+      var updated = increments.getAndIncrement() % 2 == 0 ? add(key) : executeIncrement(key);
+      var value = updated.get(VALUE);
       // An answer without the value is a wrong one: zero is never right after an increment.
       return value == null ? 0L : Long.parseLong(value.n());
     });
+  }
+
+  private Map<String, AttributeValue> add(String key) {
+    return client
+        .updateItem(b ->
+            b.tableName(table(key))
+                .key(key(key))
+                .updateExpression("ADD #v :one")
+                .expressionAttributeNames(Map.of("#v", VALUE))
+                .expressionAttributeValues(Map.of(":one", number(1)))
+                .returnValues(ReturnValue.UPDATED_NEW))
+        .attributes();
+  }
+
+  /** Fails its condition until {@link #add} has created the item. */
+  private Map<String, AttributeValue> executeIncrement(String key) {
+    var update =
+        "UPDATE \"%1$s\" SET %3$s = %3$s + 1 WHERE %2$s = ? RETURNING MODIFIED NEW *"
+            .formatted(table(key), KEY, VALUE);
+    return apis.execute(table(key), ItemApis.statement(update, List.of(AttributeValue.fromS(key))));
   }
 
   /** Returns the table of numbers that holds a key. */
@@ -300,6 +339,10 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
         schema.sortKey() == null
             ? keyOf("any-" + random.nextInt())
             : DynamoEntries.keyOf(1 + random.nextInt(ENTRY_NUMBERS)));
+  }
+
+  private static Map<String, AttributeValue> item(String key, long value) {
+    return Map.of(KEY, AttributeValue.fromS(key), VALUE, number(value));
   }
 
   private static Map<String, AttributeValue> key(String key) {

@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.dynamodb.model.UpdateItemRequest;
 
 /**
  * One workload's table, accessed through the SDK client of a {@link DynamoStore}, which sets the
- * timeouts and retries. The outcome of a failed call is unknown.
+ * timeouts and retries.
  */
 abstract class DynamoTable {
   final DynamoDbClient client;
@@ -48,7 +48,7 @@ abstract class DynamoTable {
   }
 
   static Answer<Boolean> write(Runnable request) {
-    return call(() -> {
+    return WriteAttempts.call(() -> {
       request.run();
       return true;
     });

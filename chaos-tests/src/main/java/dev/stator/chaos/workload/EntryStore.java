@@ -25,15 +25,23 @@ public interface EntryStore {
    * @param limit of entries on the page
    * @param after null, or the end of the page before
    */
-  Answer<Page> scan(int segment, int segments, int limit, @Nullable Long after);
+  Answer<Page> scan(int segment, int segments, int limit, @Nullable String after);
 
   /** A page of one list, its first entries first, or its last. */
-  Answer<Page> query(int list, boolean forward, int limit, @Nullable Long after);
+  Answer<Page> query(int list, boolean forward, int limit, @Nullable String after);
+
+  /**
+   * A page of a PartiQL SELECT.
+   *
+   * @param lists empty for the whole table
+   * @param forward the order of a single list's entries
+   */
+  Answer<Page> select(List<Integer> lists, boolean forward, int limit, @Nullable String after);
 
   /**
    * @param end what the next page begins after; null on the last page
    */
-  record Page(List<Long> entries, @Nullable Long end) {
+  record Page(List<Long> entries, @Nullable String end) {
     public Page {
       entries = List.copyOf(entries);
     }

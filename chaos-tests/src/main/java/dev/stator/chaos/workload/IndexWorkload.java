@@ -1,4 +1,6 @@
 package dev.stator.chaos.workload;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 import dev.stator.chaos.check.Verdict;
 import java.time.Duration;
@@ -18,6 +20,7 @@ public final class IndexWorkload implements Workload<IndexedStore> {
   private static final int GROUPS = 8;
   private static final int RANKS = 20;
   private static final int CALLS_PER_TOGGLE = 30;
+  private static final int CALLS_PER_LOCAL_READ = 16;
   private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
@@ -26,6 +29,8 @@ public final class IndexWorkload implements Workload<IndexedStore> {
   private final AtomicLong calls = new AtomicLong();
   private final AtomicInteger added = new AtomicInteger();
   private final AtomicInteger deleted = new AtomicInteger();
+  private final AtomicInteger lastOwnItem = new AtomicInteger(ITEMS);
+  private volatile @Nullable String staleRead;
 
   public IndexWorkload() {
     this(true);
@@ -48,6 +53,8 @@ public final class IndexWorkload implements Workload<IndexedStore> {
     int item = random.nextInt(ITEMS);
     if (toggles && calls.incrementAndGet() % CALLS_PER_TOGGLE == 0) {
       toggle(store);
+    } else if (random.nextInt(CALLS_PER_LOCAL_READ) == 0) {
+      readOwnWrites(store, random.nextInt(RANKS));
     } else {
       switch (random.nextInt(7)) {
         case 0 -> tally.count(store.delete(item));
@@ -55,6 +62,24 @@ public final class IndexWorkload implements Workload<IndexedStore> {
         case 2 -> tally.count(store.clear(item));
         default -> tally.count(store.put(item, some(random, GROUPS), some(random, RANKS)));
       }
+    }
+  }
+
+  /** Puts and deletes an item that no other client writes. A local index must show both at once. */
+  private void readOwnWrites(IndexedStore store, int rank) {
+    int item = lastOwnItem.incrementAndGet();
+    if (tally.count(store.put(item, -1, rank)) instanceof Answer.Known<Boolean>) {
+      expectRanks(store, item, List.of(rank));
+      if (tally.count(store.delete(item)) instanceof Answer.Known<Boolean>) {
+        expectRanks(store, item, List.of());
+      }
+    }
+  }
+
+  private void expectRanks(IndexedStore store, int item, List<Integer> expected) {
+    if (tally.count(store.localRanks(item)) instanceof Answer.Known<List<Integer>>(var ranks)
+        && !ranks.equals(expected)) {
+      staleRead = "a local index has ranks %s for item %d, not %s".formatted(ranks, item, expected);
     }
   }
 
@@ -114,6 +139,10 @@ public final class IndexWorkload implements Workload<IndexedStore> {
 
   @Override
   public Verdict judge(IndexedStore store) {
+    var stale = staleRead;
+    if (stale != null) {
+      return new Verdict.Violation(stale);
+    }
     long amidFaults = deleted.get();
     if (!awaitSettled(store, () -> !toggles || comeAndGone(store))) {
       return new Verdict.Violation("an index is still coming or going");

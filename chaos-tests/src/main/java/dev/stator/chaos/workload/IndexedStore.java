@@ -1,4 +1,5 @@
 package dev.stator.chaos.workload;
+import java.util.List;
 
 /** Items that indexes sort in several ways, and one index that comes and goes. Calls block. */
 public interface IndexedStore {
@@ -15,6 +16,9 @@ public interface IndexedStore {
 
   /** Takes away what indexes sort by: the item stays, its rows go. */
   Answer<Boolean> clear(int item);
+
+  /** Returns the item's ranks in a local index, with strong consistency. */
+  Answer<List<Integer>> localRanks(int item);
 
   /** Adds a global index to the table, or deletes it when it is there. */
   Answer<IndexToggle> toggleIndex();

@@ -10,7 +10,10 @@ public interface NumberStore {
 
   Answer<Long> write(String key, long value);
 
-  /** Writes {@code value} if the number is {@code expected}; answers whether it was. */
+  /**
+   * Writes {@code value} if the number is {@code expected}, and returns whether it was. At most one
+   * of them is 0, and a value of 0 deletes the item.
+   */
   Answer<Boolean> compareAndSet(String key, long expected, long value);
 
   /** Adds one; answers the number after. */

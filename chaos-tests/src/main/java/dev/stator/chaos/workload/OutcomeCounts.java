@@ -10,12 +10,15 @@ public final class OutcomeCounts {
   private static final int REASON_LENGTH_MAX = 100;
 
   private final LongAdder known = new LongAdder();
+  private final LongAdder throttled = new LongAdder();
   private final LongAdder unknown = new LongAdder();
   private final Map<String, LongAdder> reasons = new ConcurrentHashMap<>();
 
   public <T> Answer<T> count(Answer<T> answer) {
     switch (answer) {
-      case Answer.Known<T> value -> known.increment();
+      case Answer.Known<T> _ -> known.increment();
+      case Answer.NotApplied<T>(var reason, _) ->
+          (reason == Answer.Reason.THROTTLED ? throttled : known).increment();
       case Answer.Unknown<T> lost -> {
         unknown.increment();
         var reason = lost.why().substring(0, Math.min(REASON_LENGTH_MAX, lost.why().length()));
@@ -31,10 +34,15 @@ public final class OutcomeCounts {
     return known.sum();
   }
 
+  public long throttled() {
+    return throttled.sum();
+  }
+
+
   @Override
   public String toString() {
     return known.sum()
-        + " calls with known outcome, "
+        + " calls with known outcome, " + throttled.sum() + " throttled, "
         + unknown.sum()
         + " unknown"
         + (reasons.isEmpty() ? "" : " " + reasons);

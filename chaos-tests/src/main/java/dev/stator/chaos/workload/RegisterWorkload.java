@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads, puts and conditional updates of a few registers; every written value is new. Each
+ * Reads, puts, and conditional writes and deletes of a few registers. Every written value is new,
+ * and a write that was not applied is left out of the history, so no read may return its value. Each
  * register's history must be linearizable. A register is given up for a fresh one after some
  * hundred calls or a few unknown outcomes, so that its history stays within what the checker can
  * decide.
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RegisterWorkload implements Workload<NumberStore> {
 
   private static final Duration BUDGET = Duration.ofSeconds(60);
+  private static final int UPDATES_PER_DELETE = 7;
 
   private final int callsMax;
   private final int unknownMax;
@@ -125,7 +127,7 @@ public final class RegisterWorkload implements Workload<NumberStore> {
         register.lastSeen = seen;
         register.history.returned(client, invoked, new Read(seen));
       }
-      case Answer.Unknown<Long> lost -> {
+      case Answer.Failed<Long> _ -> {
         // A read without an answer says nothing.
       }
     }
@@ -134,17 +136,21 @@ public final class RegisterWorkload implements Workload<NumberStore> {
   private void write(NumberStore store, Register register, int client, long invoked, long value) {
     switch (tally.count(store.write(register.key, value))) {
       case Answer.Known<Long> done -> wrote(register, client, invoked, new Write(value));
-      case Answer.Unknown<Long> lost -> unknown(register, client, invoked, new Write(value));
+      case Answer.NotApplied<Long> _ -> {}
+ case Answer.Unknown<Long> _ -> unknown(register, client, invoked, new Write(value));
     }
   }
 
   private void compareAndSet(
-      NumberStore store, Register register, int client, long invoked, long value) {
+      NumberStore store, Register register, int client, long invoked, long fresh) {
     long expected = register.lastSeen;
+    boolean deletes = expected != RegisterAction.ABSENT && fresh % UPDATES_PER_DELETE == 0;
+    long value = deletes ? RegisterAction.ABSENT : fresh;
     switch (tally.count(store.compareAndSet(register.key, expected, value))) {
       case Answer.Known<Boolean>(var applied) ->
           wrote(register, client, invoked, new CompareAndSet(expected, value, applied));
-      case Answer.Unknown<Boolean> lost ->
+      case Answer.NotApplied<Boolean> _ -> {}
+ case Answer.Unknown<Boolean> _ ->
           unknown(register, client, invoked, new CompareAndSet(expected, value, true));
     }
   }
@@ -169,8 +175,8 @@ public final class RegisterWorkload implements Workload<NumberStore> {
       switch (store.read(register.key)) {
         case Answer.Known<Long>(var seen) ->
             register.history.returned(History.FINAL_READER, invoked, new Read(seen));
-        case Answer.Unknown<Long>(var why) ->
-            verdicts.add(new Verdict.Undecided("final read of " + register.key + ": " + why));
+        case Answer.Failed<Long> failed ->
+            verdicts.add(new Verdict.Undecided("final read of " + register.key + ": " + failed.why()));
       }
       var left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
       var history = register.history.operations();

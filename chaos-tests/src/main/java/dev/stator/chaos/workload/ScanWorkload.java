@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Inserts ever new entries, deletes some, and walks meanwhile through the pages of whole scans, in
- * one to four segments, and of queries, in both directions. Each walk must be exact for what did
+ * one to four segments, of queries, in both directions, and of PartiQL statements. Each walk must be exact for what did
  * not change while it went on.
  */
 public final class ScanWorkload implements Workload<EntryStore> {
@@ -31,6 +31,7 @@ public final class ScanWorkload implements Workload<EntryStore> {
 
   private static final int CALLS_PER_WALK = 16;
   private static final int SEGMENTS_MAX = 4;
+  private static final int SELECTED_LISTS_MAX = 2;
   private static final int[] LIMITS = {3, 20, 100};
 
   /**
@@ -51,18 +52,18 @@ public final class ScanWorkload implements Workload<EntryStore> {
    * Where a walk goes.
    *
    * @param legs one after the other, each from its first page to its last
-   * @param list the only one it covers, or null for all
+   * @param lists the lists that it covers; empty for all
    * @param order of the entries, or null
    */
   private record Way(
-      String name, List<Leg> legs, @Nullable Integer list, @Nullable Comparator<Long> order) {
+      String name, List<Leg> legs, List<Integer> lists, @Nullable Comparator<Long> order) {
     boolean covers(long entry) {
-      return list == null || EntryStore.listOf(entry) == list;
+      return lists.isEmpty() || lists.contains(EntryStore.listOf(entry));
     }
   }
 
   private interface Leg {
-    Answer<Page> page(@Nullable Long after);
+    Answer<Page> page(@Nullable String after);
   }
 
   @Override
@@ -73,7 +74,11 @@ public final class ScanWorkload implements Workload<EntryStore> {
   @Override
   public void call(EntryStore store, int client, Random random) {
     if (random.nextInt(CALLS_PER_WALK) == 0) {
-      walk(random.nextBoolean() ? scan(store, random) : query(store, random));
+      walk(switch (random.nextInt(3)) {
+        case 0 -> scan(store, random);
+        case 1 -> query(store, random);
+        default -> select(store, random);
+      });
     } else if (random.nextInt(2 * ENTRIES) >= present.size()) {
       insert(store);
     } else {
@@ -85,9 +90,13 @@ public final class ScanWorkload implements Workload<EntryStore> {
     long entry = lastEntry.incrementAndGet();
     var lifetime = Lifetime.of(History.now());
     lifetimes.put(entry, lifetime);
-    if (tally.count(store.insert(entry)) instanceof Answer.Known<Boolean>) {
-      lifetimes.put(entry, lifetime.inserted(History.now()));
-      present.add(entry);
+    switch (tally.count(store.insert(entry))) {
+      case Answer.Known<Boolean> _ -> {
+        lifetimes.put(entry, lifetime.inserted(History.now()));
+        present.add(entry);
+      }
+      case Answer.NotApplied<Boolean> _ -> lifetimes.remove(entry);
+      case Answer.Unknown<Boolean> _ -> {}
     }
   }
 
@@ -97,10 +106,16 @@ public final class ScanWorkload implements Workload<EntryStore> {
     if (entry == null || !present.remove(entry)) {
       return;
     }
-    var ending = Objects.requireNonNull(lifetimes.get(entry)).ending(History.now());
+    var lifetime = Objects.requireNonNull(lifetimes.get(entry));
+    var ending = lifetime.ending(History.now());
     lifetimes.put(entry, ending);
-    if (tally.count(store.delete(entry)) instanceof Answer.Known<Boolean>) {
-      lifetimes.put(entry, ending.deleted(History.now()));
+    switch (tally.count(store.delete(entry))) {
+      case Answer.Known<Boolean> _ -> lifetimes.put(entry, ending.deleted(History.now()));
+      case Answer.NotApplied<Boolean> _ -> {
+        lifetimes.put(entry, lifetime);
+        present.add(entry);
+      }
+      case Answer.Unknown<Boolean> _ -> {}
     }
   }
 
@@ -112,7 +127,7 @@ public final class ScanWorkload implements Workload<EntryStore> {
       int segment = i;
       legs.add(after -> store.scan(segment, segments, limit, after));
     }
-    return new Way("a scan in " + segments + " segments", legs, null, null);
+    return new Way("a scan in " + segments + " segments", legs, List.of(), null);
   }
 
   private static Way query(EntryStore store, Random random) {
@@ -120,11 +135,22 @@ public final class ScanWorkload implements Workload<EntryStore> {
     boolean forward = random.nextBoolean();
     int limit = LIMITS[random.nextInt(LIMITS.length)];
     Leg leg = after -> store.query(list, forward, limit, after);
+    return new Way("a query of list " + list, List.of(leg), List.of(list), order(forward));
+  }
+
+  /** Selects the whole table, one list or several. */
+  private static Way select(EntryStore store, Random random) {
+    var lists =
+        random.ints(random.nextInt(SELECTED_LISTS_MAX + 1), 0, EntryStore.LISTS).distinct().boxed().toList();
+    boolean forward = random.nextBoolean();
+    int limit = LIMITS[random.nextInt(LIMITS.length)];
+    Leg leg = after -> store.select(lists, forward, limit, after);
     return new Way(
-        "a query of list " + list,
-        List.of(leg),
-        list,
-        forward ? Comparator.naturalOrder() : Comparator.reverseOrder());
+        "a SELECT of lists " + lists, List.of(leg), lists, lists.size() == 1 ? order(forward) : null);
+  }
+
+  private static Comparator<Long> order(boolean forward) {
+    return forward ? Comparator.naturalOrder() : Comparator.reverseOrder();
   }
 
   /** False when it had to be given up. */
@@ -132,7 +158,7 @@ public final class ScanWorkload implements Workload<EntryStore> {
     long begin = History.now();
     var found = new ArrayList<Long>();
     for (var leg : way.legs()) {
-      Long after = null;
+      String after = null;
       do {
         var page = page(leg, after, begin + WALK_MAX.toNanos());
         if (page == null) {
@@ -148,7 +174,7 @@ public final class ScanWorkload implements Workload<EntryStore> {
     return true;
   }
 
-  private @Nullable Page page(Leg leg, @Nullable Long after, long deadline) {
+  private @Nullable Page page(Leg leg, @Nullable String after, long deadline) {
     while (History.now() < deadline) {
       if (tally.count(leg.page(after)) instanceof Answer.Known<Page>(var page)) {
         pages.increment();

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Puts items under ever new keys. Each acknowledged one must be there at the end. */
+/** Puts items under ever new keys. At the end, each acknowledged one must exist, and no throttled one. */
 public final class SetWorkload implements Workload<NumberStore> {
   private static final long PRESENT = 1;
   private static final int FINAL_READERS = 8;
@@ -25,6 +25,7 @@ public final class SetWorkload implements Workload<NumberStore> {
   private final AtomicLong lastElement = new AtomicLong();
   private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
   private final Queue<String> unknown = new ConcurrentLinkedQueue<>();
+  private final Queue<String> notApplied = new ConcurrentLinkedQueue<>();
   private final Map<String, History<RegisterAction>> histories = new ConcurrentHashMap<>();
 
   @Override
@@ -41,14 +42,19 @@ public final class SetWorkload implements Workload<NumberStore> {
   public boolean add(NumberStore store, int client) {
     var element = "element-" + lastElement.incrementAndGet();
     long invoked = History.now();
-    if (tally.count(store.write(element, PRESENT)) instanceof Answer.Known<Long>) {
-      history(element).returned(client, invoked, new RegisterAction.Write(PRESENT));
-      acknowledged.add(element);
-      return true;
+    var answer = tally.count(store.write(element, PRESENT));
+    switch (answer) {
+      case Answer.Known<Long> _ -> {
+        history(element).returned(client, invoked, new RegisterAction.Write(PRESENT));
+        acknowledged.add(element);
+      }
+      case Answer.Unknown<Long> _ -> {
+        history(element).unknown(client, invoked, new RegisterAction.Write(PRESENT));
+        unknown.add(element);
+      }
+      case Answer.NotApplied<Long> _ -> notApplied.add(element);
     }
-    history(element).unknown(client, invoked, new RegisterAction.Write(PRESENT));
-    unknown.add(element);
-    return false;
+    return answer instanceof Answer.Known<Long>;
   }
 
   private History<RegisterAction> history(String element) {
@@ -59,6 +65,7 @@ public final class SetWorkload implements Workload<NumberStore> {
   public Verdict judge(NumberStore store) {
     var asked = new ArrayList<>(acknowledged);
     asked.addAll(unknown);
+    asked.addAll(notApplied);
     Set<String> found = ConcurrentHashMap.newKeySet();
     Queue<String> unread = new ConcurrentLinkedQueue<>();
     var waiting = new ConcurrentLinkedQueue<>(asked);
@@ -86,7 +93,7 @@ public final class SetWorkload implements Workload<NumberStore> {
             found.add(element);
           }
         }
-        case Answer.Unknown<Long>(var why) -> unread.add(element + ": " + why);
+        case Answer.Failed<Long> failed -> unread.add(element + ": " + failed.why());
       }
     }
   }

@@ -146,8 +146,8 @@ public final class StreamWorkload implements Workload<StreamedStore> {
 
   private Verdict judge(StreamedStore store, Map<String, Map<String, String>> items) {
     return switch (store.stream()) {
-      case Answer.Unknown<List<StreamChecker.Shard>>(var why) ->
-          new Verdict.Undecided("the stream could not be read: " + why);
+      case Answer.Failed<List<StreamChecker.Shard>> failed ->
+          new Verdict.Undecided("the stream could not be read: " + failed.why());
       case Answer.Known<List<StreamChecker.Shard>>(var shards) -> {
         // What expired between the two readings is in one of them only.
         boolean same =

@@ -1,4 +1,5 @@
 package dev.stator.chaos.workload.transaction;
+import dev.stator.chaos.workload.WriteAttempts;
 
 import dev.stator.chaos.check.transaction.Action;
 import dev.stator.chaos.check.transaction.ItemValue;
@@ -29,20 +30,12 @@ record SdkOperations(DynamoStore store) {
    * had an effect.
    */
   Answer<TransactionCall> send(Operation operation) {
-    try {
-      return new Answer.Known<>(new TransactionCall(operation, Result.OK, execute(operation)));
-    } catch (SdkException failure) {
-      var result =
-          switch (failure) {
-            case TransactionCanceledException _, TransactionConflictException _ -> Result.CANCELLED;
-            case IdempotentParameterMismatchException _ -> Result.MISMATCH;
-            default -> Result.UNKNOWN;
-          };
-      // The response is that of the last attempt. An earlier one may still take effect.
-      return result != Result.UNKNOWN && Objects.equals(failure.numAttempts(), 1)
-          ? new Answer.Known<>(new TransactionCall(operation, result))
-          : new Answer.Unknown<>(failure.getClass().getSimpleName() + ": " + failure.getMessage());
-    }
+    return switch (WriteAttempts.call(() -> execute(operation))) {
+      case Answer.Known<Map<String, ItemValue>>(var items) ->
+          new Answer.Known<>(new TransactionCall(operation, Result.OK, items));
+      case Answer.NotApplied<?>(var reason, var why) -> new Answer.NotApplied<>(reason, why);
+      case Answer.Unknown<?>(var why) -> new Answer.Unknown<>(why);
+    };
   }
 
   /** Locks and releases the items without changing them. Throws if one of them is locked. */
@@ -62,7 +55,9 @@ record SdkOperations(DynamoStore store) {
                     .build())
             .toList();
     var responses =
-        store.client().transactGetItems(request -> request.transactItems(gets)).responses();
+        usesPartiql(keys)
+            ? store.client().executeTransaction(request -> request.transactStatements(new PartiqlTransactions(store).reads(keys))).responses()
+            : store.client().transactGetItems(request -> request.transactItems(gets)).responses();
     var items = new HashMap<String, ItemValue>();
     for (int i = 0; i < keys.size(); i++) {
       var response = responses.get(i);
@@ -79,15 +74,24 @@ record SdkOperations(DynamoStore store) {
         return read(keys);
       }
       case Operation.Write(var action) -> write(item(action));
-      case Operation.Transact(var token, var actions) ->
-          store
-              .client()
-              .transactWriteItems(request ->
-                  request
-                      .clientRequestToken(token)
-                      .transactItems(actions.stream().map(this::item).toList()));
+      case Operation.Transact(var token, var actions) -> transact(token, actions);
     }
     return Map.of();
+  }
+
+  private void transact(String token, List<Action> actions) {
+    var statements = usesPartiql(token) ? new PartiqlTransactions(store).writes(actions) : null;
+    if (statements != null) {
+      store.client().executeTransaction(request -> request.clientRequestToken(token).transactStatements(statements));
+    } else {
+      var items = actions.stream().map(this::item).toList();
+      store.client().transactWriteItems(request -> request.clientRequestToken(token).transactItems(items));
+    }
+  }
+
+  /** Depends only on the request, because a token must be repeated through the same API. */
+  private static boolean usesPartiql(Object tokenOrKeys) {
+    return tokenOrKeys.hashCode() % 3 == 0;
   }
 
   /** Sends an unconditional update or a delete outside a transaction. */

@@ -77,16 +77,25 @@ public final class SdkWorkload implements Workload<DynamoStore> {
     }
     long invokedNanos = History.now();
     var call =
-        tally.count(new SdkOperations(store).send(operation))
-                instanceof Answer.Known<TransactionCall>(var known)
-            ? known
-            : new TransactionCall(operation, TransactionCall.Result.UNKNOWN);
+        switch (tally.count(new SdkOperations(store).send(operation))) {
+          case Answer.Known<TransactionCall>(var known) -> known;
+          case Answer.NotApplied<TransactionCall>(var reason, _) -> new TransactionCall(operation, result(reason));
+          case Answer.Unknown<TransactionCall> _ -> new TransactionCall(operation, TransactionCall.Result.UNKNOWN);
+        };
     workload.record(call.recorded(client, invokedNanos, History.now()));
     if (call.isSnapshot()) {
       snapshots.increment();
     } else if (call.succeeded() && operation instanceof Operation.Transact) {
       commits.increment();
     }
+  }
+
+  private static TransactionCall.Result result(Answer.Reason reason) {
+    return switch (reason) {
+      case CANCELLED, CONDITION_FAILED -> TransactionCall.Result.CANCELLED;
+      case TOKEN_MISMATCH -> TransactionCall.Result.MISMATCH;
+      case THROTTLED -> TransactionCall.Result.FAILED;
+    };
   }
 
   @Override
