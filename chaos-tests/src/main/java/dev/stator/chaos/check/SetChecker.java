@@ -35,7 +35,9 @@ public final class SetChecker {
     var invented = found.stream().filter(e -> !asked.contains(e)).toList();
     if (!invented.isEmpty()) {
       return new Verdict.Violation(
-          invented.size() + " elements exist that were throttled or never added: " + some(invented));
+          invented.size()
+              + " elements exist that were throttled or never added: "
+              + some(invented));
     }
     long came = unknown.stream().filter(found::contains).count();
     return new Verdict.Pass(

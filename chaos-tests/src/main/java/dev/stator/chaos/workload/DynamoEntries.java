@@ -1,11 +1,11 @@
 package dev.stator.chaos.workload;
-import java.util.Collections;
 
 import static dev.stator.chaos.workload.WorkloadTables.attribute;
 import static dev.stator.chaos.workload.WorkloadTables.keys;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.item.ItemWriter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -107,7 +107,8 @@ final class DynamoEntries extends DynamoTable implements EntryStore {
   private static Page page(
       List<Map<String, AttributeValue>> items, @Nullable Map<String, AttributeValue> end) {
     return new Page(
-        items.stream().map(DynamoEntries::entry).toList(), end == null ? null : Long.toString(entry(end)));
+        items.stream().map(DynamoEntries::entry).toList(),
+        end == null ? null : Long.toString(entry(end)));
   }
 
   private static long entry(Map<String, AttributeValue> item) {

@@ -1,5 +1,4 @@
 package dev.stator.chaos.workload;
-import java.util.Objects;
 
 import static dev.stator.chaos.workload.WorkloadTables.attribute;
 import static dev.stator.chaos.workload.WorkloadTables.keys;
@@ -9,6 +8,7 @@ import dev.stator.model.item.ItemWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;

@@ -1,12 +1,7 @@
 package dev.stator.chaos.workload;
-import software.amazon.awssdk.services.dynamodb.model.Tag;
-import java.util.HashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 
 import static dev.stator.chaos.workload.DynamoTable.call;
 import static dev.stator.chaos.workload.DynamoTable.number;
-import static dev.stator.chaos.workload.DynamoTable.unknown;
 import static dev.stator.chaos.workload.WorkloadTables.attribute;
 import static dev.stator.chaos.workload.WorkloadTables.keys;
 
@@ -20,26 +15,26 @@ import dev.stator.model.table.TableSchema;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.retries.StandardRetryStrategy;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
-import software.amazon.awssdk.services.dynamodb.model.DuplicateItemException;
 import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.ScanResponse;
 import software.amazon.awssdk.services.dynamodb.model.Select;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
+import software.amazon.awssdk.services.dynamodb.model.Tag;
 import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /**
@@ -112,11 +107,14 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
         .overrideConfiguration(o ->
             o.apiCallTimeout(CALL)
                 .retryStrategy(
-                    new WriteAttempts(AwsRetryStrategy.standardRetryStrategy().toBuilder().maxAttempts(ATTEMPTS_MAX)
-                        .circuitBreakerEnabled(false)
-                        .backoffStrategy(
-                            BackoffStrategy.exponentialDelay(
-                                Duration.ofMillis(50), Duration.ofSeconds(1))).build())));
+                    new WriteAttempts(
+                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                            .maxAttempts(ATTEMPTS_MAX)
+                            .circuitBreakerEnabled(false)
+                            .backoffStrategy(
+                                BackoffStrategy.exponentialDelay(
+                                    Duration.ofMillis(50), Duration.ofSeconds(1)))
+                            .build())));
   }
 
   public DynamoDbClient client() {
@@ -217,15 +215,16 @@ public final class DynamoStore implements NumberStore, AutoCloseable {
 
   @Override
   public Answer<Boolean> compareAndSet(String key, long expected, long value) {
-    var answer = DynamoTable.write(() -> {
-      if (value == 0) {
-        deleteIfEqual(key, expected);
-      } else if (value % 2 == 0) {
-        executeIfEqual(key, expected, value);
-      } else {
-        writeIfEqual(key, expected, value);
-      }
-    });
+    var answer =
+        DynamoTable.write(() -> {
+          if (value == 0) {
+            deleteIfEqual(key, expected);
+          } else if (value % 2 == 0) {
+            executeIfEqual(key, expected, value);
+          } else {
+            writeIfEqual(key, expected, value);
+          }
+        });
     return answer instanceof Answer.NotApplied<Boolean>(var reason, _)
             && reason == Answer.Reason.CONDITION_FAILED
         ? new Answer.Known<>(false)

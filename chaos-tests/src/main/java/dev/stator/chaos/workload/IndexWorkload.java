@@ -1,14 +1,14 @@
 package dev.stator.chaos.workload;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 
 import dev.stator.chaos.check.Verdict;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a few items again and again, so that their rows in local and global indexes come, move and

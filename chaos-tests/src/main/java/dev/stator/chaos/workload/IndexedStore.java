@@ -1,4 +1,5 @@
 package dev.stator.chaos.workload;
+
 import java.util.List;
 
 /** Items that indexes sort in several ways, and one index that comes and goes. Calls block. */

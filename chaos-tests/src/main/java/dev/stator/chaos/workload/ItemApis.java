@@ -1,11 +1,11 @@
 package dev.stator.chaos.workload;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -71,9 +71,7 @@ final class ItemApis {
   }
 
   private Map<String, AttributeValue> batchGet(String table, String keyName, AttributeValue key) {
-    var keys =
-        withAbsentKeys(key).map(each -> Map.of(keyName, each))
-            .toList();
+    var keys = withAbsentKeys(key).map(each -> Map.of(keyName, each)).toList();
     var request = KeysAndAttributes.builder().keys(keys).consistentRead(true).build();
     var response = client.batchGetItem(b -> b.requestItems(Map.of(table, request)));
     var unprocessed = response.unprocessedKeys().get(table);
@@ -171,7 +169,8 @@ final class ItemApis {
         new ArrayList<>(item.values()));
   }
 
-  private static BatchStatementRequest deleteStatement(String table, Map<String, AttributeValue> key) {
+  private static BatchStatementRequest deleteStatement(
+      String table, Map<String, AttributeValue> key) {
     return statement(
         "DELETE FROM \"%s\" WHERE %s".formatted(table, join(key, "\"", "\" = ?", " AND ")),
         new ArrayList<>(key.values()));

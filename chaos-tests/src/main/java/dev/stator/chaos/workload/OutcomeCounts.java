@@ -38,11 +38,12 @@ public final class OutcomeCounts {
     return throttled.sum();
   }
 
-
   @Override
   public String toString() {
     return known.sum()
-        + " calls with known outcome, " + throttled.sum() + " throttled, "
+        + " calls with known outcome, "
+        + throttled.sum()
+        + " throttled, "
         + unknown.sum()
         + " unknown"
         + (reasons.isEmpty() ? "" : " " + reasons);

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads, puts, and conditional writes and deletes of a few registers. Every written value is new,
- * and a write that was not applied is left out of the history, so no read may return its value. Each
- * register's history must be linearizable. A register is given up for a fresh one after some
+ * and a write that was not applied is left out of the history, so no read may return its value.
+ * Each register's history must be linearizable. A register is given up for a fresh one after some
  * hundred calls or a few unknown outcomes, so that its history stays within what the checker can
  * decide.
  */
@@ -137,7 +137,7 @@ public final class RegisterWorkload implements Workload<NumberStore> {
     switch (tally.count(store.write(register.key, value))) {
       case Answer.Known<Long> done -> wrote(register, client, invoked, new Write(value));
       case Answer.NotApplied<Long> _ -> {}
- case Answer.Unknown<Long> _ -> unknown(register, client, invoked, new Write(value));
+      case Answer.Unknown<Long> _ -> unknown(register, client, invoked, new Write(value));
     }
   }
 
@@ -150,7 +150,7 @@ public final class RegisterWorkload implements Workload<NumberStore> {
       case Answer.Known<Boolean>(var applied) ->
           wrote(register, client, invoked, new CompareAndSet(expected, value, applied));
       case Answer.NotApplied<Boolean> _ -> {}
- case Answer.Unknown<Boolean> _ ->
+      case Answer.Unknown<Boolean> _ ->
           unknown(register, client, invoked, new CompareAndSet(expected, value, true));
     }
   }
@@ -176,7 +176,8 @@ public final class RegisterWorkload implements Workload<NumberStore> {
         case Answer.Known<Long>(var seen) ->
             register.history.returned(History.FINAL_READER, invoked, new Read(seen));
         case Answer.Failed<Long> failed ->
-            verdicts.add(new Verdict.Undecided("final read of " + register.key + ": " + failed.why()));
+            verdicts.add(
+                new Verdict.Undecided("final read of " + register.key + ": " + failed.why()));
       }
       var left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
       var history = register.history.operations();

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Inserts ever new entries, deletes some, and walks meanwhile through the pages of whole scans, in
- * one to four segments, of queries, in both directions, and of PartiQL statements. Each walk must be exact for what did
- * not change while it went on.
+ * one to four segments, of queries, in both directions, and of PartiQL statements. Each walk must
+ * be exact for what did not change while it went on.
  */
 public final class ScanWorkload implements Workload<EntryStore> {
   /** About so many are there at a time. */
@@ -74,11 +74,12 @@ public final class ScanWorkload implements Workload<EntryStore> {
   @Override
   public void call(EntryStore store, int client, Random random) {
     if (random.nextInt(CALLS_PER_WALK) == 0) {
-      walk(switch (random.nextInt(3)) {
-        case 0 -> scan(store, random);
-        case 1 -> query(store, random);
-        default -> select(store, random);
-      });
+      walk(
+          switch (random.nextInt(3)) {
+            case 0 -> scan(store, random);
+            case 1 -> query(store, random);
+            default -> select(store, random);
+          });
     } else if (random.nextInt(2 * ENTRIES) >= present.size()) {
       insert(store);
     } else {
@@ -141,12 +142,19 @@ public final class ScanWorkload implements Workload<EntryStore> {
   /** Selects the whole table, one list or several. */
   private static Way select(EntryStore store, Random random) {
     var lists =
-        random.ints(random.nextInt(SELECTED_LISTS_MAX + 1), 0, EntryStore.LISTS).distinct().boxed().toList();
+        random
+            .ints(random.nextInt(SELECTED_LISTS_MAX + 1), 0, EntryStore.LISTS)
+            .distinct()
+            .boxed()
+            .toList();
     boolean forward = random.nextBoolean();
     int limit = LIMITS[random.nextInt(LIMITS.length)];
     Leg leg = after -> store.select(lists, forward, limit, after);
     return new Way(
-        "a SELECT of lists " + lists, List.of(leg), lists, lists.size() == 1 ? order(forward) : null);
+        "a SELECT of lists " + lists,
+        List.of(leg),
+        lists,
+        lists.size() == 1 ? order(forward) : null);
   }
 
   private static Comparator<Long> order(boolean forward) {

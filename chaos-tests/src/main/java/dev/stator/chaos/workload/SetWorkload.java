@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Puts items under ever new keys. At the end, each acknowledged one must exist, and no throttled one. */
+/**
+ * Puts items under ever new keys. At the end, each acknowledged one must exist, and no throttled
+ * one.
+ */
 public final class SetWorkload implements Workload<NumberStore> {
   private static final long PRESENT = 1;
   private static final int FINAL_READERS = 8;

@@ -119,7 +119,8 @@ class ThrottledWritesTest {
         List<Integer> lists, boolean forward, int limit, @Nullable String after) {
       var found =
           (forward ? entries : entries.reversed())
-              .stream().filter(entry -> lists.isEmpty() || lists.contains(EntryStore.listOf(entry)));
+              .stream()
+                  .filter(entry -> lists.isEmpty() || lists.contains(EntryStore.listOf(entry)));
       return new Answer.Known<>(new Page(found.toList(), null));
     }
   }

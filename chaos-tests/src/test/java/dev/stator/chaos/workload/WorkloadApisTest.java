@@ -1,6 +1,5 @@
 package dev.stator.chaos.workload;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -59,10 +58,12 @@ class WorkloadApisTest {
       store.limitWrites(1);
       var random = new Random(Seeds.get());
       for (var workload : List.of(new SetWorkload(), new CounterWorkload())) {
-        Await.until("throttled writes", () -> {
-          workload.call(store, 0, random);
-          return workload.tally().throttled() >= 2;
-        });
+        Await.until(
+            "throttled writes",
+            () -> {
+              workload.call(store, 0, random);
+              return workload.tally().throttled() >= 2;
+            });
         assertInstanceOf(Verdict.Pass.class, workload.judge(store));
       }
     }

@@ -38,10 +38,12 @@ record PartiqlTransactions(DynamoStore store) {
               transfer("- " + amount) + " AND balance >= " + (Action.BALANCE_MIN + amount), key);
       case Action.Append(var key, var element) ->
           statement(
-              "UPDATE %s SET appended = list_append(appended, [" + element + "]) WHERE id = ?", key);
+              "UPDATE %s SET appended = list_append(appended, [" + element + "]) WHERE id = ?",
+              key);
       case Action.Delete(var key) -> statement("DELETE FROM %s WHERE id = ?", key);
       case Action.CheckLength(var key, var length) when length > 0 ->
-          statement("EXISTS(SELECT * FROM %s WHERE id = ? AND size(appended) = " + length + ")", key);
+          statement(
+              "EXISTS(SELECT * FROM %s WHERE id = ? AND size(appended) = " + length + ")", key);
       case Action.CheckLength _, Action.Put _ -> null;
     };
   }

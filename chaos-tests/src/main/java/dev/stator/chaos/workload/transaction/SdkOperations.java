@@ -1,5 +1,4 @@
 package dev.stator.chaos.workload.transaction;
-import dev.stator.chaos.workload.WriteAttempts;
 
 import dev.stator.chaos.check.transaction.Action;
 import dev.stator.chaos.check.transaction.ItemValue;
@@ -8,18 +7,14 @@ import dev.stator.chaos.check.transaction.TransactionCall;
 import dev.stator.chaos.check.transaction.TransactionCall.Result;
 import dev.stator.chaos.workload.Answer;
 import dev.stator.chaos.workload.DynamoStore;
+import dev.stator.chaos.workload.WriteAttempts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.IdempotentParameterMismatchException;
 import software.amazon.awssdk.services.dynamodb.model.TransactGetItem;
 import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
-import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
-import software.amazon.awssdk.services.dynamodb.model.TransactionConflictException;
 
 /** Sends operations through the AWS SDK, to the store's tables of numbers. */
 record SdkOperations(DynamoStore store) {
@@ -56,7 +51,11 @@ record SdkOperations(DynamoStore store) {
             .toList();
     var responses =
         usesPartiql(keys)
-            ? store.client().executeTransaction(request -> request.transactStatements(new PartiqlTransactions(store).reads(keys))).responses()
+            ? store
+                .client()
+                .executeTransaction(request ->
+                    request.transactStatements(new PartiqlTransactions(store).reads(keys)))
+                .responses()
             : store.client().transactGetItems(request -> request.transactItems(gets)).responses();
     var items = new HashMap<String, ItemValue>();
     for (int i = 0; i < keys.size(); i++) {
@@ -82,10 +81,15 @@ record SdkOperations(DynamoStore store) {
   private void transact(String token, List<Action> actions) {
     var statements = usesPartiql(token) ? new PartiqlTransactions(store).writes(actions) : null;
     if (statements != null) {
-      store.client().executeTransaction(request -> request.clientRequestToken(token).transactStatements(statements));
+      store
+          .client()
+          .executeTransaction(
+              request -> request.clientRequestToken(token).transactStatements(statements));
     } else {
       var items = actions.stream().map(this::item).toList();
-      store.client().transactWriteItems(request -> request.clientRequestToken(token).transactItems(items));
+      store
+          .client()
+          .transactWriteItems(request -> request.clientRequestToken(token).transactItems(items));
     }
   }
 

@@ -79,8 +79,10 @@ public final class SdkWorkload implements Workload<DynamoStore> {
     var call =
         switch (tally.count(new SdkOperations(store).send(operation))) {
           case Answer.Known<TransactionCall>(var known) -> known;
-          case Answer.NotApplied<TransactionCall>(var reason, _) -> new TransactionCall(operation, result(reason));
-          case Answer.Unknown<TransactionCall> _ -> new TransactionCall(operation, TransactionCall.Result.UNKNOWN);
+          case Answer.NotApplied<TransactionCall>(var reason, _) ->
+              new TransactionCall(operation, result(reason));
+          case Answer.Unknown<TransactionCall> _ ->
+              new TransactionCall(operation, TransactionCall.Result.UNKNOWN);
         };
     workload.record(call.recorded(client, invokedNanos, History.now()));
     if (call.isSnapshot()) {
