@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.run;
 
 import dev.stator.client.experiment.bench.LoadMeasurement;
-import dev.stator.client.experiment.bench.timeline.Check;
+import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.ResultCount;

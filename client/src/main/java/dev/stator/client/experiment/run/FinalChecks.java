@@ -5,7 +5,7 @@ import dev.stator.admin.verify.Verification;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
-import dev.stator.client.experiment.bench.timeline.Check;
+import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.runtime.text.Figures;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
-import dev.stator.client.experiment.bench.timeline.Check;
+import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;

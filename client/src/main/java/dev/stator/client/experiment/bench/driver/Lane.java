@@ -31,6 +31,7 @@ final class Lane {
   private long dueNanos;
   private long requests;
   private int endpoint;
+  private boolean sent;
   private @Nullable LaneConnection connection;
 
   /** Why the latest attempt failed; null if it is in progress, was served or was throttled. */
@@ -66,6 +67,7 @@ final class Lane {
       return;
     }
     operation.intendedNanos = intended;
+    sent = false;
     beginRequest();
     // A connection can fail at once. Without retries, a closed loop would then recurse endlessly.
     if (intended > now || (failure != null && driver.settings.arrivals() == null)) {
@@ -131,7 +133,18 @@ final class Lane {
     operation.attempts++;
     operation.timedOut = false;
     failure = null;
+    recordAttempt();
     connectAndSend();
+  }
+
+  private void recordAttempt() {
+    var pattern = operation.pattern;
+    if (pattern != null && sent) {
+      pattern.retried(System.nanoTime());
+    } else if (pattern != null) {
+      pattern.sent(operation.intendedNanos, System.nanoTime());
+    }
+    sent = true;
   }
 
   /** Starts the attempt's timeout, also after a wait for the pool. */
@@ -226,6 +239,9 @@ final class Lane {
   private void answered() {
     int status = protocol.status();
     if (status == 200) {
+      if (operation.pattern != null) {
+        operation.pattern.consumed(System.nanoTime(), operation.op.isWrite(), protocol::bodyText);
+      }
       if (operation.op.isBatch() && Result.isPartial(protocol.bodyText())) {
         throttled("some items were not processed");
       } else {
@@ -248,15 +264,23 @@ final class Lane {
       case FINAL -> {
         var result = Result.ofFinalError(body);
         if (result == Result.THROTTLED) {
-          driver.meter.throttled();
+          recordThrottled();
         }
         end(result, () -> description);
       }
     }
   }
 
-  private void throttled(String description) {
+  private void recordThrottled() {
     driver.meter.throttled();
+    if (operation.pattern != null) {
+      operation.pattern.throttled(
+          System.nanoTime(), operation.attempts == 1, protocol.bodyText(), operation::requestText);
+    }
+  }
+
+  private void throttled(String description) {
+    recordThrottled();
     var retries = driver.settings.retries();
     if (retries.retriesThrottled() && retries.mayRepeat(operation.attempts)) {
       scheduleRetry();

@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.bench.driver;
 
+import dev.stator.client.experiment.result.PatternRecorder;
+import java.util.function.Supplier;
+
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,12 @@ public final class LaneOperation {
 
   /** The limit of a {@link Op#RANGE_QUERY}. */
   public int limit = 1;
+
+  /** Records this operation; null if it is not measured. */
+  public @Nullable PatternRecorder pattern;
+
+  /** Returns the request's JSON for {@link #pattern}, if {@link #body} is null. */
+  public @Nullable Supplier<String> requestJson;
 
   public int attempts;
 
@@ -52,6 +61,10 @@ public final class LaneOperation {
   public void continueWith(Op nextOp) {
     op = nextOp;
     continues = true;
+  }
+
+  String requestText() {
+    return body != null ? body : requestJson != null ? requestJson.get() : "";
   }
 
   public boolean continues() {

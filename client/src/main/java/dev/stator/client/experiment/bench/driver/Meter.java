@@ -1,4 +1,5 @@
 package dev.stator.client.experiment.bench.driver;
+import dev.stator.client.experiment.traffic.CallResult;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +39,7 @@ final class Meter {
 
   /** Records an operation that ended at {@code now}. */
   void ended(LaneOperation operation, Result result, long now, Work.Answer answer) {
+    recordPattern(operation, result, now, answer);
     if (result == Result.ERROR) {
       if (!(testsOverload && operation.timedOut)) {
         error(operation.op.operation() + ": " + answer.text());
@@ -59,6 +61,21 @@ final class Meter {
     }
     long micros = (now - operation.intendedNanos) / 1_000;
     latencies.recordValue(Math.clamp(micros, 0, LATENCY_MICROS_MAX));
+  }
+
+  private static void recordPattern(
+      LaneOperation operation, Result result, long now, Work.Answer answer) {
+    var pattern = operation.pattern;
+    if (pattern == null) {
+      return;
+    }
+    long intended = operation.intendedNanos;
+    switch (result) {
+      case OK, CONDITION_FAILED -> pattern.completed(intended, now);
+      case THROTTLED -> pattern.failed(intended, "Throttled");
+      case CONFLICT -> pattern.failed(intended, "TransactionConflict");
+      case ERROR -> pattern.failed(intended, CallResult.ofError(answer.text(), CallResult.NO_RESPONSE.code()).text());
+    }
   }
 
   private void error(String text) {

@@ -1,4 +1,5 @@
 package dev.stator.client.experiment.bench.timeline;
+import dev.stator.client.experiment.result.Check;
 
 import dev.stator.client.experiment.bench.timeline.Timeline.Sample;
 import java.util.List;

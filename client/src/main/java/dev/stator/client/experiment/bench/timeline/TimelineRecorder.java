@@ -7,11 +7,18 @@ import org.HdrHistogram.Histogram;
 
 /** Collects the samples and events of a run. Times are {@link System#nanoTime}. Thread-safe. */
 public final class TimelineRecorder {
+  /** Beyond this, adjacent samples are combined, so that memory does not grow with the duration. */
+  static final int SAMPLES_MAX = 2_048;
+
+  private static final int EVENTS_MAX = 10_000;
+
   private record RecordedEvent(long nanos, EventKind kind, String text) {}
 
   private final List<Timeline.Sample> samples = new ArrayList<>();
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Timeline.Span> faults = new ArrayList<>();
+  private int intervalsPerSample = 1;
+  private int intervalsInLastSample = 1;
   private volatile long originNanos = System.nanoTime();
 
   /** Sets when the measurement begins. Call it before the first sample. */
@@ -29,7 +36,7 @@ public final class TimelineRecorder {
   public synchronized void sample(
       long fromNanos, long toNanos, Histogram latencies, long throttled, long errors) {
     double seconds = (toNanos - fromNanos) / 1e9;
-    samples.add(
+    add(
         new Timeline.Sample(
             seconds(fromNanos),
             seconds(toNanos),
@@ -41,6 +48,23 @@ public final class TimelineRecorder {
             millis(latencies, 99.9)));
   }
 
+  private void add(Timeline.Sample interval) {
+    if (intervalsInLastSample < intervalsPerSample) {
+      samples.add(samples.removeLast().followedBy(interval));
+      intervalsInLastSample++;
+      return;
+    }
+    if (samples.size() == SAMPLES_MAX) {
+      for (int i = 0; i < SAMPLES_MAX / 2; i++) {
+        samples.set(i, samples.get(2 * i).followedBy(samples.get(2 * i + 1)));
+      }
+      samples.subList(SAMPLES_MAX / 2, SAMPLES_MAX).clear();
+      intervalsPerSample *= 2;
+    }
+    samples.add(interval);
+    intervalsInLastSample = 1;
+  }
+
   private static double millis(Histogram latencies, double percentile) {
     return latencies.getTotalCount() == 0
         ? Double.NaN
@@ -48,7 +72,9 @@ public final class TimelineRecorder {
   }
 
   public synchronized void event(long nanos, EventKind kind, String text) {
-    events.add(new RecordedEvent(nanos, kind, text));
+    if (events.size() < EVENTS_MAX) {
+      events.add(new RecordedEvent(nanos, kind, text));
+    }
   }
 
   /** Records a fault that has ended. Call it after {@link #setOrigin}. */

@@ -1,4 +1,5 @@
 package dev.stator.client.experiment.bench.timeline;
+import dev.stator.client.experiment.result.Check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
