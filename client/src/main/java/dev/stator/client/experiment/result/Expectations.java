@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.result;
 
+import dev.stator.model.settings.Quantity;
+import dev.stator.runtime.text.Figures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.time.Duration;
-import dev.stator.runtime.text.Figures;
-import org.HdrHistogram.Histogram;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import dev.stator.model.settings.Quantity;
+import org.HdrHistogram.Histogram;
 
 /**
  * The limits under {@code expect}, for the whole load and for single patterns. Without enough
@@ -37,7 +37,9 @@ public record Expectations(Map<String, String> overall, Map<String, Map<String, 
     overall = Map.copyOf(overall);
     patterns = Collections.unmodifiableMap(new LinkedHashMap<>(patterns));
     overall.forEach((key, text) -> validate(KEYS, key, text));
-    patterns.values().forEach(limits -> limits.forEach((key, text) -> validate(PATTERN_KEYS, key, text)));
+    patterns
+        .values()
+        .forEach(limits -> limits.forEach((key, text) -> validate(PATTERN_KEYS, key, text)));
   }
 
   public Expectations with(String key, String text) {
@@ -99,7 +101,11 @@ public record Expectations(Map<String, String> overall, Map<String, Map<String, 
     }
     check("", overall, total, checks);
     patterns.forEach((name, limits) ->
-        check(name + " ", limits, load.pattern(name).orElseGet(() -> PatternResult.empty(name)), checks));
+        check(
+            name + " ",
+            limits,
+            load.pattern(name).orElseGet(() -> PatternResult.empty(name)),
+            checks));
     return checks;
   }
 
@@ -123,8 +129,10 @@ public record Expectations(Map<String, String> overall, Map<String, Map<String, 
       String name = prefix + key;
       checks.add(
           switch (key) {
-            case "failed" -> count(name, limit, result.failed(), result.sent().count(), "operation");
-            case "throttled" -> count(name, limit, result.throttled().count(), result.attempts(), "attempt");
+            case "failed" ->
+                count(name, limit, result.failed(), result.sent().count(), "operation");
+            case "throttled" ->
+                count(name, limit, result.throttled().count(), result.attempts(), "attempt");
             default ->
                 latency(
                     name,
@@ -145,7 +153,8 @@ public record Expectations(Map<String, String> overall, Map<String, Map<String, 
         percent(limit)
             .map(percent -> measured * 100.0 <= percent * all)
             .orElseGet(() -> measured <= count(limit).orElseThrow());
-    return Check.of(name, expected, Figures.count(measured) + " of " + Figures.count(all, noun), met);
+    return Check.of(
+        name, expected, Figures.count(measured) + " of " + Figures.count(all, noun), met);
   }
 
   /** A failed operation counts as slower than any other, so that failures cannot improve it. */

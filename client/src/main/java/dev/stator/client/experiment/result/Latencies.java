@@ -1,11 +1,11 @@
 package dev.stator.client.experiment.result;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
-import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Latencies in microseconds, in a form that can be stored and added.
@@ -32,7 +32,9 @@ public record Latencies(String hdrHistogram) {
     try {
       return Histogram.decodeFromCompressedByteBuffer(
           ByteBuffer.wrap(Base64.getDecoder().decode(hdrHistogram)), MICROS_MAX);
-    } catch (DataFormatException | java.nio.BufferUnderflowException | IndexOutOfBoundsException e) {
+    } catch (DataFormatException
+        | java.nio.BufferUnderflowException
+        | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("a latency histogram is damaged", e);
     }
   }

@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.result;
 
-import dev.stator.proto.json.JsonMappers;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.stator.proto.json.JsonMappers;
 
 /** Parses requests and responses, which need not be JSON at all. */
 final class LenientJson {

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
  * @param infrequentAccessTables the tables of that class, which has its own prices
  */
 public record LoadResult(
-    double seconds, boolean paced, List<PatternResult> patterns, List<String> infrequentAccessTables) {
+    double seconds,
+    boolean paced,
+    List<PatternResult> patterns,
+    List<String> infrequentAccessTables) {
   public static final LoadResult NONE = new LoadResult(1, false, List.of(), List.of());
 
   public LoadResult {

@@ -1,18 +1,19 @@
 package dev.stator.client.experiment.result;
 
-import java.util.stream.Collectors;
-import dev.stator.runtime.text.Figures;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.stator.runtime.text.Figures;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Finds the partition key values of tables and indexes in requests. Thread-safe. */
 final class PartitionKeys {
   private static final int VALUE_CHARS_MAX = 256;
 
-  private final Map<Resource, List<String>> attributes = new java.util.concurrent.ConcurrentHashMap<>();
+  private final Map<Resource, List<String>> attributes =
+      new java.util.concurrent.ConcurrentHashMap<>();
 
   void addTable(JsonNode table) {
     String name = table.path("TableName").asText();
@@ -36,7 +37,9 @@ final class PartitionKeys {
   List<Resource> usedBy(RequestPart part) {
     var table = new Resource(part.resource().table(), "");
     if (part.write()) {
-      return attributes.keySet().stream().filter(each -> each.table().equals(table.table())).toList();
+      return attributes.keySet().stream()
+          .filter(each -> each.table().equals(table.table()))
+          .toList();
     }
     // A local index uses the partitions of its table.
     return List.of(attributes.containsKey(part.resource()) ? part.resource() : table);

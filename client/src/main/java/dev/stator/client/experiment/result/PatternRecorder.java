@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.result;
 
 import java.util.HashMap;
-import org.HdrHistogram.Histogram;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
 
 /**
  * Records the operations of one access pattern. Times are {@link System#nanoTime}. Thread-safe.

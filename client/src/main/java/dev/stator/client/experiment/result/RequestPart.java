@@ -1,12 +1,12 @@
 package dev.stator.client.experiment.result;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The part of a request that concerns one item or one query.
@@ -33,7 +33,9 @@ record RequestPart(Resource resource, boolean write, Map<String, JsonNode> attri
         return ofBatch(batch);
       }
     }
-    return request.has("TableName") ? List.of(of(request.path("TableName").asText(), request)) : List.of();
+    return request.has("TableName")
+        ? List.of(of(request.path("TableName").asText(), request))
+        : List.of();
   }
 
   private static List<RequestPart> ofTransaction(JsonNode items, JsonNode reasons) {
@@ -50,7 +52,9 @@ record RequestPart(Resource resource, boolean write, Map<String, JsonNode> attri
     var parts = new ArrayList<RequestPart>();
     for (var table : tables.properties()) {
       if (table.getValue().isArray()) {
-        table.getValue().forEach(write -> write.forEach(action -> parts.add(of(table.getKey(), action))));
+        table
+            .getValue()
+            .forEach(write -> write.forEach(action -> parts.add(of(table.getKey(), action))));
       }
       for (var key : table.getValue().path("Keys")) {
         parts.add(new RequestPart(Resource.parse(table.getKey()), false, members(key)));

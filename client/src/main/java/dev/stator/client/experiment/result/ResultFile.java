@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.result;
 
-import dev.stator.client.CommandFailure;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import java.nio.file.Files;
-import java.io.IOException;
-import dev.stator.proto.json.JsonMappers;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.file.Path;
+import dev.stator.client.CommandFailure;
+import dev.stator.proto.json.JsonMappers;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Stores a {@link RunResult} as JSON. */
 public final class ResultFile {
@@ -23,7 +23,8 @@ public final class ResultFile {
   /** {@code passed} and {@code checks} are for other programs. Reading computes them again. */
   public static String json(RunResult result) {
     var mapper = JsonMappers.records();
-    var root = mapper.createObjectNode().put("statorResults", FORMAT).put("passed", result.passed());
+    var root =
+        mapper.createObjectNode().put("statorResults", FORMAT).put("passed", result.passed());
     var checks = root.putArray("checks");
     for (var check : result.checks()) {
       checks
@@ -69,7 +70,8 @@ public final class ResultFile {
   private static RunResult parse(Path file, JsonNode root) throws IOException {
     int format = root.path("statorResults").asInt();
     if (format != FORMAT) {
-      throw invalid(file, format > FORMAT ? "needs a later version of Stator" : "is not a results file");
+      throw invalid(
+          file, format > FORMAT ? "needs a later version of Stator" : "is not a results file");
     }
     RunResult result =
         JsonMappers.records()

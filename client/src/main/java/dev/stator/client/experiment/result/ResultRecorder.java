@@ -1,13 +1,13 @@
 package dev.stator.client.experiment.result;
 
-import java.util.ArrayList;
-import java.util.function.DoubleUnaryOperator;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records a load by access pattern. Its memory does not grow with the duration. Times are {@link

@@ -1,13 +1,13 @@
 package dev.stator.client.experiment.result;
 
 import dev.stator.runtime.version.BuildInfo;
-import java.util.Collections;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.LongStream;
 
 /**
  * The circumstances of a run.
@@ -18,7 +18,11 @@ import java.util.UUID;
  * @param generators one, or several after a merge
  */
 public record RunInfo(
-    String name, String version, double scale, Map<String, String> settings, List<Generator> generators) {
+    String name,
+    String version,
+    double scale,
+    Map<String, String> settings,
+    List<Generator> generators) {
 
   /**
    * One process that sent load.
@@ -37,7 +41,8 @@ public record RunInfo(
   }
 
   /** Describes a run of this process whose measurement began {@code secondsAgo}. */
-  public static RunInfo of(String name, double secondsAgo, double scale, Map<String, String> settings) {
+  public static RunInfo of(
+      String name, double secondsAgo, double scale, Map<String, String> settings) {
     long started = System.currentTimeMillis() - Math.round(secondsAgo * 1_000);
     return new RunInfo(
         name,

@@ -1,11 +1,11 @@
 package dev.stator.client.experiment.result;
 
+import dev.stator.client.experiment.bench.timeline.Timeline;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import dev.stator.client.experiment.bench.timeline.Timeline;
 
 /**
  * Everything that a report shows about a run.
@@ -66,8 +66,8 @@ public record RunResult(
 
   private Map<String, String> mergedSettings(Map<String, String> others) {
     var settings = new HashMap<>(info.settings());
-    others.forEach((name, value) ->
-        settings.merge(name, value, (a, b) -> a.equals(b) ? a : a + "; " + b));
+    others.forEach(
+        (name, value) -> settings.merge(name, value, (a, b) -> a.equals(b) ? a : a + "; " + b));
     return settings;
   }
 

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.result;
 
-import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
-import java.util.function.Function;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Combines the results that describe the same thing. */

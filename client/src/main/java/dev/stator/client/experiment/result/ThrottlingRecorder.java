@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.result;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,7 +79,8 @@ final class ThrottlingRecorder {
   private static List<Throttling.Cause> causes(JsonNode response, List<RequestPart> parts) {
     // DynamoDB's exceptions spell the member in two ways.
     var reasons =
-        response.path(response.has("throttlingReasons") ? "throttlingReasons" : "ThrottlingReasons");
+        response.path(
+            response.has("throttlingReasons") ? "throttlingReasons" : "ThrottlingReasons");
     if (!reasons.isEmpty()) {
       return reasons
           .valueStream()

@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.run;
 
 import dev.stator.client.experiment.bench.LoadMeasurement;
-import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.plan.Experiment;
+import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.ResultCount;
 import dev.stator.model.settings.Quantity;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
-import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;
+import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.CallResult;
 import dev.stator.client.experiment.traffic.ResultCount;

@@ -1,9 +1,8 @@
 package dev.stator.client.experiment.bench.driver;
 
 import dev.stator.client.experiment.result.PatternRecorder;
-import java.util.function.Supplier;
-
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A lane's current operation. One object per lane is reused for all of its operations. */

@@ -1,6 +1,6 @@
 package dev.stator.client.experiment.bench.driver;
-import dev.stator.client.experiment.traffic.CallResult;
 
+import dev.stator.client.experiment.traffic.CallResult;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +74,9 @@ final class Meter {
       case OK, CONDITION_FAILED -> pattern.completed(intended, now);
       case THROTTLED -> pattern.failed(intended, "Throttled");
       case CONFLICT -> pattern.failed(intended, "TransactionConflict");
-      case ERROR -> pattern.failed(intended, CallResult.ofError(answer.text(), CallResult.NO_RESPONSE.code()).text());
+      case ERROR ->
+          pattern.failed(
+              intended, CallResult.ofError(answer.text(), CallResult.NO_RESPONSE.code()).text());
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.bench.timeline;
-import dev.stator.client.experiment.result.Check;
 
 import dev.stator.client.experiment.bench.timeline.Timeline.Sample;
+import dev.stator.client.experiment.result.Check;
 import java.util.List;
 
 /** Renders a run as one HTML page that has no scripts and loads nothing. */

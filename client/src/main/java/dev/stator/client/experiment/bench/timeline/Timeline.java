@@ -1,9 +1,8 @@
 package dev.stator.client.experiment.bench.timeline;
 
 import java.util.Comparator;
-import java.util.stream.Stream;
-
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The course of a run. Times are in seconds since the measurement began, and negative before it.
@@ -20,8 +19,8 @@ public record Timeline(List<Sample> samples, List<Event> events, List<Span> faul
   }
 
   /**
-   * One interval: about a second, or more in a long run. Rates are per second. Latencies are in milliseconds, and are
-   * NaN if no operation succeeded.
+   * One interval: about a second, or more in a long run. Rates are per second. Latencies are in
+   * milliseconds, and are NaN if no operation succeeded.
    */
   public record Sample(
       double fromSeconds,

@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.bench.timeline;
-import dev.stator.client.experiment.result.Check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.stator.client.experiment.result.Check;
 import java.io.StringReader;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
