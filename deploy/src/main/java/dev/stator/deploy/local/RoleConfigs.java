@@ -87,6 +87,7 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         "",
         ELECTION_TIMEOUT,
         false,
+        /* consistentLimitedReads= */ true,
         config.durable(),
         config.nodes().expiryInterval(),
         config.nodes().limits(),

@@ -183,6 +183,7 @@ final class StorageNodeRole implements Role {
         settings.find(REPLACES).orElse(""),
         settings.get(ELECTION_TIMEOUT),
         settings.get(READS).equals("quorum"),
+        /* consistentLimitedReads= */ false,
         /* durable= */ true,
         settings.get(EXPIRY_INTERVAL),
         limits,

@@ -66,7 +66,7 @@ record Access(ItemOrder order, Bytes key, Shape shape) {
       case StorageCall.Observe observe -> item(reader.tableOf(observe.rowKey()), observe.rowKey());
       case StorageCall.Range(_, var read) -> range(reader.table(read.tableId()), read);
       case StorageCall.Write(_, var command) ->
-          writes(CommandCodec.decode(command).body().writes(), reader);
+          ofWrites(CommandCodec.decode(command).body().writes(), reader);
       default -> List.of();
     };
   }
@@ -113,7 +113,7 @@ record Access(ItemOrder order, Bytes key, Shape shape) {
     return table == null ? List.of() : List.of(new Access(ItemOrder.of(table), key, Shape.ITEM));
   }
 
-  private static List<Access> writes(List<ItemWrite> writes, PartitionReader reader) {
+  static List<Access> ofWrites(List<ItemWrite> writes, PartitionReader reader) {
     var accesses = new ArrayList<Access>(writes.size());
     writes.forEach(write -> accesses.addAll(item(reader.table(write.tableId()), write.rowKey())));
     return accesses.size() == writes.size() ? accesses : List.of();

@@ -1,4 +1,5 @@
 package dev.stator.storage.heat;
+import dev.stator.proto.log.TransactionCommand;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.CapacityUnits;
@@ -28,14 +29,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeatCalls implements CallHandler {
   private final Partition partition;
+  private final long partitionId;
   private final PartitionReader reader;
   private final CallHandler next;
   private final LoadSampler sampler;
   private final PartitionLimits limits;
   private final IndexBackpressure backpressure;
+  private final boolean consistentLimitedReads;
   private final BooleanSupplier measures;
 
   /**
+   * @param consistentLimitedReads whether reads with limits are served as strongly consistent. They are still charged as they were sent.
    * @param measures while it is false, only calls with limits are counted
    */
   HeatCalls(
@@ -44,14 +48,16 @@ final class HeatCalls implements CallHandler {
       LoadSampler sampler,
       PartitionLimits limits,
       IndexBackpressure backpressure,
-      BooleanSupplier measures) {
+boolean consistentLimitedReads, BooleanSupplier measures) {
     this.partition = partition;
+ this.partitionId = partition.partitionId();
     this.reader = partition.state().reader();
     this.next = next;
     this.sampler = sampler;
     this.limits = limits;
     this.backpressure = backpressure;
-    this.measures = measures;
+    this.consistentLimitedReads = consistentLimitedReads;
+this.measures = measures;
   }
 
   @Override
@@ -124,27 +130,41 @@ final class HeatCalls implements CallHandler {
   }
 
   private CompletableFuture<StorageReply> limited(StorageCall call, CallContext context) {
-    var accesses = Access.of(call, reader);
+    var body = call instanceof StorageCall.Write(_, var command) ? CommandCodec.decode(command).body() : null;
+    boolean write = body != null;
+    var accesses = body == null ? Access.of(call, reader) : Access.ofWrites(body.writes(), reader);
+    var served = consistentLimitedReads ? asConsistent(call) : call;
     if (accesses.isEmpty()) {
-      return next.call(call, context);
+      return next.call(served, context);
     }
-    boolean write = call instanceof StorageCall.Write;
+    Long transaction = body instanceof TransactionCommand.Prepare prepare ? prepare.id().attempt() : null;
     for (var access : accesses) {
-      var throttled = throttle(call, access, write);
+      var throttled = throttle(call, access, write, transaction);
       if (throttled != null) {
         return CompletableFuture.completedFuture(throttled);
       }
     }
     // Debit an estimate now, or all concurrent calls would be admitted on the same balance.
     double estimate = CallCost.estimate(call, accesses);
-    accesses.forEach(access -> limits.debit(access.id(), write, estimate));
-    return next.call(call, context).thenApply(reply -> settle(call, accesses, estimate, reply));
+    accesses.forEach(access -> limits.debit(partitionId, access, write, estimate, transaction));
+    return next.call(served, context).thenApply(reply -> settle(call, accesses, estimate, reply));
+  }
+
+  private static StorageCall asConsistent(StorageCall call) {
+    return switch (call) {
+      case StorageCall.Get get -> new StorageCall.Get(get.partitionId(), get.tableId(), get.rowKey(), true);
+      case StorageCall.Range(var partitionId, var read) -> new StorageCall.Range(partitionId, read.asConsistent());
+      default -> call;
+    };
   }
 
   private StorageReply.@Nullable Throttled throttle(
-      StorageCall call, Access access, boolean write) {
-    if (!limits.admits(access.id(), write) && serves(call, access)) {
-      sampler.record(access, write ? Sample.Kind.THROTTLED_WRITE : Sample.Kind.THROTTLED_READ, 1);
+      StorageCall call, Access access, boolean write, @Nullable Long transaction) {
+    if (!limits.admits(partitionId, access, write, transaction) && serves(call, access)) {
+      var kind = write ? Sample.Kind.THROTTLED_WRITE : Sample.Kind.THROTTLED_READ;
+      sampler.record(access, kind, 1);
+      limits.markThrottled(partitionId, access, write);
+      limits.sample(partitionId, access, write, kind, 1);
       return new StorageReply.Throttled(write, access.tableId(), access.indexId());
     }
     if (write && backpressure.isPaused(access.tableId()) && serves(call, access)) {
@@ -166,14 +186,18 @@ final class HeatCalls implements CallHandler {
 
   private StorageReply settle(
       StorageCall call, List<Access> accesses, double estimate, StorageReply reply) {
+    boolean write = call instanceof StorageCall.Write;
     for (int i = 0; i < accesses.size(); i++) {
+      var access = accesses.get(i);
       double units = CallCost.units(call, reply, i);
       // Only the first round of a read transaction is limited, so it pays for both.
       double correction = (call instanceof StorageCall.Observe ? 2 * units : units) - estimate;
       if (correction != 0) {
-        limits.debit(accesses.get(i).id(), call instanceof StorageCall.Write, correction);
+        limits.debit(partitionId, access, write, correction, null);
       }
-      sampler.record(accesses.get(i), kind(call, reply, i), units);
+      var kind = kind(call, reply, i);
+      sampler.record(access, kind, units);
+      limits.sample(partitionId, access, write, kind, units);
     }
     return reply;
   }
@@ -183,31 +207,31 @@ final class HeatCalls implements CallHandler {
     if (!(CommandCodec.decode(command).body() instanceof LogCommand.IndexRows(_, var rows))) {
       return List.of();
     }
-    var unitsByIndex = new HashMap<Integer, Double>();
-    var lastByIndex = new HashMap<Integer, Access>();
+    var longestByIndex = new HashMap<Integer, IndexThrottle>();
     for (var row : rows) {
       var access = Access.ofIndexRow(row.key(), reader);
       if (access == null) {
         continue;
       }
       double units = CapacityUnits.write(0, row.size());
+      var kind = row.item() == null ? Sample.Kind.WRITE : Sample.Kind.INSERT;
       if (measures.getAsBoolean()) {
-        sampler.record(access, row.item() == null ? Sample.Kind.WRITE : Sample.Kind.INSERT, units);
+        sampler.record(access, kind, units);
       }
       // A backfill's rows are stamped later than their items. It ignores capacity limits, so
       // debiting them would throttle the table until the index is built.
-      if (row.stamp() == row.version()) {
-        unitsByIndex.merge(access.id(), units, Double::sum);
-        lastByIndex.put(access.id(), access);
+      if (row.stamp() == row.version() && limits.isEnforced(access)) {
+        long millis = (long) Math.ceil(1e3 * limits.debit(partitionId, access, true, units, null));
+        if (millis > 0) {
+          limits.markThrottled(partitionId, access, true);
+          longestByIndex.merge(
+              access.id(),
+              new IndexThrottle(access.tableId(), access.id(), millis, access.copy().key()),
+              (old, latest) -> old.millis() > latest.millis() ? old : latest);
+        }
+        limits.sample(partitionId, access, true, kind, units);
       }
     }
-    var throttles = new ArrayList<IndexThrottle>();
-    lastByIndex.forEach((id, access) -> {
-      long millis = (long) (1e3 * limits.debit(id, true, unitsByIndex.getOrDefault(id, 0.0)));
-      if (millis > 0) {
-        throttles.add(new IndexThrottle(access.tableId(), id, millis, access.copy().key()));
-      }
-    });
-    return throttles;
+    return List.copyOf(longestByIndex.values());
   }
 }

@@ -1,4 +1,5 @@
 package dev.stator.storage.heat;
+import java.time.InstantSource;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -66,26 +67,26 @@ public final class HeatService implements FeatureService, IndexLoad {
 
   private record Tracked(
       LoadSampler sampler,
-      PartitionLimits limits,
       HeatCalls calls,
       ReplicaHeat heat,
       long openedNanos) {}
 
-  private record Settings(ClusterImage image, PartitionLimits.UnitsPerSecond limits) {}
+
 
   private final String nodeId;
   private final Replicas replicas;
+ private final boolean consistentLimitedReads;
   private final MachineLoad machine;
   private final Consumer<HeatReport> controlPlane;
   private final @Nullable String pauseFile = System.getProperty(PAUSE_FILE_PROPERTY);
   private final MemoryAccount sampleMemory = new MemoryAccount(SAMPLE_BYTES_MAX);
   private final IndexBackpressure backpressure =
       new IndexBackpressure(System::nanoTime, this::newSampler);
+  private final PartitionLimits limits;
   private final Map<Long, Tracked> tracked = new ConcurrentHashMap<>();
   private final BackgroundLoop loop = new BackgroundLoop("heat", this::tick);
   private volatile boolean measures = true;
-  private volatile Settings settings =
-      new Settings(ClusterImage.EMPTY, PartitionLimits.UnitsPerSecond.of(ClusterImage.EMPTY));
+  
 
   // The state of the loop's thread.
   private TableLookup tables = TableLookup.of(ClusterImage.EMPTY);
@@ -97,40 +98,29 @@ public final class HeatService implements FeatureService, IndexLoad {
    *     HeatClient}
    */
   public HeatService(
-      String nodeId, Replicas replicas, Path folder, Consumer<HeatReport> controlPlane) {
+      String nodeId, Replicas replicas, Path folder, boolean consistentLimitedReads, Consumer<HeatReport> controlPlane) {
     this.nodeId = nodeId;
+ this.consistentLimitedReads = consistentLimitedReads;
     this.replicas = replicas;
     this.machine = new MachineLoad(folder);
     this.controlPlane = controlPlane;
+ this.limits = new PartitionLimits(replicas::map, System::nanoTime, InstantSource.system(), this::newSampler);
   }
 
   private LoadSampler newSampler() {
     return new LoadSampler(sampleMemory, ThreadLocalRandom::current);
   }
 
-  /** Parses the settings once for each map. */
-  @SuppressWarnings("ReferenceEquality")
-  private PartitionLimits.UnitsPerSecond limits() {
-    var image = replicas.map();
-    var known = settings;
-    if (known.image != image) {
-      known = new Settings(image, PartitionLimits.UnitsPerSecond.of(image));
-      settings = known;
-    }
-    return known.limits;
-  }
-
   @Override
   public void replicaOpened(Partition partition) {
     partition.intercept(next -> {
       var sampler = newSampler();
-      var limits = new PartitionLimits(this::limits, System::nanoTime);
-      var calls = new HeatCalls(partition, next, sampler, limits, backpressure, () -> measures);
+      var calls = new HeatCalls(partition, next, sampler, limits, backpressure, consistentLimitedReads, () -> measures);
       var replaced =
           tracked.put(
               partition.partitionId(),
               new Tracked(
-                  sampler, limits, calls, new ReplicaHeat(partition, sampler), System.nanoTime()));
+                  sampler, calls, new ReplicaHeat(partition, sampler), System.nanoTime()));
       if (replaced != null) {
         replaced.sampler.close();
       }
@@ -158,13 +148,13 @@ public final class HeatService implements FeatureService, IndexLoad {
     long now = System.nanoTime();
     tracked.forEach((partitionId, replica) -> {
       if (replicas.get(partitionId) != null) {
-        replica.limits.removeIdle();
         replica.heat.checkTenure(now);
       } else if (now - replica.openedNanos > OPENING_NANOS_MAX) {
         tracked.remove(partitionId, replica);
         replica.sampler.close();
       }
     });
+    limits.maintain();
     ticks = (ticks + 1) % TICKS_PER_WINDOW;
     measures = pauseFile == null || !Files.exists(Path.of(pauseFile));
     if (ticks == 0 && measures) {

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * The tables whose writes this node throttles, because a partition of one of their global indexes
  * is over its limit. Thread-safe.
  *
- * <p>The rejections are counted for the index's partition, because that is the one to split.
+ * <p>The rejections are counted for the index's partition, because that is the cause.
  */
 final class IndexBackpressure {
   private record Pause(long partitionId, IndexThrottle cause, long untilNanos) {}

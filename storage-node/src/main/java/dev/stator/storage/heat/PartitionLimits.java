@@ -1,7 +1,10 @@
 package dev.stator.storage.heat;
 
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.settings.CapacitySettings;
+import dev.stator.model.heat.KeyPositions;
+import dev.stator.model.key.Keyspace;
+import dev.stator.runtime.memory.MemoryBudget;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -9,84 +12,131 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica's token buckets: one for reads and one for writes of each table and global index that
- * was recently used. Thread-safe.
+ * One node's model of DynamoDB's partition limits. Thread-safe.
  *
- * <p>The cost of a call is known only afterwards. So a call is admitted while the balance is
- * positive, and the balance can become negative.
+ * <p>Each table and global index has as many equal {@linkplain HashRange hash ranges} as its
+ * throughput implies ({@link PartitionCounts}). All replicas of the node share them, so the
+ * cluster's own partitions do not change the result. The exception is a hash range whose keys have
+ * leaders on several nodes: each node counts only its own calls.
+ *
+ * <p>With {@code capacity.physical-partitions}, each of the cluster's partitions has the limits
+ * instead, and only the balancer splits it.
  */
 final class PartitionLimits {
-  private static final double BURST_SECONDS = 1;
-
-  /** Bounds the pause after a burst of expensive calls. */
-  private static final double DEBT_SECONDS_MAX = 5;
-
-  /** The limits of one table or index in one partition. */
-  record UnitsPerSecond(double read, double write) {
-    static UnitsPerSecond of(ClusterImage image) {
-      return new UnitsPerSecond(
-          CapacitySettings.PARTITION_READ_UNITS.get(image).doubleValue(),
-          CapacitySettings.PARTITION_WRITE_UNITS.get(image).doubleValue());
-    }
-  }
-
-  private record BucketId(int id, boolean write) {}
-
-  private record Bucket(double balance, long atNanos) {}
-
-  private final Supplier<UnitsPerSecond> limits;
-  private final LongSupplier nanoTime;
-
-  /** A bucket that is absent is full. */
-  private final Map<BucketId, Bucket> buckets = new ConcurrentHashMap<>();
-
-  PartitionLimits(Supplier<UnitsPerSecond> limits, LongSupplier nanoTime) {
-    this.limits = limits;
-    this.nanoTime = nanoTime;
-  }
+  private static final long BYTES_MAX = MemoryBudget.heapBytes() / 64;
 
   /**
    * @param id of a table or global index
+   * @param count the number of its hash ranges, or 0 if {@code number} is a partition ID
    */
-  boolean admits(int id, boolean write) {
-    return balance(buckets.get(new BucketId(id, write)), rate(write), nanoTime.getAsLong()) > 0;
+  private record RangeId(int id, int count, long number) {}
+
+  private final Supplier<ClusterImage> map;
+  private final LongSupplier nanoTime;
+  private final Supplier<LoadSampler> newSampler;
+  private final Map<RangeId, HashRange> ranges = new ConcurrentHashMap<>();
+  private volatile PartitionCounts counts;
+
+  /** Without memory, further ranges have no limit and none is split. */
+  private volatile boolean hasMemory = true;
+
+  PartitionLimits(
+      Supplier<ClusterImage> map,
+      LongSupplier nanoTime,
+      InstantSource clock,
+      Supplier<LoadSampler> newSampler) {
+    this.map = map;
+    this.nanoTime = nanoTime;
+    this.newSampler = newSampler;
+    this.counts = new PartitionCounts(clock);
+  }
+
+  /** Whether the limits of an access's table are enforced. */
+  boolean isEnforced(Access access) {
+    return counts().of(access.id()).enforced();
   }
 
   /**
-   * Debits units, or refunds them if they are negative. Returns the seconds until no debt is left.
+   * @param partitionId of the replica that serves the access
+   * @param transaction the attempt that the access belongs to, or null
    */
-  double debit(int id, boolean write, double units) {
-    double rate = rate(write);
-    var after =
-        buckets.compute(
-            new BucketId(id, write),
-            (_, bucket) -> {
-              long now = nanoTime.getAsLong();
-              return new Bucket(
-                  Math.max(balance(bucket, rate, now) - units, -DEBT_SECONDS_MAX * rate), now);
-            });
-    return Math.max(0, -after.balance / rate);
+  boolean admits(long partitionId, Access access, boolean write, @Nullable Long transaction) {
+    return range(partitionId, access)
+        .admits(access, write, transaction, counts().settings(), nanoTime.getAsLong());
   }
 
-  /** Frees the buckets that have filled up again. */
-  void removeIdle() {
+  /**
+   * Debits units, or refunds them if they are negative. Returns the seconds until calls are
+   * admitted again, which are negative if they are now.
+   *
+   * @param transaction if not null, its further commands are admitted to the same partition
+   */
+  double debit(
+      long partitionId, Access access, boolean write, double units, @Nullable Long transaction) {
+    return range(partitionId, access)
+        .debit(access, write, units, transaction, counts().settings(), nanoTime.getAsLong());
+  }
+
+  /** Records that the partition of an access is over its limit, which can lead to a split. */
+  void markThrottled(long partitionId, Access access, boolean write) {
+    if (!counts().settings().physicalPartitions()) {
+      range(partitionId, access).markThrottled(access, write, nanoTime.getAsLong());
+    }
+  }
+
+  /** Offers units or throttled calls for the choice of a split key. */
+  void sample(long partitionId, Access access, boolean write, Sample.Kind kind, double count) {
+    range(partitionId, access).sample(access, write, kind, count);
+  }
+
+  /** Splits the partitions that keep throttling, and frees the idle ones. Call it regularly. */
+  void maintain() {
+    var settings = counts().settings();
     long now = nanoTime.getAsLong();
-    buckets
-        .values()
-        .removeIf(bucket -> (now - bucket.atNanos) / 1e9 > BURST_SECONDS + DEBT_SECONDS_MAX);
+    ranges.values().forEach(range -> range.splitForHeat(settings, hasMemory, now));
+    ranges.values().removeIf(range -> range.isIdle(settings, now));
+    hasMemory = ranges.values().stream().mapToLong(HashRange::heapBytes).sum() < BYTES_MAX;
   }
 
-  private double rate(boolean write) {
-    return write ? limits.get().write : limits.get().read;
+  @SuppressWarnings("ReferenceEquality")
+  private PartitionCounts counts() {
+    var known = counts;
+    var latest = known.updated(map.get());
+    if (latest != known) {
+      counts = latest;
+    }
+    return latest;
   }
 
-  private static double balance(@Nullable Bucket bucket, double rate, long nowNanos) {
-    double full = BURST_SECONDS * rate;
-    return bucket == null
-        ? full
-        : Math.clamp(
-            bucket.balance + rate * (nowNanos - bucket.atNanos) / 1e9,
-            -DEBT_SECONDS_MAX * rate,
-            full);
+  private HashRange range(long partitionId, Access access) {
+    var id = rangeId(partitionId, access);
+    var range = ranges.get(id);
+    if (range != null) {
+      return range;
+    }
+    var created = new HashRange(newSampler, nanoTime.getAsLong());
+    return hasMemory ? ranges.computeIfAbsent(id, _ -> created) : created;
+  }
+
+  private RangeId rangeId(long partitionId, Access access) {
+    var current = counts();
+    if (current.settings().physicalPartitions()) {
+      return new RangeId(access.id(), 0, partitionId);
+    }
+    int count = current.of(access.id()).partitions();
+    return new RangeId(access.id(), count, Math.unsignedMultiplyHigh(token(access), count));
+  }
+
+  /** A scan can start at the beginning of a slice, whose key has no token. */
+  private static long token(Access access) {
+    var key = access.key();
+    if (key.length() >= Keyspace.FIXED_PREFIX) {
+      // The first token of a scan's segment is rounded down.
+      return Keyspace.token(key) + (access.shape() == Access.Shape.SCAN ? 1 : 0);
+    }
+    var slices = access.order().rows();
+    return slices.count() == 1
+        ? 0
+        : Long.divideUnsigned(Long.MIN_VALUE, slices.count()) * 2 * KeyPositions.sliceOf(slices, key);
   }
 }

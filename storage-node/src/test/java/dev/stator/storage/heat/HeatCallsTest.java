@@ -1,4 +1,10 @@
 package dev.stator.storage.heat;
+import dev.stator.storage.serving.CallHandler;
+import java.util.Set;
+import java.util.HashSet;
+import dev.stator.model.cluster.PropertyChange;
+import dev.stator.model.settings.CapacitySettings;
+import java.time.InstantSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -87,8 +93,10 @@ class HeatCallsTest {
   private final LoadSampler sampler = new LoadSampler(memory, () -> random);
   private final IndexBackpressure backpressure =
       new IndexBackpressure(now::get, () -> new LoadSampler(memory, () -> random));
+  private final ClusterImage image = withSettings(ClusterImage.EMPTY,
+      CapacitySettings.PARTITION_READ_UNITS.set("" + LIMIT), CapacitySettings.PARTITION_WRITE_UNITS.set("" + LIMIT));
   private final PartitionLimits limits =
-      new PartitionLimits(() -> new PartitionLimits.UnitsPerSecond(LIMIT, LIMIT), now::get);
+      new PartitionLimits(() -> image, now::get, InstantSource.system(), () -> new LoadSampler(memory, () -> random));
   private Partition partition;
   private TestReplica replica;
   private TestLog log;
@@ -106,7 +114,7 @@ class HeatCallsTest {
     partition =
         Features.STANDARD.partition(
             TestReplica.ID, log, replica.current(), CallResources.forSimulation(memory), _ -> null);
-    calls = new HeatCalls(partition, partition, sampler, limits, backpressure, () -> true);
+    calls = new HeatCalls(partition, partition, sampler, limits, backpressure, false, () -> true);
     heat = new ReplicaHeat(partition, sampler);
     heat.checkTenure(0);
   }
@@ -115,6 +123,41 @@ class HeatCallsTest {
   void close() {
     replica.close();
     resources.close();
+  }
+
+  private static ClusterImage withSettings(ClusterImage image, PropertyChange... changes) {
+    var properties = image.propertySet();
+    for (var change : changes) {
+      properties = properties.with(change.key(), change.value());
+    }
+    return image.withProperties(properties);
+  }
+
+  private static StorageCall prepare(long attempt, List<ItemWrite> writes) {
+    var id = new TransactionId(TRANSACTION_ID.ledgerKey(), attempt);
+    return command(new TransactionCommand.Prepare(id, Long.MAX_VALUE, writes));
+  }
+
+  @Test
+  void aTransactionIsAdmittedOnceAndChargedForAllItsCommands() {
+    for (int i = 0; i < 3; i++) {
+      var writes = List.of(Commands.putRandom("k" + i, LIMIT * 1024 - 100, random));
+      assertInstanceOf(StorageReply.Written.class, limited(prepare(1, writes)));
+    }
+    now.addAndGet(4 * SECOND);
+    assertEquals(WRITE_THROTTLED, limited(prepare(2, List.of(Commands.put("other", 1)))));
+  }
+
+  @Test
+  void inLocalModeALimitedReadIsConsistentAndChargedAsItWasSent() {
+    var served = new HashSet<StorageCall>();
+    CallHandler recording = (call, context) -> {
+      served.add(call);
+      return partition.call(call, context);
+    };
+    calls = new HeatCalls(partition, recording, sampler, limits, backpressure, true, () -> true);
+    assertEquals(2 * LIMIT, admitted(get("a", false)));
+    assertEquals(Set.of(get("a", true)), served);
   }
 
   private StorageReply call(StorageCall call) {
@@ -197,8 +240,8 @@ class HeatCallsTest {
   @Test
   void preparesAndTransactionalReadsCostTwiceAndTheRestOfATransactionIsNeverThrottled() {
     var writes = IntStream.range(0, LIMIT / 2).mapToObj(i -> Commands.put("k" + i, 1)).toList();
-    var prepare = command(new TransactionCommand.Prepare(TRANSACTION_ID, Long.MAX_VALUE, writes));
-    assertEquals(1, admitted(prepare));
+    assertInstanceOf(StorageReply.Written.class, limited(prepare(1, writes)));
+    assertEquals(0, admitted(prepare(2, writes)));
     assertEquals(
         100,
         admitted(
@@ -252,7 +295,7 @@ class HeatCallsTest {
             sampler,
             limits,
             backpressure,
-            () -> true);
+ false,           () -> true);
     for (int i = 0; i < 40; i++) {
       call(get("k" + i, true));
       for (int repeat = 0; repeat < 25; repeat++) {

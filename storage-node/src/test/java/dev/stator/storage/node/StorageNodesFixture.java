@@ -126,6 +126,7 @@ abstract class StorageNodesFixture {
             "",
             base.electionTimeout(),
             false,
+            false,
             true,
             base.expiryInterval(),
             new StoreLimits(32 << 20, 16 << 20, freeDiskBytesMin, 0, 64 << 20, 4 << 20),

@@ -1,4 +1,5 @@
 package dev.stator.control.placement.balance;
+import dev.stator.model.settings.CapacitySettings;
 
 import dev.stator.control.placement.balance.policy.model.KeyDistribution;
 import dev.stator.control.placement.balance.policy.model.PartitionLoad;
@@ -25,9 +26,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Vector searches are left out. A split adds to their cost, because both halves are searched,
  * and a leader transfer does not move them, because routers keep asking the same replica.
+ *
+ * <p>Throttling is left out unless the limits apply to the cluster's own partitions. A split does not change the limits of DynamoDB's.
  */
 final class PartitionLoads {
   private final ClusterImage image;
+  private final boolean splitsEndThrottling;
   private final Map<Slices, Integer> partitionCounts = new HashMap<>();
 
   /** Built on first use, because it visits every table. */
@@ -35,6 +39,7 @@ final class PartitionLoads {
 
   PartitionLoads(ClusterImage image) {
     this.image = image;
+ this.splitsEndThrottling = CapacitySettings.PHYSICAL_PARTITIONS.get(image);
   }
 
   PartitionLoad of(PartitionHeat heat) {
@@ -42,7 +47,7 @@ final class PartitionLoads {
     return new PartitionLoad(
         rates.readUnits(),
         rates.writeUnits(),
-        rates.throttled(),
+splitsEndThrottling ? rates.throttled() : 0,
         heat.applyBusy(),
         heat.bytes(),
         keys(heat));
@@ -58,7 +63,7 @@ final class PartitionLoads {
             Comparator.comparingDouble(table -> table.rates().withoutSearches().demand()));
     // A partition limit applies to each table separately, so only that table's load must be
     // divided.
-    var advice = busiest.rates().throttled() > 0 ? busiest.split() : heat.split();
+    var advice = splitsEndThrottling && busiest.rates().throttled() > 0 ? busiest.split() : heat.split();
     if (advice.pattern() == KeyPattern.UNKNOWN) {
       return null;
     }

@@ -1,4 +1,6 @@
 package dev.stator.control.routers.capacity;
+import dev.stator.model.throughput.OnDemandPeak;
+import dev.stator.model.throughput.LimitSettings;
 
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.ClusterImage;
@@ -97,9 +99,10 @@ public final class CapacityCoordinator {
     removeStaleState(nowNanos);
     routerSeenNanos.put(router, nowNanos);
     var image = map.get();
+ var settings = LimitSettings.of(image);
     var shares = new ArrayList<CapacityShare>(reports.size());
     for (var report : reports) {
-      shares.add(share(image, router, report, nowNanos));
+      shares.add(share(image, settings, router, report, nowNanos));
     }
     return new CapacityShare.Reply(shares, routerSeenNanos.size());
   }
@@ -142,10 +145,10 @@ public final class CapacityCoordinator {
   }
 
   private CapacityShare share(
-      ClusterImage image, String router, UsageReport report, long nowNanos) {
+      ClusterImage image, LimitSettings settings, String router, UsageReport report, long nowNanos) {
     var key = report.key();
     var table = image.tables().get(key.table());
-    var tracked = table == null ? null : track(image, table, key, nowNanos);
+    var tracked = table == null ? null : track(image, settings, table, key, nowNanos);
     if (table == null || tracked == null) {
       limits.remove(key);
       return CapacityShare.NONE;
@@ -158,8 +161,9 @@ public final class CapacityCoordinator {
     var result = tracked.shared.report(router, report, nowNanos);
     if (result.consumed() > 0 || result.throttled() > 0) {
       var index = tracked.configured.index();
-      listeners.forEach(
-          each -> each.record(table, index, key.write(), result.consumed(), result.throttled()));
+      double consumed = result.consumed() * settings.scale();
+      double throttled = result.throttled() * settings.scale();
+      listeners.forEach(each -> each.record(table, index, key.write(), consumed, throttled));
     }
     measurePeak(image, table, tracked, result.consumed(), nowNanos);
     return result.share();
@@ -167,7 +171,7 @@ public final class CapacityCoordinator {
 
   /** Returns the state with the current limit, or null if it is deleted or there is no room. */
   private @Nullable Tracked track(
-      ClusterImage image, TableRecord table, CapacityKey key, long nowNanos) {
+      ClusterImage image, LimitSettings settings, TableRecord table, CapacityKey key, long nowNanos) {
     var tracked = limits.get(key);
     if (tracked == null && limits.size() >= limitsMax) {
       return null;
@@ -179,12 +183,13 @@ public final class CapacityCoordinator {
     if (configured == null) {
       return null;
     }
-    long nowMillis = clock.millis();
+    configured = configured.with(settings);
+ long nowMillis = clock.millis();
     double limit =
         configured.unitsPerSecond(
             configured.provisioned()
                 ? 0
-                : (double) PeakReconciler.stored(image, table, key).previousAt(nowMillis));
+                : (double) OnDemandPeak.stored(image, table, key).previousAt(nowMillis));
     double ageSeconds =
         Math.max(0, nowMillis - Math.max(table.createdMillis(), configured.increasedMillis()))
             / 1e3;
@@ -218,7 +223,7 @@ public final class CapacityCoordinator {
     if (elapsedNanos < PEAK_WINDOW_NANOS) {
       return;
     }
-    double measured = Math.min(tracked.windowUnits * 1e9 / elapsedNanos, tracked.shared.limit());
+    double measured = tracked.configured.scale() * Math.min(tracked.windowUnits * 1e9 / elapsedNanos, tracked.shared.limit());
     tracked.windowUnits = 0;
     tracked.windowStartNanos = nowNanos;
     var configured = tracked.configured;

@@ -23,15 +23,6 @@ final class PeakReconciler implements Reconciler {
   /** The values to store, by property key. */
   private final Map<String, OnDemandPeak> unsaved = new ConcurrentHashMap<>();
 
-  static OnDemandPeak stored(ClusterImage image, TableRecord table, CapacityKey key) {
-    return OnDemandPeak.decode(image.properties().get(property(table, key)));
-  }
-
-  private static String property(TableRecord table, CapacityKey key) {
-    return ClusterProperties.tableKey(
-        table, "capacity-peak/" + key.id() + (key.write() ? "/write" : "/read"));
-  }
-
   /** Schedules a measurement to be stored if it is a new peak. */
   void offer(
       ClusterImage image,
@@ -39,11 +30,11 @@ final class PeakReconciler implements Reconciler {
       CapacityKey key,
       double unitsPerSecond,
       long nowMillis) {
-    var stored = stored(image, table, key);
+    var stored = OnDemandPeak.stored(image, table, key);
     var next =
         stored.after(unitsPerSecond, nowMillis, CapacitySettings.PEAK_DELAY.get(image).toMillis());
     if (!next.equals(stored)) {
-      unsaved.put(property(table, key), next);
+      unsaved.put(OnDemandPeak.property(table, key), next);
     }
   }
 

@@ -1,4 +1,5 @@
 package dev.stator.control.placement.balance;
+import dev.stator.model.settings.CapacitySettings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -268,6 +269,10 @@ class BalancerTest extends BalancerFixture {
 
     var throttled = searches.plus(new HeatRates(0, 100, 0, 100));
     load.put(1L, new TableHeat(TABLE_ID, 0, throttled, 1_000, advice));
+    run(30);
+    assertEquals(List.of(), jobs("SPLIT_HEAT"), "a split does not change DynamoDB's partitions");
+
+    control.commit(new MetadataCommand.ChangeProperties(List.of(CapacitySettings.PHYSICAL_PARTITIONS.set("true"))));
     runUntil("the partition is split", () -> !jobs("SPLIT_HEAT").isEmpty());
   }
 

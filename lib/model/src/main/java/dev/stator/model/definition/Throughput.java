@@ -67,6 +67,11 @@ public record Throughput(
     if (!warmRequested && billing == BillingMode.PAY_PER_REQUEST && hasDefaultWarm(billing)) {
       return 1;
     }
+    return partitionsFor(warm);
+  }
+
+  /** Returns how many of DynamoDB's partitions a warm throughput needs. */
+  public static int partitionsFor(ReadWriteUnits warm) {
     long reads = Math.ceilDiv(warm.read(), PARTITION.read());
     long writes = Math.ceilDiv(warm.write(), PARTITION.write());
     return Math.clamp(Math.max(reads, writes), 1, Integer.MAX_VALUE);

@@ -102,7 +102,7 @@ public enum ErrorCode {
 
   /** Whether the request had no effect because of overload or a capacity limit. */
   public boolean isThrottling() {
-    return this == THROTTLING || this == PROVISIONED_THROUGHPUT_EXCEEDED;
+    return this == THROTTLING || this == PROVISIONED_THROUGHPUT_EXCEEDED || this == REQUEST_LIMIT_EXCEEDED;
   }
 
   /** Whether SDKs retry a request that fails with this error. */
@@ -113,7 +113,6 @@ public enum ErrorCode {
   /** Whether this is a client error (counted as UserErrors) or a server error (SystemErrors). */
   public boolean callerIsToBlame() {
     return (httpStatus < 500 || this == UNDECODABLE_CONTENT)
-        && this != THROTTLING
-        && this != PROVISIONED_THROUGHPUT_EXCEEDED;
+        && !isThrottling();
   }
 }

@@ -1,4 +1,6 @@
 package dev.stator.model.error;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 import java.util.List;
 
@@ -67,6 +69,15 @@ public final class RequestException extends RuntimeException {
   /** Returns the capacity limits that the request exceeded; none for any other error. */
   public List<ThrottlingReason> throttlingReasons() {
     return throttlingReasons;
+  }
+
+  /** Returns this error, which also names the limits of another if both are about capacity. */
+  public RequestException withReasonsOf(@Nullable RequestException other) {
+    if (other == null || throttlingReasons.isEmpty()) {
+      return this;
+    }
+    var both = Stream.concat(throttlingReasons.stream(), other.throttlingReasons.stream());
+    return new RequestException(code, text(), both.distinct().toList());
   }
 
   /** Applies only to a throttling error without {@link #throttlingReasons}. */

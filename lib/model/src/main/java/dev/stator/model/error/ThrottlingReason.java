@@ -11,7 +11,8 @@ public record ThrottlingReason(boolean index, boolean write, Limit limit, String
   public enum Limit {
     PROVISIONED("ProvisionedThroughputExceeded"),
     MAX_ON_DEMAND("MaxOnDemandThroughputExceeded"),
-    KEY_RANGE("KeyRangeThroughputExceeded");
+    KEY_RANGE("KeyRangeThroughputExceeded"),
+ ACCOUNT("AccountLimitExceeded");
 
     private final String wireName;
 

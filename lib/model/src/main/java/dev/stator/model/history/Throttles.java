@@ -7,7 +7,7 @@ import dev.stator.model.error.ThrottlingReason;
  * Throttle events by reason.
  *
  * @param provisioned the provisioned capacity was used up
- * @param onDemandMaximum the configured on-demand maximum was reached
+ * @param onDemandMaximum the configured on-demand maximum or the account's quota was reached
  * @param keyRange a partition's limit was reached, or on-demand load more than doubled its peak
  * @param nodeBusy this and the remaining counts are by {@link OverloadCause}
  */
@@ -26,7 +26,7 @@ public record Throttles(
   public static Throttles of(ThrottlingReason.Limit limit) {
     return switch (limit) {
       case PROVISIONED -> new Throttles(1, 0, 0, 0, 0, 0, 0, 0);
-      case MAX_ON_DEMAND -> new Throttles(0, 1, 0, 0, 0, 0, 0, 0);
+      case MAX_ON_DEMAND, ACCOUNT -> new Throttles(0, 1, 0, 0, 0, 0, 0, 0);
       case KEY_RANGE -> new Throttles(0, 0, 1, 0, 0, 0, 0, 0);
     };
   }

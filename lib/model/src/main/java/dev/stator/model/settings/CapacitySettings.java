@@ -10,6 +10,20 @@ public final class CapacitySettings {
   public static final ClusterSetting<Boolean> ENFORCE =
       ClusterSetting.flag(
           "capacity.enforce", false, "Throttle requests that exceed a capacity limit.");
+  public static final ClusterSetting<Long> SCALE =
+      ClusterSetting.number(
+          "capacity.scale",
+          1,
+          1,
+          10_000,
+          "Divide every capacity limit by this, so that a load stands for this many times as much.");
+  public static final ClusterSetting<Long> TABLE_QUOTA =
+      ClusterSetting.number(
+          "capacity.table-quota",
+          40_000,
+          1,
+          UNITS_MAX,
+          "Read or write units per second up to which an on-demand table or index grows.");
   public static final ClusterSetting<Long> PARTITION_READ_UNITS =
       ClusterSetting.number(
           "capacity.partition-read-units",
@@ -25,6 +39,18 @@ public final class CapacitySettings {
           UNITS_MAX,
           "Write units per second of one table or index in one partition.");
 
+  public static final ClusterSetting<Duration> SPLIT_DELAY =
+      ClusterSetting.duration(
+          "capacity.split-delay",
+          Duration.ofMinutes(10),
+          Duration.ofSeconds(1),
+          "Time of throttling until the limit of a partition is split for heat.");
+  public static final ClusterSetting<Boolean> PHYSICAL_PARTITIONS =
+      ClusterSetting.flag(
+          "capacity.physical-partitions",
+          false,
+          "Apply partition limits to this cluster's partitions instead of those that DynamoDB would have.");
+
   public static final ClusterSetting<Duration> PEAK_DELAY =
       ClusterSetting.duration(
           "capacity.peak-delay",
@@ -33,7 +59,7 @@ public final class CapacitySettings {
           "Time after a new peak until an on-demand table can use twice that peak.");
 
   public static final List<ClusterSetting<?>> ALL =
-      List.of(ENFORCE, PARTITION_READ_UNITS, PARTITION_WRITE_UNITS, PEAK_DELAY);
+      List.of(ENFORCE, SCALE, TABLE_QUOTA, PARTITION_READ_UNITS, PARTITION_WRITE_UNITS, SPLIT_DELAY, PHYSICAL_PARTITIONS, PEAK_DELAY);
 
   private CapacitySettings() {}
 }

@@ -1,9 +1,12 @@
 package dev.stator.model.throughput;
+import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.cluster.ClusterImage;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The highest sustained throughput of an on-demand table or index, in units per second. The limit
+ * The highest sustained throughput of an on-demand table or index, in units per second at full scale. The limit
  * is twice the previous peak, and a new peak becomes the previous one after a delay.
  *
  * @param latestFromMillis when {@code latest} replaces {@code previous}, since 1970
@@ -13,6 +16,17 @@ public record OnDemandPeak(long previous, long latest, long latestFromMillis) {
 
   /** Smaller increases are not worth a change of the cluster map. */
   private static final double INCREASE_MIN = 1.02;
+
+  /** Returns the peak that the cluster map has for a limit. */
+  public static OnDemandPeak stored(ClusterImage image, TableRecord table, CapacityKey key) {
+    return decode(image.properties().get(property(table, key)));
+  }
+
+  /** Returns the key of the table property that stores a peak. */
+  public static String property(TableRecord table, CapacityKey key) {
+    return ClusterProperties.tableKey(
+        table, "capacity-peak/" + key.id() + (key.write() ? "/write" : "/read"));
+  }
 
   public long previousAt(long nowMillis) {
     return nowMillis >= latestFromMillis ? latest : previous;

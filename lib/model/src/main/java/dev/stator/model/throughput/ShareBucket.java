@@ -7,6 +7,9 @@ package dev.stator.model.throughput;
  * <p>A request is admitted while any tokens are left, because its cost is known only afterwards.
  * Before the first share, the bucket assumes an equal part of the limit and has no burst. When the
  * leader is unreachable, it keeps its last rate, or takes an equal part if that is more.
+ *
+ * <p>Under a scale factor, costs wait in {@link UnpaidCosts} until there are tokens for them, and
+ * count as consumed only then. So neither chance nor one large request causes throttling.
  */
 public final class ShareBucket {
   private static final double SHARE_TIMEOUT_SECONDS = 3;
@@ -15,7 +18,10 @@ public final class ShareBucket {
   private static final double DEMAND_SMOOTHING_SECONDS = 1;
   private static final double COST_SMOOTHING = 0.1;
 
+  private static final double UNPAID_SECONDS_MAX = 300;
+
   private final CapacityKey key;
+  private final UnpaidCosts unpaid = new UnpaidCosts();
   private ThroughputLimit configured;
   private UsageReport.State state = UsageReport.State.STARTING;
   private double limit;
@@ -33,6 +39,7 @@ public final class ShareBucket {
 
   private double averageCost = 1;
   private double demand;
+  private double reportedDemand;
   private boolean used;
   private long usedNanos;
 
@@ -91,22 +98,35 @@ public final class ShareBucket {
       configured = current;
       expectsMore = true;
     }
-    if (tokens <= 0) {
+    if (tokens <= 0 && !admitsWithoutTokens()) {
       return expectsMore ? Level.AWAITING_SHARE : Level.EXHAUSTED;
     }
     boolean low = changed || state != UsageReport.State.SHARING || tokens < tokensMax / 4;
     return expectsMore && low ? Level.LOW : Level.AVAILABLE;
   }
 
+  private boolean admitsWithoutTokens() {
+    return configured.scale() > 1 && unpaid.excess(limit, configured.scale()) < 0;
+  }
+
+  private void payFromTokens() {
+    double paid = unpaid.pay(Math.max(0, tokens));
+    tokens -= paid;
+    consumed += paid;
+  }
+
   private void refill(long nowNanos) {
     if (nowNanos - refilledNanos <= 0) {
+      payFromTokens();
       return;
     }
     if (rate < equalRate && seconds(nowNanos - periodStartNanos) > SHARE_TIMEOUT_SECONDS) {
       rate = equalRate;
       tokensMax = Math.max(tokensMax, rate);
     }
-    tokens = Math.min(tokensMax, tokens + rate * seconds(nowNanos - refilledNanos));
+    tokens += rate * seconds(nowNanos - refilledNanos);
+    payFromTokens();
+    tokens = Math.min(tokensMax, tokens);
     refilledNanos = nowNanos;
   }
 
@@ -120,8 +140,15 @@ public final class ShareBucket {
   public synchronized void settle(double reservedUnits, double units) {
     used = true;
     reserved -= reservedUnits;
-    tokens += reservedUnits - units;
-    consumed += units;
+    int scale = configured.scale();
+    if (scale == 1) {
+      tokens += reservedUnits - units;
+      consumed += units;
+    } else {
+      tokens += reservedUnits;
+      unpaid.add(units, UNPAID_SECONDS_MAX * limit * scale, scale, refilledNanos);
+      payFromTokens();
+    }
     if (units > 0) {
       averageCost += COST_SMOOTHING * (units - averageCost);
     }
@@ -147,7 +174,7 @@ public final class ShareBucket {
       used = false;
       usedNanos = nowNanos;
       state = state == UsageReport.State.RELEASED ? UsageReport.State.STARTING : state;
-    } else if (tokens >= 0
+    } else if (tokens >= 0 && unpaid.total() == 0
         && seconds < SHARE_TIMEOUT_SECONDS
         && seconds(nowNanos - usedNanos) > IDLE_SECONDS) {
       state = UsageReport.State.RELEASED;
@@ -157,7 +184,7 @@ public final class ShareBucket {
       tokens = Math.min(tokens, tokensMax);
     }
     // An exponential moving average that is also correct for very short periods.
-    double smoothed =
+    reportedDemand =
         (demand * DEMAND_SMOOTHING_SECONDS + consumed + throttled)
             / (DEMAND_SMOOTHING_SECONDS + seconds);
     return new UsageReport(
@@ -166,7 +193,7 @@ public final class ShareBucket {
         seconds,
         consumed,
         throttled,
-        smoothed,
+reportedDemand + unpaid.total(),
         tokens + reserved,
         !unenforced && !debtFree,
         state);
@@ -186,7 +213,7 @@ public final class ShareBucket {
     boolean late = seconds(nowNanos - report.period()) - report.seconds() > LATE_REPLY_SECONDS;
     debtFree = (late || unenforced) && consumed > 0;
     unenforced = false;
-    demand = report.demand();
+    demand = reportedDemand;
     if (report.state() == UsageReport.State.RELEASED) {
       return used;
     }

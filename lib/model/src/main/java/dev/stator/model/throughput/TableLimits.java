@@ -74,6 +74,17 @@ public record TableLimits(
     return revision >= table.revision() && schemaVersion >= table.schema().version();
   }
 
+  /** Returns these limits with the scale factor and the quota of the settings. */
+  public TableLimits with(LimitSettings settings) {
+    return reads.getFirst().hasSettings(settings) ? this : new TableLimits(revision, schemaVersion, enforceTag,
+        reads.stream().map(limit -> limit.with(settings)).toList(),
+        writes.stream().map(limit -> limit.with(settings)).toList());
+  }
+
+  public boolean isEnforced(LimitSettings settings) {
+    return enforceTag != null ? enforceTag : settings.enforce();
+  }
+
   public boolean provisioned() {
     return reads.getFirst().provisioned();
   }

@@ -160,7 +160,7 @@ public final class CapacityLimiter {
           case RangePlan.Query query -> query.read().range().start();
           case RangePlan.Scan _ -> null;
         };
-    var kind = ThrottlingErrors.kind(limit, shares.countThrottled(limit, rowKey));
+    var kind = limit.kind(shares.countThrottled(limit, rowKey));
     return count(plan.table(), limit.index(), limit.key().write(), kind);
   }
 

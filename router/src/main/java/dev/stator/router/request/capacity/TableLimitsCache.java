@@ -1,4 +1,5 @@
 package dev.stator.router.request.capacity;
+import dev.stator.model.throughput.LimitSettings;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -27,20 +28,21 @@ final class TableLimitsCache {
               TABLE_BYTES + tableKey(limits).length() + LIMIT_PAIR_BYTES * limits.reads().size())
           .executor(Runnable::run)
           .build();
-  private volatile ClusterDefault clusterDefault =
-      new ClusterDefault(ClusterProperties.EMPTY, CapacitySettings.ENFORCE.defaultValue());
+  private volatile ParsedSettings parsed = new ParsedSettings(ClusterProperties.EMPTY, LimitSettings.DEFAULT);
 
-  private record ClusterDefault(ClusterProperties source, boolean enforce) {}
+  private record ParsedSettings(ClusterProperties source, LimitSettings settings) {}
 
   TableLimitsCache(Supplier<ClusterImage> map) {
     this.map = map;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   TableLimits of(TableRecord table) {
     Integer id = table.schema().tableId();
-    var limits = byTableId.getIfPresent(id);
-    if (limits == null || !limits.covers(table)) {
-      limits = TableDefinitionCodec.limits(table);
+    var cached = byTableId.getIfPresent(id);
+    var decoded = cached != null && cached.covers(table) ? cached : TableDefinitionCodec.limits(table);
+    var limits = decoded.with(settings());
+    if (limits != cached) {
       byTableId.put(id, limits);
     }
     return limits;
@@ -51,19 +53,19 @@ final class TableLimitsCache {
     return map.get().clusterVersion() >= ClusterProperties.SINCE_VERSION;
   }
 
-  @SuppressWarnings("ReferenceEquality") // The properties are the same object until one changes.
   boolean isEnforced(TableLimits limits) {
-    var tag = limits.enforceTag();
-    if (tag != null) {
-      return tag;
-    }
+    return limits.isEnforced(settings());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The properties are the same object until one changes.
+  private LimitSettings settings() {
     var image = map.get();
-    var known = clusterDefault;
+    var known = parsed;
     if (known.source != image.propertySet()) {
-      known = new ClusterDefault(image.propertySet(), CapacitySettings.ENFORCE.get(image));
-      clusterDefault = known;
+      known = new ParsedSettings(image.propertySet(), LimitSettings.of(image));
+      parsed = known;
     }
-    return known.enforce;
+    return known.settings;
   }
 
   /** Returns the current records of the cached tables, and removes the deleted ones. */

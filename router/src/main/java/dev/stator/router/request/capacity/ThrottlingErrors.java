@@ -21,6 +21,9 @@ final class ThrottlingErrors {
   private static final String ON_DEMAND_INDEX =
       "Throughput exceeds the current capacity for one or more global secondary indexes. DynamoDB is automatically scaling your index so please try again shortly.";
 
+  private static final String ACCOUNT =
+      "Throughput exceeds the current throughput limit for your account. Please contact AWS Support at https://aws.amazon.com/support request a limit increase";
+
   private ThrottlingErrors() {}
 
   /**
@@ -35,21 +38,6 @@ final class ThrottlingErrors {
         TableArn.of(table) + (index.isEmpty() ? "" : "/index/" + index));
   }
 
-  /**
-   * Returns the kind of a table's or an index's limit. DynamoDB has no reason of its own for more
-   * than twice the previous peak: its partitions are then too few.
-   *
-   * @param unitsPerSecond the limit in effect
-   */
-  static ThrottlingReason.Limit kind(ThroughputLimit limit, double unitsPerSecond) {
-    if (limit.provisioned()) {
-      return ThrottlingReason.Limit.PROVISIONED;
-    }
-    return limit.maximum() > 0 && limit.maximum() <= unitsPerSecond
-        ? ThrottlingReason.Limit.MAX_ON_DEMAND
-        : ThrottlingReason.Limit.KEY_RANGE;
-  }
-
   /** The billing mode selects the exception, and the first reason selects its message. */
   static RequestException exception(boolean provisioned, List<ThrottlingReason> reasons) {
     var first = reasons.getFirst();
@@ -59,6 +47,9 @@ final class ThrottlingErrors {
           ErrorCode.PROVISIONED_THROUGHPUT_EXCEEDED,
           backpressure ? PROVISIONED_INDEX : PROVISIONED_TABLE,
           reasons);
+    }
+    if (first.limit() == ThrottlingReason.Limit.ACCOUNT) {
+      return new RequestException(ErrorCode.REQUEST_LIMIT_EXCEEDED, ACCOUNT, reasons);
     }
     if (first.limit() == ThrottlingReason.Limit.MAX_ON_DEMAND) {
       return new RequestException(ErrorCode.THROTTLING, ON_DEMAND_MAXIMUM, reasons);

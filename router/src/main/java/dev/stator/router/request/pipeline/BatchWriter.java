@@ -48,6 +48,8 @@ final class BatchWriter {
             // Throttling would claim that nothing was written, so an unknown outcome takes
             // precedence.
             unprocessed = e;
+          } else {
+            unprocessed = unprocessed.withReasonsOf(e);
           }
           results.add(null);
         }

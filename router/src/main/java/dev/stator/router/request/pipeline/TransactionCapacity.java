@@ -92,11 +92,13 @@ final class TransactionCapacity {
 
   /** Returns the cancellation of a read that a partition throttled. */
   private <R extends DataResult> TransactResult<R> cancelledBy(RequestException throttled) {
-    var resource = throttled.throttlingReasons().getFirst().resource();
     return new TransactResult.Cancelled<>(
-        parts.stream()
-            .map(part ->
-                reason(TableArn.of(part.table()).toString().equals(resource) ? throttled : null))
-            .toList());
+        parts.stream().map(part -> reason(concerns(throttled, part) ? throttled : null)).toList());
+  }
+
+  /** Whether an error is about a limit of a part's table, or of one of its indexes. */
+  static boolean concerns(RequestException throttled, DataPlan<?> part) {
+    var resource = throttled.throttlingReasons().getFirst().resource();
+    return (resource + "/").startsWith(TableArn.of(part.table()) + "/");
   }
 }

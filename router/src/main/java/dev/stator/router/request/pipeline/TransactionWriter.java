@@ -1,4 +1,6 @@
 package dev.stator.router.request.pipeline;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 
 import dev.stator.coordination.transaction.Request;
 import dev.stator.coordination.transaction.SinglePartitionCoordinator;
@@ -73,6 +75,9 @@ final class TransactionWriter {
 
   /** The error of the last Prepare or Execute that was throttled. */
   private volatile @Nullable RequestException throttled;
+
+  /** The errors of the capacity limits that throttled the current attempt. */
+  private final Queue<RequestException> exceededLimits = new ConcurrentLinkedQueue<>();
 
   /**
    * @param commitCondition is checked while an attempt holds all its locks. If it is false, the
@@ -165,6 +170,7 @@ final class TransactionWriter {
   }
 
   private TransactionResult attempt(Bytes ledgerKey, Bytes fingerprint) {
+    exceededLimits.clear();
     var id = new TransactionId(ledgerKey, ThreadLocalRandom.current().nextLong());
     long notAfterMillis = client.notAfterMillis(ledgerKey, writes);
     request.requireNotAbandoned();
@@ -222,13 +228,16 @@ final class TransactionWriter {
       failure = error;
     } else {
       throttled = error;
+      if (!error.throttlingReasons().isEmpty()) {
+        exceededLimits.add(error);
+      }
     }
   }
 
   private @Nullable Outcome execute(Request request) {
     Outcome outcome;
     try {
-      outcome = client.execute(request, deadlineNanos, memory, error -> throttled = error);
+      outcome = client.execute(request, deadlineNanos, memory, error -> recordThrottled(request, error));
     } catch (RequestException e) {
       failure = e;
       return new Outcome.Decided(null); // Nothing was sent, so the attempt cannot commit.
@@ -345,14 +354,26 @@ final class TransactionWriter {
   }
 
   /** As in DynamoDB, the first validation error hides all other reasons. */
-  private static TransactResult<WriteResult.Applied> cancelled(List<Outcome> outcomes) {
-    var reasons = outcomes.stream().map(TransactionWriter::reason).toList();
+  private TransactResult<WriteResult.Applied> cancelled(List<Outcome> outcomes) {
+    var reasons = IntStream.range(0, outcomes.size()).mapToObj(i -> ownReason(parts.get(i), reason(outcomes.get(i)))).toList();
     for (int i = 0; i < reasons.size(); i++) {
       if (reasons.get(i).code() == CancellationReason.Code.VALIDATION_ERROR) {
         return TransactResult.Cancelled.by(i, reasons.get(i), reasons.size());
       }
     }
     return new TransactResult.Cancelled<>(reasons);
+  }
+
+  /** A throttled command can have actions of several tables. Only the table over its limit is named. */
+  private CancellationReason ownReason(WritePlan part, CancellationReason reason) {
+    if (!reason.isThrottling() || exceededLimits.isEmpty() || overloadCause() != null) {
+      return reason;
+    }
+    return exceededLimits.stream()
+        .filter(error -> TransactionCapacity.concerns(error, part))
+        .findFirst()
+        .map(error -> CancellationReason.throttled(error.code(), error.text()))
+        .orElse(CancellationReason.NONE);
   }
 
   /**
