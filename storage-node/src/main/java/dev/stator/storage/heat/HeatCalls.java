@@ -1,5 +1,4 @@
 package dev.stator.storage.heat;
-import dev.stator.proto.log.TransactionCommand;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.capacity.CapacityUnits;
@@ -9,11 +8,11 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
+import dev.stator.proto.log.TransactionCommand;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.storage.read.PartitionReader;
 import dev.stator.storage.serving.CallHandler;
 import dev.stator.storage.serving.Partition;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +38,8 @@ final class HeatCalls implements CallHandler {
   private final BooleanSupplier measures;
 
   /**
-   * @param consistentLimitedReads whether reads with limits are served as strongly consistent. They are still charged as they were sent.
+   * @param consistentLimitedReads whether reads with limits are served as strongly consistent. They
+   *     are still charged as they were sent.
    * @param measures while it is false, only calls with limits are counted
    */
   HeatCalls(
@@ -48,16 +48,17 @@ final class HeatCalls implements CallHandler {
       LoadSampler sampler,
       PartitionLimits limits,
       IndexBackpressure backpressure,
-boolean consistentLimitedReads, BooleanSupplier measures) {
+      boolean consistentLimitedReads,
+      BooleanSupplier measures) {
     this.partition = partition;
- this.partitionId = partition.partitionId();
+    this.partitionId = partition.partitionId();
     this.reader = partition.state().reader();
     this.next = next;
     this.sampler = sampler;
     this.limits = limits;
     this.backpressure = backpressure;
     this.consistentLimitedReads = consistentLimitedReads;
-this.measures = measures;
+    this.measures = measures;
   }
 
   @Override
@@ -130,14 +131,18 @@ this.measures = measures;
   }
 
   private CompletableFuture<StorageReply> limited(StorageCall call, CallContext context) {
-    var body = call instanceof StorageCall.Write(_, var command) ? CommandCodec.decode(command).body() : null;
+    var body =
+        call instanceof StorageCall.Write(_, var command)
+            ? CommandCodec.decode(command).body()
+            : null;
     boolean write = body != null;
     var accesses = body == null ? Access.of(call, reader) : Access.ofWrites(body.writes(), reader);
     var served = consistentLimitedReads ? asConsistent(call) : call;
     if (accesses.isEmpty()) {
       return next.call(served, context);
     }
-    Long transaction = body instanceof TransactionCommand.Prepare prepare ? prepare.id().attempt() : null;
+    Long transaction =
+        body instanceof TransactionCommand.Prepare prepare ? prepare.id().attempt() : null;
     for (var access : accesses) {
       var throttled = throttle(call, access, write, transaction);
       if (throttled != null) {
@@ -152,8 +157,10 @@ this.measures = measures;
 
   private static StorageCall asConsistent(StorageCall call) {
     return switch (call) {
-      case StorageCall.Get get -> new StorageCall.Get(get.partitionId(), get.tableId(), get.rowKey(), true);
-      case StorageCall.Range(var partitionId, var read) -> new StorageCall.Range(partitionId, read.asConsistent());
+      case StorageCall.Get get ->
+          new StorageCall.Get(get.partitionId(), get.tableId(), get.rowKey(), true);
+      case StorageCall.Range(var partitionId, var read) ->
+          new StorageCall.Range(partitionId, read.asConsistent());
       default -> call;
     };
   }

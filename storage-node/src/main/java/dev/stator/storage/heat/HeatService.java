@@ -1,5 +1,4 @@
 package dev.stator.storage.heat;
-import java.time.InstantSource;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -28,6 +27,7 @@ import dev.stator.storage.store.StoreClosedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -66,16 +66,11 @@ public final class HeatService implements FeatureService, IndexLoad {
   private static final int REPORT_KEYS_PER_RANKING_MAX = 25;
 
   private record Tracked(
-      LoadSampler sampler,
-      HeatCalls calls,
-      ReplicaHeat heat,
-      long openedNanos) {}
-
-
+      LoadSampler sampler, HeatCalls calls, ReplicaHeat heat, long openedNanos) {}
 
   private final String nodeId;
   private final Replicas replicas;
- private final boolean consistentLimitedReads;
+  private final boolean consistentLimitedReads;
   private final MachineLoad machine;
   private final Consumer<HeatReport> controlPlane;
   private final @Nullable String pauseFile = System.getProperty(PAUSE_FILE_PROPERTY);
@@ -86,7 +81,6 @@ public final class HeatService implements FeatureService, IndexLoad {
   private final Map<Long, Tracked> tracked = new ConcurrentHashMap<>();
   private final BackgroundLoop loop = new BackgroundLoop("heat", this::tick);
   private volatile boolean measures = true;
-  
 
   // The state of the loop's thread.
   private TableLookup tables = TableLookup.of(ClusterImage.EMPTY);
@@ -98,13 +92,19 @@ public final class HeatService implements FeatureService, IndexLoad {
    *     HeatClient}
    */
   public HeatService(
-      String nodeId, Replicas replicas, Path folder, boolean consistentLimitedReads, Consumer<HeatReport> controlPlane) {
+      String nodeId,
+      Replicas replicas,
+      Path folder,
+      boolean consistentLimitedReads,
+      Consumer<HeatReport> controlPlane) {
     this.nodeId = nodeId;
- this.consistentLimitedReads = consistentLimitedReads;
+    this.consistentLimitedReads = consistentLimitedReads;
     this.replicas = replicas;
     this.machine = new MachineLoad(folder);
     this.controlPlane = controlPlane;
- this.limits = new PartitionLimits(replicas::map, System::nanoTime, InstantSource.system(), this::newSampler);
+    this.limits =
+        new PartitionLimits(
+            replicas::map, System::nanoTime, InstantSource.system(), this::newSampler);
   }
 
   private LoadSampler newSampler() {
@@ -115,12 +115,19 @@ public final class HeatService implements FeatureService, IndexLoad {
   public void replicaOpened(Partition partition) {
     partition.intercept(next -> {
       var sampler = newSampler();
-      var calls = new HeatCalls(partition, next, sampler, limits, backpressure, consistentLimitedReads, () -> measures);
+      var calls =
+          new HeatCalls(
+              partition,
+              next,
+              sampler,
+              limits,
+              backpressure,
+              consistentLimitedReads,
+              () -> measures);
       var replaced =
           tracked.put(
               partition.partitionId(),
-              new Tracked(
-                  sampler, calls, new ReplicaHeat(partition, sampler), System.nanoTime()));
+              new Tracked(sampler, calls, new ReplicaHeat(partition, sampler), System.nanoTime()));
       if (replaced != null) {
         replaced.sampler.close();
       }

@@ -137,6 +137,8 @@ final class PartitionLimits {
     var slices = access.order().rows();
     return slices.count() == 1
         ? 0
-        : Long.divideUnsigned(Long.MIN_VALUE, slices.count()) * 2 * KeyPositions.sliceOf(slices, key);
+        : Long.divideUnsigned(Long.MIN_VALUE, slices.count())
+            * 2
+            * KeyPositions.sliceOf(slices, key);
   }
 }

@@ -235,7 +235,13 @@ final class ServingNode implements AutoCloseable {
     this.recovery =
         new SurvivorPromoter(
             identity, replicas, tokens, resources, replication.recovery(), lostKeys);
-    var heat = new HeatService(identity.nodeId(), replicas, folder.root(), config.consistentLimitedReads(), heatReports);
+    var heat =
+        new HeatService(
+            identity.nodeId(),
+            replicas,
+            folder.root(),
+            config.consistentLimitedReads(),
+            heatReports);
     var context =
         new NodeContext(
             identity.nodeId(),

@@ -27,7 +27,8 @@ import java.util.Set;
  *     replaces only a node that had the same address
  * @param electionTimeout the silence after which followers campaign; the lease is 0.4 of it
  * @param quorumReads whether consistent reads contact a majority instead of relying on clocks
- * @param consistentLimitedReads whether every read under a capacity limit is strongly consistent, whatever it is charged as (local mode)
+ * @param consistentLimitedReads whether every read under a capacity limit is strongly consistent,
+ *     whatever it is charged as (local mode)
  * @param durable false disables fsync, so that nothing survives (in-memory mode)
  * @param expiryInterval how often the node scans for expired items
  * @param memory the memory budget of this process

@@ -1,10 +1,4 @@
 package dev.stator.storage.heat;
-import dev.stator.storage.serving.CallHandler;
-import java.util.Set;
-import java.util.HashSet;
-import dev.stator.model.cluster.PropertyChange;
-import dev.stator.model.settings.CapacitySettings;
-import java.time.InstantSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.heat.HeatRates;
 import dev.stator.model.heat.IndexThrottle;
 import dev.stator.model.heat.KeyBand;
@@ -22,6 +17,7 @@ import dev.stator.model.heat.TableLookup;
 import dev.stator.model.key.ItemOrder;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.settings.CapacitySettings;
 import dev.stator.model.table.Derived;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.IndexSchema;
@@ -46,15 +42,19 @@ import dev.stator.storage.fixture.Commands;
 import dev.stator.storage.fixture.TestLog;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.row.StoredRange;
+import dev.stator.storage.serving.CallHandler;
 import dev.stator.storage.serving.CallResources;
 import dev.stator.storage.serving.Partition;
 import dev.stator.storage.store.StoreResources;
 import dev.stator.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -93,10 +93,17 @@ class HeatCallsTest {
   private final LoadSampler sampler = new LoadSampler(memory, () -> random);
   private final IndexBackpressure backpressure =
       new IndexBackpressure(now::get, () -> new LoadSampler(memory, () -> random));
-  private final ClusterImage image = withSettings(ClusterImage.EMPTY,
-      CapacitySettings.PARTITION_READ_UNITS.set("" + LIMIT), CapacitySettings.PARTITION_WRITE_UNITS.set("" + LIMIT));
+  private final ClusterImage image =
+      withSettings(
+          ClusterImage.EMPTY,
+          CapacitySettings.PARTITION_READ_UNITS.set("" + LIMIT),
+          CapacitySettings.PARTITION_WRITE_UNITS.set("" + LIMIT));
   private final PartitionLimits limits =
-      new PartitionLimits(() -> image, now::get, InstantSource.system(), () -> new LoadSampler(memory, () -> random));
+      new PartitionLimits(
+          () -> image,
+          now::get,
+          InstantSource.system(),
+          () -> new LoadSampler(memory, () -> random));
   private Partition partition;
   private TestReplica replica;
   private TestLog log;
@@ -151,10 +158,11 @@ class HeatCallsTest {
   @Test
   void inLocalModeALimitedReadIsConsistentAndChargedAsItWasSent() {
     var served = new HashSet<StorageCall>();
-    CallHandler recording = (call, context) -> {
-      served.add(call);
-      return partition.call(call, context);
-    };
+    CallHandler recording =
+        (call, context) -> {
+          served.add(call);
+          return partition.call(call, context);
+        };
     calls = new HeatCalls(partition, recording, sampler, limits, backpressure, true, () -> true);
     assertEquals(2 * LIMIT, admitted(get("a", false)));
     assertEquals(Set.of(get("a", true)), served);
@@ -295,7 +303,8 @@ class HeatCallsTest {
             sampler,
             limits,
             backpressure,
- false,           () -> true);
+            false,
+            () -> true);
     for (int i = 0; i < 40; i++) {
       call(get("k" + i, true));
       for (int repeat = 0; repeat < 25; repeat++) {

@@ -94,7 +94,9 @@ final class HotPartitionDemo implements Callable<Integer> {
   private static Map<String, String> settings() {
     return Map.of(
         CapacitySettings.ENFORCE.name(),
-        "true", CapacitySettings.PHYSICAL_PARTITIONS.name(), "true",
+        "true",
+        CapacitySettings.PHYSICAL_PARTITIONS.name(),
+        "true",
         CapacitySettings.PARTITION_WRITE_UNITS.name(),
         Integer.toString(PARTITION_WRITE_UNITS));
   }

@@ -30,8 +30,8 @@ public final class PartitionLimitOverride {
       List.of(
           Map.entry(CapacitySettings.PARTITION_WRITE_UNITS.name(), Integer.toString(WRITE_UNITS)),
           Map.entry(CapacitySettings.PARTITION_READ_UNITS.name(), Integer.toString(READ_UNITS)),
-Map.entry(CapacitySettings.PHYSICAL_PARTITIONS.name(), "true"),
- Map.entry(CapacitySettings.ENFORCE.name(), "true"));
+          Map.entry(CapacitySettings.PHYSICAL_PARTITIONS.name(), "true"),
+          Map.entry(CapacitySettings.ENFORCE.name(), "true"));
 
   private final AdminClient admin;
   private final Path file;

@@ -1,5 +1,4 @@
 package dev.stator.control.placement.balance;
-import dev.stator.model.settings.CapacitySettings;
 
 import dev.stator.control.placement.balance.policy.model.KeyDistribution;
 import dev.stator.control.placement.balance.policy.model.PartitionLoad;
@@ -12,6 +11,7 @@ import dev.stator.model.heat.PartitionHeat;
 import dev.stator.model.heat.TableHeat;
 import dev.stator.model.heat.TableLookup;
 import dev.stator.model.key.Keyspace;
+import dev.stator.model.settings.CapacitySettings;
 import dev.stator.model.table.Slices;
 import java.util.Collections;
 import java.util.Comparator;
@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Vector searches are left out. A split adds to their cost, because both halves are searched,
  * and a leader transfer does not move them, because routers keep asking the same replica.
  *
- * <p>Throttling is left out unless the limits apply to the cluster's own partitions. A split does not change the limits of DynamoDB's.
+ * <p>Throttling is left out unless the limits apply to the cluster's own partitions. A split does
+ * not change the limits of DynamoDB's.
  */
 final class PartitionLoads {
   private final ClusterImage image;
@@ -39,7 +40,7 @@ final class PartitionLoads {
 
   PartitionLoads(ClusterImage image) {
     this.image = image;
- this.splitsEndThrottling = CapacitySettings.PHYSICAL_PARTITIONS.get(image);
+    this.splitsEndThrottling = CapacitySettings.PHYSICAL_PARTITIONS.get(image);
   }
 
   PartitionLoad of(PartitionHeat heat) {
@@ -47,7 +48,7 @@ final class PartitionLoads {
     return new PartitionLoad(
         rates.readUnits(),
         rates.writeUnits(),
-splitsEndThrottling ? rates.throttled() : 0,
+        splitsEndThrottling ? rates.throttled() : 0,
         heat.applyBusy(),
         heat.bytes(),
         keys(heat));
@@ -63,7 +64,8 @@ splitsEndThrottling ? rates.throttled() : 0,
             Comparator.comparingDouble(table -> table.rates().withoutSearches().demand()));
     // A partition limit applies to each table separately, so only that table's load must be
     // divided.
-    var advice = splitsEndThrottling && busiest.rates().throttled() > 0 ? busiest.split() : heat.split();
+    var advice =
+        splitsEndThrottling && busiest.rates().throttled() > 0 ? busiest.split() : heat.split();
     if (advice.pattern() == KeyPattern.UNKNOWN) {
       return null;
     }

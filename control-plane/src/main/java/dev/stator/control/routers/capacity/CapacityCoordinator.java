@@ -1,6 +1,4 @@
 package dev.stator.control.routers.capacity;
-import dev.stator.model.throughput.OnDemandPeak;
-import dev.stator.model.throughput.LimitSettings;
 
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.ClusterImage;
@@ -8,6 +6,8 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.fault.StrictMode;
 import dev.stator.model.throughput.CapacityKey;
 import dev.stator.model.throughput.CapacityShare;
+import dev.stator.model.throughput.LimitSettings;
+import dev.stator.model.throughput.OnDemandPeak;
 import dev.stator.model.throughput.SharedLimit;
 import dev.stator.model.throughput.ThroughputLimit;
 import dev.stator.model.throughput.UsageReport;
@@ -99,7 +99,7 @@ public final class CapacityCoordinator {
     removeStaleState(nowNanos);
     routerSeenNanos.put(router, nowNanos);
     var image = map.get();
- var settings = LimitSettings.of(image);
+    var settings = LimitSettings.of(image);
     var shares = new ArrayList<CapacityShare>(reports.size());
     for (var report : reports) {
       shares.add(share(image, settings, router, report, nowNanos));
@@ -145,7 +145,11 @@ public final class CapacityCoordinator {
   }
 
   private CapacityShare share(
-      ClusterImage image, LimitSettings settings, String router, UsageReport report, long nowNanos) {
+      ClusterImage image,
+      LimitSettings settings,
+      String router,
+      UsageReport report,
+      long nowNanos) {
     var key = report.key();
     var table = image.tables().get(key.table());
     var tracked = table == null ? null : track(image, settings, table, key, nowNanos);
@@ -171,7 +175,11 @@ public final class CapacityCoordinator {
 
   /** Returns the state with the current limit, or null if it is deleted or there is no room. */
   private @Nullable Tracked track(
-      ClusterImage image, LimitSettings settings, TableRecord table, CapacityKey key, long nowNanos) {
+      ClusterImage image,
+      LimitSettings settings,
+      TableRecord table,
+      CapacityKey key,
+      long nowNanos) {
     var tracked = limits.get(key);
     if (tracked == null && limits.size() >= limitsMax) {
       return null;
@@ -184,7 +192,7 @@ public final class CapacityCoordinator {
       return null;
     }
     configured = configured.with(settings);
- long nowMillis = clock.millis();
+    long nowMillis = clock.millis();
     double limit =
         configured.unitsPerSecond(
             configured.provisioned()
@@ -223,7 +231,9 @@ public final class CapacityCoordinator {
     if (elapsedNanos < PEAK_WINDOW_NANOS) {
       return;
     }
-    double measured = tracked.configured.scale() * Math.min(tracked.windowUnits * 1e9 / elapsedNanos, tracked.shared.limit());
+    double measured =
+        tracked.configured.scale()
+            * Math.min(tracked.windowUnits * 1e9 / elapsedNanos, tracked.shared.limit());
     tracked.windowUnits = 0;
     tracked.windowStartNanos = nowNanos;
     var configured = tracked.configured;

@@ -5,7 +5,6 @@ import dev.stator.control.core.metadata.MetadataCommand;
 import dev.stator.control.core.reconcile.ReconcileContext;
 import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.ClusterImage;
-import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.settings.CapacitySettings;

@@ -1,5 +1,4 @@
 package dev.stator.control.placement.balance;
-import dev.stator.model.settings.CapacitySettings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +18,7 @@ import dev.stator.model.heat.TableHeat;
 import dev.stator.model.item.ItemWriter;
 import dev.stator.model.key.Keyspace;
 import dev.stator.model.settings.BalancerState;
+import dev.stator.model.settings.CapacitySettings;
 import dev.stator.proto.balancer.BalancerCodec;
 import java.time.Duration;
 import java.util.List;
@@ -272,7 +272,9 @@ class BalancerTest extends BalancerFixture {
     run(30);
     assertEquals(List.of(), jobs("SPLIT_HEAT"), "a split does not change DynamoDB's partitions");
 
-    control.commit(new MetadataCommand.ChangeProperties(List.of(CapacitySettings.PHYSICAL_PARTITIONS.set("true"))));
+    control.commit(
+        new MetadataCommand.ChangeProperties(
+            List.of(CapacitySettings.PHYSICAL_PARTITIONS.set("true"))));
     runUntil("the partition is split", () -> !jobs("SPLIT_HEAT").isEmpty());
   }
 

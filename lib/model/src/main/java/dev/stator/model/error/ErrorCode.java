@@ -102,7 +102,9 @@ public enum ErrorCode {
 
   /** Whether the request had no effect because of overload or a capacity limit. */
   public boolean isThrottling() {
-    return this == THROTTLING || this == PROVISIONED_THROUGHPUT_EXCEEDED || this == REQUEST_LIMIT_EXCEEDED;
+    return this == THROTTLING
+        || this == PROVISIONED_THROUGHPUT_EXCEEDED
+        || this == REQUEST_LIMIT_EXCEEDED;
   }
 
   /** Whether SDKs retry a request that fails with this error. */
@@ -112,7 +114,6 @@ public enum ErrorCode {
 
   /** Whether this is a client error (counted as UserErrors) or a server error (SystemErrors). */
   public boolean callerIsToBlame() {
-    return (httpStatus < 500 || this == UNDECODABLE_CONTENT)
-        && !isThrottling();
+    return (httpStatus < 500 || this == UNDECODABLE_CONTENT) && !isThrottling();
   }
 }

@@ -1,8 +1,8 @@
 package dev.stator.model.error;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects a request while it is parsed or compiled. It is caught in one place, outside the

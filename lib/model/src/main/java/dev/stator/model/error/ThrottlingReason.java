@@ -12,7 +12,7 @@ public record ThrottlingReason(boolean index, boolean write, Limit limit, String
     PROVISIONED("ProvisionedThroughputExceeded"),
     MAX_ON_DEMAND("MaxOnDemandThroughputExceeded"),
     KEY_RANGE("KeyRangeThroughputExceeded"),
- ACCOUNT("AccountLimitExceeded");
+    ACCOUNT("AccountLimitExceeded");
 
     private final String wireName;
 

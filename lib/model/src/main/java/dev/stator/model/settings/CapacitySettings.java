@@ -59,7 +59,15 @@ public final class CapacitySettings {
           "Time after a new peak until an on-demand table can use twice that peak.");
 
   public static final List<ClusterSetting<?>> ALL =
-      List.of(ENFORCE, SCALE, TABLE_QUOTA, PARTITION_READ_UNITS, PARTITION_WRITE_UNITS, SPLIT_DELAY, PHYSICAL_PARTITIONS, PEAK_DELAY);
+      List.of(
+          ENFORCE,
+          SCALE,
+          TABLE_QUOTA,
+          PARTITION_READ_UNITS,
+          PARTITION_WRITE_UNITS,
+          SPLIT_DELAY,
+          PHYSICAL_PARTITIONS,
+          PEAK_DELAY);
 
   private CapacitySettings() {}
 }

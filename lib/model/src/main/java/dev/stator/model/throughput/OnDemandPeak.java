@@ -1,13 +1,14 @@
 package dev.stator.model.throughput;
+
+import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.cluster.ClusterImage;
-
 import org.jspecify.annotations.Nullable;
 
 /**
- * The highest sustained throughput of an on-demand table or index, in units per second at full scale. The limit
- * is twice the previous peak, and a new peak becomes the previous one after a delay.
+ * The highest sustained throughput of an on-demand table or index, in units per second at full
+ * scale. The limit is twice the previous peak, and a new peak becomes the previous one after a
+ * delay.
  *
  * @param latestFromMillis when {@code latest} replaces {@code previous}, since 1970
  */

@@ -174,7 +174,8 @@ public final class ShareBucket {
       used = false;
       usedNanos = nowNanos;
       state = state == UsageReport.State.RELEASED ? UsageReport.State.STARTING : state;
-    } else if (tokens >= 0 && unpaid.total() == 0
+    } else if (tokens >= 0
+        && unpaid.total() == 0
         && seconds < SHARE_TIMEOUT_SECONDS
         && seconds(nowNanos - usedNanos) > IDLE_SECONDS) {
       state = UsageReport.State.RELEASED;
@@ -193,7 +194,7 @@ public final class ShareBucket {
         seconds,
         consumed,
         throttled,
-reportedDemand + unpaid.total(),
+        reportedDemand + unpaid.total(),
         tokens + reserved,
         !unenforced && !debtFree,
         state);

@@ -76,9 +76,14 @@ public record TableLimits(
 
   /** Returns these limits with the scale factor and the quota of the settings. */
   public TableLimits with(LimitSettings settings) {
-    return reads.getFirst().hasSettings(settings) ? this : new TableLimits(revision, schemaVersion, enforceTag,
-        reads.stream().map(limit -> limit.with(settings)).toList(),
-        writes.stream().map(limit -> limit.with(settings)).toList());
+    return reads.getFirst().hasSettings(settings)
+        ? this
+        : new TableLimits(
+            revision,
+            schemaVersion,
+            enforceTag,
+            reads.stream().map(limit -> limit.with(settings)).toList(),
+            writes.stream().map(limit -> limit.with(settings)).toList());
   }
 
   public boolean isEnforced(LimitSettings settings) {

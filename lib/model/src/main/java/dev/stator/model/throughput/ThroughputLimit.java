@@ -1,8 +1,8 @@
 package dev.stator.model.throughput;
-import dev.stator.model.error.ThrottlingReason;
 
 import dev.stator.model.definition.BillingMode;
 import dev.stator.model.definition.Throughput;
+import dev.stator.model.error.ThrottlingReason;
 
 /**
  * The configured read or write limit of a table or global index, in units per second.
@@ -22,13 +22,31 @@ public record ThroughputLimit(
     boolean provisioned,
     long units,
     long maximum,
-    long increasedMillis, long warm, long quota, int scale) {
+    long increasedMillis,
+    long warm,
+    long quota,
+    int scale) {
   private static final int PROVISIONED_BURST_SECONDS = 300;
   private static final int ON_DEMAND_BURST_SECONDS = 1;
 
   /** Creates a limit with the default settings. */
-  public ThroughputLimit(CapacityKey key, String index, boolean provisioned, long units, long maximum, long increasedMillis) {
-    this(key, index, provisioned, units, maximum, increasedMillis, units, LimitSettings.DEFAULT.tableQuota(), 1);
+  public ThroughputLimit(
+      CapacityKey key,
+      String index,
+      boolean provisioned,
+      long units,
+      long maximum,
+      long increasedMillis) {
+    this(
+        key,
+        index,
+        provisioned,
+        units,
+        maximum,
+        increasedMillis,
+        units,
+        LimitSettings.DEFAULT.tableQuota(),
+        1);
   }
 
   static ThroughputLimit of(
@@ -49,7 +67,18 @@ public record ThroughputLimit(
   }
 
   public ThroughputLimit with(LimitSettings settings) {
-    return hasSettings(settings) ? this : new ThroughputLimit(key, index, provisioned, units, maximum, increasedMillis, warm, settings.tableQuota(), settings.scale());
+    return hasSettings(settings)
+        ? this
+        : new ThroughputLimit(
+            key,
+            index,
+            provisioned,
+            units,
+            maximum,
+            increasedMillis,
+            warm,
+            settings.tableQuota(),
+            settings.scale());
   }
 
   boolean hasSettings(LimitSettings settings) {
@@ -80,7 +109,9 @@ public record ThroughputLimit(
     if (maximum > 0 && (double) maximum / scale <= unitsPerSecond) {
       return ThrottlingReason.Limit.MAX_ON_DEMAND;
     }
-    return (double) quota / scale <= unitsPerSecond ? ThrottlingReason.Limit.ACCOUNT : ThrottlingReason.Limit.KEY_RANGE;
+    return (double) quota / scale <= unitsPerSecond
+        ? ThrottlingReason.Limit.ACCOUNT
+        : ThrottlingReason.Limit.KEY_RANGE;
   }
 
   /** Returns for how long unused capacity is kept. */

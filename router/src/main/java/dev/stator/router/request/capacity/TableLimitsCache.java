@@ -1,12 +1,11 @@
 package dev.stator.router.request.capacity;
-import dev.stator.model.throughput.LimitSettings;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.settings.CapacitySettings;
+import dev.stator.model.throughput.LimitSettings;
 import dev.stator.model.throughput.TableLimits;
 import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.runtime.memory.MemoryBudget;
@@ -28,7 +27,8 @@ final class TableLimitsCache {
               TABLE_BYTES + tableKey(limits).length() + LIMIT_PAIR_BYTES * limits.reads().size())
           .executor(Runnable::run)
           .build();
-  private volatile ParsedSettings parsed = new ParsedSettings(ClusterProperties.EMPTY, LimitSettings.DEFAULT);
+  private volatile ParsedSettings parsed =
+      new ParsedSettings(ClusterProperties.EMPTY, LimitSettings.DEFAULT);
 
   private record ParsedSettings(ClusterProperties source, LimitSettings settings) {}
 
@@ -40,7 +40,8 @@ final class TableLimitsCache {
   TableLimits of(TableRecord table) {
     Integer id = table.schema().tableId();
     var cached = byTableId.getIfPresent(id);
-    var decoded = cached != null && cached.covers(table) ? cached : TableDefinitionCodec.limits(table);
+    var decoded =
+        cached != null && cached.covers(table) ? cached : TableDefinitionCodec.limits(table);
     var limits = decoded.with(settings());
     if (limits != cached) {
       byTableId.put(id, limits);

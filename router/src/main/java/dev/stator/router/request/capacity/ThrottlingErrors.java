@@ -4,7 +4,6 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.error.ThrottlingReason;
-import dev.stator.model.throughput.ThroughputLimit;
 import dev.stator.router.request.table.TableArn;
 import java.util.List;
 

@@ -74,7 +74,8 @@ final class BatchReader {
       for (int i = 0; i < round.size(); i++) {
         var found = answers.get(i).found;
         if (found == null) {
-          failure = retryable(Objects.requireNonNull(answers.get(i).failure)).withReasonsOf(failure);
+          failure =
+              retryable(Objects.requireNonNull(answers.get(i).failure)).withReasonsOf(failure);
           // Keys in other tables or partitions may still have capacity.
           failed |= failure.throttlingReasons().isEmpty();
           results.add(null);

@@ -1,6 +1,4 @@
 package dev.stator.router.request.pipeline;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 
 import dev.stator.coordination.transaction.Request;
 import dev.stator.coordination.transaction.SinglePartitionCoordinator;
@@ -30,6 +28,8 @@ import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.runtime.retry.Backoff;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -237,7 +237,8 @@ final class TransactionWriter {
   private @Nullable Outcome execute(Request request) {
     Outcome outcome;
     try {
-      outcome = client.execute(request, deadlineNanos, memory, error -> recordThrottled(request, error));
+      outcome =
+          client.execute(request, deadlineNanos, memory, error -> recordThrottled(request, error));
     } catch (RequestException e) {
       failure = e;
       return new Outcome.Decided(null); // Nothing was sent, so the attempt cannot commit.
@@ -355,7 +356,10 @@ final class TransactionWriter {
 
   /** As in DynamoDB, the first validation error hides all other reasons. */
   private TransactResult<WriteResult.Applied> cancelled(List<Outcome> outcomes) {
-    var reasons = IntStream.range(0, outcomes.size()).mapToObj(i -> ownReason(parts.get(i), reason(outcomes.get(i)))).toList();
+    var reasons =
+        IntStream.range(0, outcomes.size())
+            .mapToObj(i -> ownReason(parts.get(i), reason(outcomes.get(i))))
+            .toList();
     for (int i = 0; i < reasons.size(); i++) {
       if (reasons.get(i).code() == CancellationReason.Code.VALIDATION_ERROR) {
         return TransactResult.Cancelled.by(i, reasons.get(i), reasons.size());
@@ -364,7 +368,9 @@ final class TransactionWriter {
     return new TransactResult.Cancelled<>(reasons);
   }
 
-  /** A throttled command can have actions of several tables. Only the table over its limit is named. */
+  /**
+   * A throttled command can have actions of several tables. Only the table over its limit is named.
+   */
   private CancellationReason ownReason(WritePlan part, CancellationReason reason) {
     if (!reason.isThrottling() || exceededLimits.isEmpty() || overloadCause() != null) {
       return reason;

@@ -292,7 +292,8 @@ public final class StorageClient implements AutoCloseable {
    * Whether a read is sent as strongly consistent. Sending it to the cached leader is not enough:
    * after a leader change that node is a follower, and answers an eventually consistent read.
    *
-   * <p>In local mode, the nodes make reads under a capacity limit consistent. So they can charge them as what the client asked for.
+   * <p>In local mode, the nodes make reads under a capacity limit consistent. So they can charge
+   * them as what the client asked for.
    */
   private boolean isStrong(boolean consistent) {
     return consistent || (readsFromLeaders && !(eventualReadsFromLeader && capacityErrors != null));
