@@ -1,4 +1,5 @@
 package dev.stator.router.request.dispatch;
+import dev.stator.router.request.pipeline.WriteId;
 
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -56,6 +57,7 @@ public final class OperationRunner {
   private final IdentityHashMap<Catalogue.Entry, AuditedOperation> audited =
       new IdentityHashMap<>();
   private final AbandonedAttempts abandoned = new AbandonedAttempts();
+  private final ThrottledCalls throttledCalls = new ThrottledCalls();
   private final StrictMode.Cached strictMode = new StrictMode.Cached();
   private final LongAdder inFlight = new LongAdder();
   private final ParseLimit parses = ParseLimit.ofProcess();
@@ -237,6 +239,8 @@ public final class OperationRunner {
     /** False for the console and for requests of this process. */
     private final boolean mayHaveFaults;
 
+    private final ThrottledCalls.Attempt attempt;
+
     private byte[] body = new byte[0];
     private @Nullable Principal principal;
     private @Nullable RequestContext context;
@@ -247,6 +251,7 @@ public final class OperationRunner {
       this.mayHaveFaults = principal == null;
       this.request = request;
       this.entry = entry;
+      this.attempt = throttledCalls.attempt(request::header);
     }
 
     Reply execute() {
@@ -289,6 +294,9 @@ public final class OperationRunner {
       } catch (RequestException e) {
         if (e.code() == ErrorCode.REQUEST_TOO_LARGE) {
           return tooLarge();
+        }
+        if (e.code().isThrottling()) {
+          attempt.throttled();
         }
         if (context != null) {
           context.overloadCause(e.overloadCause());
@@ -339,10 +347,7 @@ public final class OperationRunner {
           new RequestContext(
               caller,
               request.memory(),
-              () ->
-                  strict && !RequestIds.isFromStatorCommand(request::header)
-                      ? RequestIds.ofAttempt(request::header)
-                      : RequestIds.of(caller, request::header, body, body.length));
+              () -> writeId(entry, caller, strict));
       context = created;
       created.setStrict(strict);
       created.setAbandonmentCheck(() -> abandoned.check(request));
@@ -355,6 +360,14 @@ public final class OperationRunner {
         }
       }
       return new Call(services, request, parse(entry.input()), created);
+    }
+
+    private WriteId writeId(Catalogue.Entry entry, Principal caller, boolean strict) {
+      if (strict && !RequestIds.isFromStatorCommand(request::header)) {
+        return RequestIds.ofAttempt(request::header);
+      }
+      var id = RequestIds.of(caller, request::header, body, body.length);
+      return entry.isData() && !id.isNew() && attempt.hasNoEarlierEffect() ? id.asNew() : id;
     }
 
     private Members parse(Shape.Structure input) {

@@ -38,27 +38,29 @@ final class SdkHeaders {
     return digits == ID_DIGITS && !nil;
   }
 
-  /** A request with an attempt header is a retry only if the header clearly says so. */
   static SdkAttempt attempt(Function<String, @Nullable String> headers) {
+    return switch (attemptNumber(headers)) {
+      case 0 -> SdkAttempt.UNKNOWN;
+      case 1 -> new SdkAttempt.First(ThreadLocalRandom.current().nextLong());
+      default -> SdkAttempt.RETRY;
+    };
+  }
+
+  /**
+   * Returns the attempt's number, counted from 1, or 0 without an attempt header. A request with
+   * such a header is a retry only if the header clearly says so.
+   */
+  static int attemptNumber(Function<String, @Nullable String> headers) {
     var request = headers.apply("amz-sdk-request"); // ttl=20260101T000000Z; attempt=2; max=3
     if (request != null) {
       int key = request.indexOf(ATTEMPT_KEY);
-      return key >= 0 && number(request, key + ATTEMPT_KEY.length()) > 1
-          ? SdkAttempt.RETRY
-          : first();
+      return key < 0 ? 1 : Math.max(1, number(request, key + ATTEMPT_KEY.length()));
     }
     var retries = headers.apply("amz-sdk-retry"); // retries/delay/capacity, from older Java SDKs
     if (retries == null) {
       retries = headers.apply("aws-sdk-retry"); // retries/delay, from PHP and Android
     }
-    if (retries == null) {
-      return SdkAttempt.UNKNOWN;
-    }
-    return number(retries, 0) > 0 ? SdkAttempt.RETRY : first();
-  }
-
-  private static SdkAttempt first() {
-    return new SdkAttempt.First(ThreadLocalRandom.current().nextLong());
+    return retries == null ? 0 : number(retries, 0) + 1;
   }
 
   /** Returns the decimal number that starts at {@code from}, at most 100, or 0 if there is none. */

@@ -156,6 +156,16 @@ final class DataAccess {
     }
   }
 
+  /** Returns the recorded result of a write, or null. Uses no capacity. */
+  @Nullable WriteResult findResult(WritePlan plan, RequestContext request, int position) {
+    var result = new ItemWrites(storage).findResult(plan, request.writeId(position), request);
+    if (result != null) { // Another router may have sent the write.
+      cache.invalidate(plan);
+      invalidateGlobalIndexes(plan);
+    }
+    return result;
+  }
+
   /**
    * In local mode, a read of a global index must not overtake the invalidation of an earlier write.
    */

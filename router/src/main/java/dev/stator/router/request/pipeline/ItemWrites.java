@@ -1,4 +1,5 @@
 package dev.stator.router.request.pipeline;
+import dev.stator.model.expression.Condition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
@@ -33,6 +34,30 @@ final class ItemWrites {
   }
 
   WriteResult write(WritePlan plan, WriteId id, RequestContext request) {
+    return send(plan, itemWrite(plan), id, request);
+  }
+
+  /**
+   * Returns the result that the partition has recorded for the ID, or null. The lookup is a check
+   * whose condition is always false: deduplication answers it first, and otherwise it is not
+   * recorded.
+   */
+  @Nullable WriteResult findResult(WritePlan plan, WriteId id, RequestContext request) {
+    var schema = plan.table().schema();
+    var key = AttributePath.of(schema.partitionKey().name());
+    var lookup =
+        new ItemWrite(
+            schema.tableId(),
+            schema.version(),
+            plan.rowKey(),
+            new ItemWrite.Operation.Check(),
+            new Condition.And(new Condition.AttributeExists(key), new Condition.AttributeNotExists(key)),
+            ItemWrite.Returns.NONE);
+    var result = send(plan, lookup, id, request);
+    return result instanceof WriteResult.ConditionFailed || DataAccess.isConflict(result) ? null : result;
+  }
+
+  private WriteResult send(WritePlan plan, ItemWrite write, WriteId id, RequestContext request) {
     var memory = request.memory();
     LongFunction<Bytes> command =
         notAfterMillis -> {
@@ -40,7 +65,7 @@ final class ItemWrites {
           if (id.attempt() instanceof SdkAttempt.Retry) {
             storage.requireRetryIsSafe(plan.rowKey());
           }
-          var encoded = encode(plan, id, notAfterMillis);
+          var encoded = encode(write, id, notAfterMillis);
           memory.use(encoded.length());
           return encoded;
         };
@@ -76,10 +101,10 @@ final class ItemWrites {
             .formatted(Math.abs(leadSeconds), leadSeconds < 0 ? "behind" : "ahead of"));
   }
 
-  private static Bytes encode(WritePlan plan, WriteId id, long notAfterMillis) {
+  private static Bytes encode(ItemWrite write, WriteId id, long notAfterMillis) {
     var encoded =
         CommandCodec.encodeIfSmallEnough(
-            id.command(notAfterMillis, new LogCommand.WriteItem(itemWrite(plan))));
+            id.command(notAfterMillis, new LogCommand.WriteItem(write)));
     if (encoded == null) {
       throw RequestException.validation(
           "The item, the expressions and their values must not take more than 1 MB together");

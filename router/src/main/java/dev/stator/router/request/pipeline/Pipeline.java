@@ -252,7 +252,14 @@ public final class Pipeline {
           : (R) faults.execute(plan, fault, request, each -> data.execute(each, request, position));
     } catch (RequestException e) {
       countThrottle(plan, e, request);
-      throw e;
+      var original =
+          plan instanceof WritePlan retried
+              ? RetriedWrites.originalResult(data, retried, e, request, position)
+              : null;
+      if (original == null) {
+        throw e;
+      }
+      return (R) original;
     }
   }
 
@@ -315,7 +322,11 @@ public final class Pipeline {
               if (denial != null) {
                 throw denial;
               }
-              return executePart(part, request, i);
+              try {
+                return executePart(part, request, i);
+              } catch (RequestException e) {
+                throw RetriedWrites.statementError(part, e, request);
+              }
             });
     batch
         .parts()
