@@ -1,5 +1,4 @@
 package dev.stator.router.request.dispatch;
-import dev.stator.router.request.pipeline.WriteId;
 
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -15,6 +14,7 @@ import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.Reply;
 import dev.stator.router.request.operation.Services;
 import dev.stator.router.request.pipeline.RequestContext;
+import dev.stator.router.request.pipeline.WriteId;
 import dev.stator.router.request.validation.Constraints;
 import dev.stator.router.request.validation.Members;
 import dev.stator.router.request.validation.Shape;
@@ -344,10 +344,7 @@ public final class OperationRunner {
       var caller = principal != null ? principal : authenticate(entry);
       boolean strict = mayHaveFaults && strictMode.isOn(services.properties().image());
       var created =
-          new RequestContext(
-              caller,
-              request.memory(),
-              () -> writeId(entry, caller, strict));
+          new RequestContext(caller, request.memory(), () -> writeId(entry, caller, strict));
       context = created;
       created.setStrict(strict);
       created.setAbandonmentCheck(() -> abandoned.check(request));

@@ -1,9 +1,10 @@
 package dev.stator.router.request.dispatch;
+
+import dev.stator.model.key.XxHash64;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
-import dev.stator.model.key.XxHash64;
 
 /**
  * Remembers the SDK calls whose attempts this router has all throttled. None of those was applied,

@@ -1,10 +1,10 @@
 package dev.stator.router.request.pipeline;
-import dev.stator.model.expression.Condition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.AttributePath;
+import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.Projection;
 import dev.stator.model.expression.ProjectionEvaluator;
 import dev.stator.model.expression.UpdateExpression;
@@ -51,10 +51,13 @@ final class ItemWrites {
             schema.version(),
             plan.rowKey(),
             new ItemWrite.Operation.Check(),
-            new Condition.And(new Condition.AttributeExists(key), new Condition.AttributeNotExists(key)),
+            new Condition.And(
+                new Condition.AttributeExists(key), new Condition.AttributeNotExists(key)),
             ItemWrite.Returns.NONE);
     var result = send(plan, lookup, id, request);
-    return result instanceof WriteResult.ConditionFailed || DataAccess.isConflict(result) ? null : result;
+    return result instanceof WriteResult.ConditionFailed || DataAccess.isConflict(result)
+        ? null
+        : result;
   }
 
   private WriteResult send(WritePlan plan, ItemWrite write, WriteId id, RequestContext request) {

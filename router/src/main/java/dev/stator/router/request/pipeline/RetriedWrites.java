@@ -1,9 +1,10 @@
 package dev.stator.router.request.pipeline;
-import dev.stator.router.request.plan.DataPlan;
-import org.jspecify.annotations.Nullable;
+
 import dev.stator.model.error.RequestException;
+import dev.stator.router.request.plan.DataPlan;
 import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.plan.WriteResult;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what throttling means for an SDK's retry. Limits reject a write before its partition
@@ -21,7 +22,11 @@ final class RetriedWrites {
    * @throws RequestException if the partition cannot be asked
    */
   static @Nullable WriteResult originalResult(
-      DataAccess data, WritePlan plan, RequestException error, RequestContext request, int position) {
+      DataAccess data,
+      WritePlan plan,
+      RequestException error,
+      RequestContext request,
+      int position) {
     return !error.throttlingReasons().isEmpty() && !request.writeId().isNew()
         ? data.findResult(plan, request, position)
         : null;

@@ -18,6 +18,7 @@ import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.routing.exchange.ItemExchanges;
 import dev.stator.router.request.routing.exchange.RoutingLimits;
+import dev.stator.router.request.routing.replica.LeaderCache;
 import dev.stator.router.request.routing.replica.ReplicaSelector;
 import dev.stator.router.request.table.TableStats;
 import dev.stator.router.support.memory.RequestMemory;
@@ -360,6 +361,11 @@ public final class StorageClient implements AutoCloseable {
   /** Returns the deadline of a request that starts now, in {@link System#nanoTime}. */
   long deadlineNanos() {
     return scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
+  }
+
+  /** Returns the time after which a silent node may be given up. */
+  long attemptNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(limits.attemptMillis());
   }
 
   /** Returns the last known leader of each partition. */

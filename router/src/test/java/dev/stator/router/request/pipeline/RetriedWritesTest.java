@@ -1,18 +1,4 @@
 package dev.stator.router.request.pipeline;
-import dev.stator.router.request.operation.partiql.BatchExecuteStatement;
-import dev.stator.router.request.operation.batch.BatchWriteItem;
-import dev.stator.proto.log.CommandCodec;
-import dev.stator.model.expression.ConditionEvaluator;
-import dev.stator.router.request.operation.item.DeleteItem;
-import dev.stator.router.request.operation.partiql.ExecuteStatement;
-import dev.stator.model.write.ItemWrite;
-import dev.stator.model.item.Items;
-import dev.stator.proto.log.LogCommand;
-import dev.stator.model.write.Outcome;
-import dev.stator.model.error.OverloadCause;
-import dev.stator.router.request.operation.item.PutItem;
-import dev.stator.proto.item.StorageCall;
-import dev.stator.proto.item.StorageReply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,6 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.OverloadCause;
+import dev.stator.model.expression.ConditionEvaluator;
+import dev.stator.model.write.ItemWrite;
+import dev.stator.model.write.Outcome;
+import dev.stator.proto.item.StorageCall;
+import dev.stator.proto.item.StorageReply;
+import dev.stator.proto.log.CommandCodec;
+import dev.stator.proto.log.LogCommand;
 import dev.stator.router.request.operation.TestRouter;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A partition throttles every write, and the test decides what it remembers of earlier ones. */
 class RetriedWritesTest {
   private static final String ITEM = "{'p':{'S':'a'},'s':{'N':'1'}}";
-  private static final String STATEMENT = "{'Statement':'UPDATE Music SET n = n + 1 WHERE p = ? AND s = 1','Parameters':[{'S':'a'}]}";
+  private static final String STATEMENT =
+      "{'Statement':'UPDATE Music SET n = n + 1 WHERE p = ? AND s = 1','Parameters':[{'S':'a'}]}";
   private static final Map<String, String> BODIES =
       Map.of(
           "PutItem", "{'TableName':'Music','Item':" + ITEM + "}",
@@ -39,9 +34,12 @@ class RetriedWritesTest {
           "BatchWriteItem", "{'RequestItems':{'Music':[{'PutRequest':{'Item':" + ITEM + "}}]}}",
           "ExecuteStatement", STATEMENT,
           "BatchExecuteStatement", "{'Statements':[" + STATEMENT + "]}");
-  private static final StorageReply APPLIED = new StorageReply.Written(new Outcome.Applied(null, null, 0, 5, 7));
-  private static final StorageReply NOT_APPLIED = new StorageReply.Written(new Outcome.ConditionFailed(null, 0, 1));
-  private static final StorageReply OVERLOADED = new StorageReply.Overloaded("The index lags.", OverloadCause.NODE_BUSY);
+  private static final StorageReply APPLIED =
+      new StorageReply.Written(new Outcome.Applied(null, null, 0, 5, 7));
+  private static final StorageReply NOT_APPLIED =
+      new StorageReply.Written(new Outcome.ConditionFailed(null, 0, 1));
+  private static final StorageReply OVERLOADED =
+      new StorageReply.Overloaded("The index lags.", OverloadCause.NODE_BUSY);
 
   private final TestRouter router = new TestRouter().withMusic();
   private final List<LogCommand> writes = new CopyOnWriteArrayList<>();
@@ -50,7 +48,9 @@ class RetriedWritesTest {
   private volatile StorageReply writeReply;
 
   RetriedWritesTest() {
-    router.call("TagResource", "{'ResourceArn':'arn:aws:dynamodb:us-east-1:000000000000:table/Music','Tags':[{'Key':'stator:enforce-capacity','Value':'true'}]}");
+    router.call(
+        "TagResource",
+        "{'ResourceArn':'arn:aws:dynamodb:us-east-1:000000000000:table/Music','Tags':[{'Key':'stator:enforce-capacity','Value':'true'}]}");
     writeReply = new StorageReply.Throttled(true, 1, 0);
     router.cluster.script(call -> {
       if (call instanceof StorageCall.Limited(StorageCall.Write write)) {
@@ -63,10 +63,18 @@ class RetriedWritesTest {
   }
 
   private String send(String operation, int attempt) {
-    return router.call(operation, BODIES.get(operation),
-        Map.of("authorization", TestRouter.AUTHORIZATION, "x-amz-date", "20200101T000000Z",
-            "amz-sdk-invocation-id", "6f1c2b34-5d6e-4f70-8a91-b2c3d4e5f607",
-            "amz-sdk-request", "attempt=" + attempt + "; max=10"));
+    return router.call(
+        operation,
+        BODIES.get(operation),
+        Map.of(
+            "authorization",
+            TestRouter.AUTHORIZATION,
+            "x-amz-date",
+            "20200101T000000Z",
+            "amz-sdk-invocation-id",
+            "6f1c2b34-5d6e-4f70-8a91-b2c3d4e5f607",
+            "amz-sdk-request",
+            "attempt=" + attempt + "; max=10"));
   }
 
   private static void assertThrottled(String reply) {
@@ -74,13 +82,17 @@ class RetriedWritesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-      PutItem               | {}
-      DeleteItem            | {}
-      BatchWriteItem        | {'UnprocessedItems':{}}
-      ExecuteStatement      | {'Items':[]}
-      BatchExecuteStatement | {'Responses':[{'TableName':'Music'}]}
-      """)
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          PutItem               | {}
+          DeleteItem            | {}
+          BatchWriteItem        | {'UnprocessedItems':{}}
+          ExecuteStatement      | {'Items':[]}
+          BatchExecuteStatement | {'Responses':[{'TableName':'Music'}]}
+          """)
   void retryOfAnAppliedWriteGetsItsResultWithoutCapacity(String operation, String expected) {
     assertEquals(expected, send(operation, 2));
     assertEquals(writes.getFirst().requestId(), lookups.getFirst().requestId());
@@ -90,7 +102,9 @@ class RetriedWritesTest {
   void lookupCannotChangeAnItemOrBeRecorded() {
     send("PutItem", 2);
     var lookup = ((LogCommand.WriteItem) lookups.getFirst().body()).write();
-    var put = (ItemWrite.Operation.Put) ((LogCommand.WriteItem) writes.getFirst().body()).write().operation();
+    var put =
+        (ItemWrite.Operation.Put)
+            ((LogCommand.WriteItem) writes.getFirst().body()).write().operation();
     assertEquals(new ItemWrite.Operation.Check(), lookup.operation());
     assertNotNull(lookup.condition());
     assertFalse(ConditionEvaluator.holds(lookup.condition(), null));
@@ -102,7 +116,8 @@ class RetriedWritesTest {
     lookupReply = NOT_APPLIED;
     assertThrottled(send("PutItem", 2));
     assertThrottled(send("BatchExecuteStatement", 2));
-    lookupReply = new StorageReply.Written(new Outcome.Rejected(ErrorCode.TRANSACTION_CONFLICT, "locked"));
+    lookupReply =
+        new StorageReply.Written(new Outcome.Rejected(ErrorCode.TRANSACTION_CONFLICT, "locked"));
     assertThrottled(send("DeleteItem", 2));
   }
 

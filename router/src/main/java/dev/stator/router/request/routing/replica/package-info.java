@@ -1,4 +1,4 @@
-/** Chooses the replica for a read that any replica can answer. Start at ReplicaSelector. */
+/** Chooses the replica for each attempt of a call. Start at ReplicaChoice. */
 @NullMarked
 package dev.stator.router.request.routing.replica;
 

@@ -1,4 +1,4 @@
-package dev.stator.router.request.routing;
+package dev.stator.router.request.routing.replica;
 
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.runtime.concurrent.Scheduler;
@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The last known leader of each partition. It is only a hint. Thread-safe. */
-final class LeaderCache {
+public final class LeaderCache {
   private static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Scheduler scheduler;
@@ -24,12 +24,12 @@ final class LeaderCache {
    */
   private record Leader(String nodeId, boolean answered, boolean confirmed, long confirmedNanos) {}
 
-  LeaderCache(Scheduler scheduler) {
+  public LeaderCache(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
 
   /** The node to ask first. */
-  String of(PartitionRecord partition) {
+  public String of(PartitionRecord partition) {
     var leader = leaders.get(partition.partitionId());
     return leader != null ? leader.nodeId : partition.firstLeader();
   }
@@ -37,37 +37,37 @@ final class LeaderCache {
   /**
    * Returns the node that answered last as the leader, or null if a call to it has failed since.
    */
-  @Nullable String confirmed(PartitionRecord partition) {
+  public @Nullable String confirmed(PartitionRecord partition) {
     var leader = leaders.get(partition.partitionId());
     return leader != null && leader.confirmed ? leader.nodeId : null;
   }
 
   /** Whether a call has failed, and no leader has answered since. */
-  boolean isDoubted(PartitionRecord partition) {
+  public boolean isDoubted(PartitionRecord partition) {
     var leader = leaders.get(partition.partitionId());
     return leader != null && !leader.confirmed;
   }
 
   /** Whether the confirmed leader has answered since a {@link System#nanoTime}. */
-  boolean hasAnsweredSince(PartitionRecord partition, long nanos) {
+  public boolean hasAnsweredSince(PartitionRecord partition, long nanos) {
     var leader = leaders.get(partition.partitionId());
     return leader != null && leader.confirmed && leader.confirmedNanos - nanos > 0;
   }
 
   /** Like {@link #hasAnsweredSince}, but also for a leader that has been doubted since. */
-  boolean hadLeaderSince(PartitionRecord partition, long nanos) {
+  public boolean hadLeaderSince(PartitionRecord partition, long nanos) {
     var leader = leaders.get(partition.partitionId());
     return leader != null && leader.answered && leader.confirmedNanos - nanos > 0;
   }
 
   /** Whether no node has answered as the leader yet, as for a new partition. */
-  boolean isNew(PartitionRecord partition) {
+  public boolean isNew(PartitionRecord partition) {
     var leader = leaders.get(partition.partitionId());
     return leader == null || !leader.answered;
   }
 
   /** {@code nodeId} answered as the leader. */
-  void learn(long partitionId, String nodeId) {
+  public void learn(long partitionId, String nodeId) {
     var known = leaders.get(partitionId);
     long nowNanos = scheduler.nanoTime();
     if (known == null
@@ -82,7 +82,7 @@ final class LeaderCache {
    * {@code nodeId} did not answer as the leader: unless another one did meanwhile, {@code next} is
    * asked first.
    */
-  void doubt(PartitionRecord partition, String nodeId, String next) {
+  public void doubt(PartitionRecord partition, String nodeId, String next) {
     if (nodeId.equals(of(partition))) {
       leaders.compute(
           partition.partitionId(),
@@ -97,7 +97,7 @@ final class LeaderCache {
     }
   }
 
-  Map<Long, String> all() {
+  public Map<Long, String> all() {
     return leaders.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, leader -> leader.getValue().nodeId));
   }

@@ -1,4 +1,4 @@
-package dev.stator.router.request.routing;
+package dev.stator.router.request.routing.replica;
 
 import dev.stator.proto.item.StorageReply;
 import java.util.Collections;
@@ -14,17 +14,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one request that {@link RetryLoop} stopped waiting for, and that may still be
- * answered. A node is silent from the timeout of its call until that call ends. Belongs to the
- * request's thread.
+ * The calls of one request that it stopped waiting for, and that may still be answered. A node is
+ * silent from the timeout of its call until that call ends. Belongs to the request's thread.
  */
-final class OverdueCalls {
+public final class OverdueCalls {
   // Most requests have no overdue call, so the collections are allocated on first use.
   private Map<String, CompletableFuture<StorageReply>> byNode = Collections.emptyMap();
   private Map<String, CompletableFuture<StorageReply>> dropped = Collections.emptyMap();
   private Set<String> silent = Collections.emptySet();
 
-  void add(String node, CompletableFuture<StorageReply> reply) {
+  public void add(String node, CompletableFuture<StorageReply> reply) {
     if (byNode.isEmpty()) {
       byNode = new HashMap<>(4);
     }
@@ -32,7 +31,7 @@ final class OverdueCalls {
   }
 
   /** Removes and returns the node's call, if it has one. */
-  @Nullable CompletableFuture<StorageReply> take(String node) {
+  public @Nullable CompletableFuture<StorageReply> take(String node) {
     return byNode.remove(node);
   }
 
@@ -40,7 +39,7 @@ final class OverdueCalls {
    * Ignores the replies of the calls. Their nodes, which may also hold the next partition, stay
    * silent until the calls end.
    */
-  void dropCalls() {
+  public void dropCalls() {
     if (!byNode.isEmpty()) {
       dropped.forEach(byNode::putIfAbsent);
       dropped = byNode;
@@ -48,7 +47,7 @@ final class OverdueCalls {
     }
   }
 
-  void markSilent(String node) {
+  public void markSilent(String node) {
     if (silent.isEmpty()) {
       silent = new HashSet<>(4);
     }
@@ -56,30 +55,30 @@ final class OverdueCalls {
     dropped.remove(node);
   }
 
-  boolean isSilent(String node) {
+  public boolean isSilent(String node) {
     return silent.contains(node);
   }
 
-  boolean hasSilentNodes() {
+  public boolean hasSilentNodes() {
     return !silent.isEmpty();
   }
 
   /** Whether {@link #drainLateReplies} would end the silence of a node. */
-  boolean hasLateReply() {
+  public boolean hasLateReply() {
     return silent.stream()
         .map(node -> byNode.getOrDefault(node, dropped.get(node)))
         .anyMatch(call -> call != null && call.isDone());
   }
 
   /** If all replicas are silent, makes each of them eligible again. */
-  void resetIfAllSilent(List<String> replicas) {
+  public void resetIfAllSilent(List<String> replicas) {
     if (silent.containsAll(replicas)) {
       silent.clear();
     }
   }
 
   /** Runs the action, on any thread, when one of the current calls gets a matching reply. */
-  void onReply(Predicate<StorageReply> matches, Runnable action) {
+  public void onReply(Predicate<StorageReply> matches, Runnable action) {
     for (var call : byNode.values()) {
       var _ =
           call.thenAccept(reply -> {
@@ -91,7 +90,7 @@ final class OverdueCalls {
   }
 
   /** Returns a reply that has arrived and matches, or null. */
-  @Nullable StorageReply findReply(Predicate<StorageReply> matches) {
+  public @Nullable StorageReply findReply(Predicate<StorageReply> matches) {
     for (var call : byNode.values()) {
       if (call.state() == Future.State.SUCCESS && matches.test(call.resultNow())) {
         return call.resultNow();
@@ -104,7 +103,7 @@ final class OverdueCalls {
    * Ends the silence of each node whose call has ended, and passes on its reply. Such a node may be
    * a slow leader, so it can be asked again.
    */
-  void drainLateReplies(Consumer<StorageReply> consumer) {
+  public void drainLateReplies(Consumer<StorageReply> consumer) {
     byNode.forEach((node, call) -> {
       if (call.isDone() && silent.remove(node) && call.state() == Future.State.SUCCESS) {
         consumer.accept(call.resultNow());
