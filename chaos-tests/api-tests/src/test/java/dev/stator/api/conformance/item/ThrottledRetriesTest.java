@@ -1,5 +1,4 @@
 package dev.stator.api.conformance.item;
-import org.junit.jupiter.api.BeforeEach;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +11,7 @@ import dev.stator.api.harness.Tables;
 import dev.stator.testing.Slow;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -35,11 +35,11 @@ class ThrottledRetriesTest {
     this.raw = raw;
     this.dynamo = dynamo;
     this.tables = tables;
-}
+  }
 
-@BeforeEach
-void createTable() {
-table =
+  @BeforeEach
+  void createTable() {
+    table =
         tables.create(request -> {
           Tables.keys(request, "pk:S");
           request
