@@ -1,5 +1,7 @@
 package dev.stator.client;
 
+import dev.stator.client.experiment.result.command.ResultsCommand;
+
 import dev.stator.client.data.files.ExportCommand;
 import dev.stator.client.data.files.ImportCommand;
 import dev.stator.client.data.migrate.MigrateCommand;
@@ -56,6 +58,7 @@ public final class ClientCommands {
         new ExpireCommand(),
         new BenchCommand(),
         new ExperimentCommand(),
+ new ResultsCommand(),
         new LoadCommand(),
         new ImportCommand(),
         new ExportCommand(),

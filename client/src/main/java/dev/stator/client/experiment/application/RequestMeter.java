@@ -1,5 +1,10 @@
 package dev.stator.client.experiment.application;
 
+import java.util.HashMap;
+import dev.stator.client.experiment.result.PatternRecorder;
+import dev.stator.client.experiment.result.ResultRecorder;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.driver.LoadCounters;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
@@ -28,6 +33,7 @@ import org.HdrHistogram.Histogram;
 final class RequestMeter {
   private static final int RETRIED_OPERATIONS_MAX = 100_000;
   private static final int ERRORS_KEPT = 3;
+  private static final int PATTERNS_MAX = 50;
   private static final int ERROR_LENGTH_MAX = 300;
 
   /**
@@ -48,6 +54,8 @@ final class RequestMeter {
   private final SequencedMap<String, FailedOperation> retried = new LinkedHashMap<>();
 
   private final TrafficLog traffic;
+  private final ResultRecorder recorder = new ResultRecorder();
+  private final Map<ApiCall, PatternRecorder> patterns = new HashMap<>();
   private final Map<ApiCall.Access, RequestGaps> gaps = new EnumMap<>(ApiCall.Access.class);
   private final List<String> firstErrors = new ArrayList<>();
   private final Histogram total = LoadDriverPool.newHistogram();
@@ -58,6 +66,23 @@ final class RequestMeter {
 
   RequestMeter(TrafficLog traffic) {
     this.traffic = traffic;
+    recorder.ignoreUnits(); // Only some of an application's requests may ask for them.
+  }
+
+  private PatternRecorder patternOf(ApiCall call) {
+    if (patterns.size() >= PATTERNS_MAX && !patterns.containsKey(call)) {
+      return recorder.pattern("other", 1);
+    }
+    return patterns.computeIfAbsent(
+        call, _ -> recorder.pattern((call.operation() + " " + String.join(", ", call.tables())).strip(), 1));
+  }
+
+  private void recordThrottled(Attempt attempt, long nanos, String response) {
+    var request = JsonNodeFactory.instance.objectNode();
+    if (attempt.call().tables().size() == 1) {
+      request.put("TableName", attempt.call().tables().getFirst());
+    }
+    patternOf(attempt.call()).throttled(nanos, true, response, request::toString);
   }
 
   synchronized void began(Attempt attempt) {
@@ -93,7 +118,12 @@ final class RequestMeter {
   private synchronized void answered(
       Attempt attempt, long nanos, CallResult result, int status, String error) {
     if (result.succeeded()) {
-      long micros = (nanos - endAttempt(attempt, nanos)) / 1_000;
+      long startNanos = endAttempt(attempt, nanos);
+      if (result.equals(CallResult.PARTIAL)) {
+        recordThrottled(attempt, nanos, "");
+      }
+      patternOf(attempt.call()).completed(startNanos, nanos);
+      long micros = (nanos - startNanos) / 1_000;
       long bounded = Math.clamp(micros, 0, total.getHighestTrackableValue());
       total.recordValue(bounded);
       interval.recordValue(bounded);
@@ -107,6 +137,7 @@ final class RequestMeter {
         throttled || result.isConflict() || ErrorKind.of(status, error) == ErrorKind.RETRYABLE;
     if (throttled) {
       throttledAttempts++;
+ recordThrottled(attempt, nanos, error);
     } else if (failed || unavailable) {
       failedAttempts++;
     }
@@ -134,9 +165,11 @@ final class RequestMeter {
     traffic.requestEnded(attempt.call(), attempt.startNanos(), nanos);
     var earlier = retried.remove(attempt.invocationId());
     if (earlier == null) {
+      patternOf(attempt.call()).sent(attempt.startNanos(), attempt.startNanos());
       return attempt.startNanos();
     }
     retries++;
+ patternOf(attempt.call()).retried(nanos);
     return earlier.startNanos();
   }
 
@@ -160,6 +193,7 @@ final class RequestMeter {
 
   private void giveUp(FailedOperation operation) {
     traffic.count(operation.call(), operation.result());
+ patternOf(operation.call()).failed(operation.startNanos(), operation.result().text());
     if (firstErrors.size() < ERRORS_KEPT
         && traffic.statusOf(operation.result()) == ResultCount.Status.FAILED) {
       firstErrors.add(operation.call().operation() + ": " + operation.error());
@@ -179,8 +213,8 @@ final class RequestMeter {
         List.copyOf(firstErrors),
         retries,
         throttledAttempts,
-        gapMillis);
-  }
+        gapMillis,
+ recorder.finish(seconds, null)); }
 
   /** Returns the counts for the charts. Their errors are attempts, because a retry may follow. */
   LoadCounters counters(BooleanSupplier running) {

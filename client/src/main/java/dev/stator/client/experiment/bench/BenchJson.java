@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.result.LoadResult;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
@@ -26,7 +28,8 @@ public final class BenchJson {
       if (report.scannedItems() > 0) {
         json.writeNumberField("scannedMegabytesPerSecond", report.scannedMegabytesPerSecond());
       }
-      transactions(json, report);
+      offeredLoad(json, report.load());
+ transactions(json, report);
       var burst = report.burst();
       if (burst != null) {
         burst.write(json);
@@ -70,6 +73,16 @@ public final class BenchJson {
     }
     json.writeNumberField("contentionPercent", settings.contentionPercent());
     json.writeNumberField("conflicts", results.conflicts());
+  }
+
+  /** Writes the offered, sent and completed operations of a paced load. */
+  public static void offeredLoad(JsonGenerator json, LoadResult load) throws IOException {
+    if (load.paced()) {
+      var total = load.total();
+      json.writeNumberField("offered", total.offered().count());
+      json.writeNumberField("sent", total.sent().count());
+      json.writeNumberField("completed", total.completed().count());
+    }
   }
 
   public static void latencies(JsonGenerator json, Histogram latencies) throws IOException {

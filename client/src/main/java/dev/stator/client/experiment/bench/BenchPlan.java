@@ -1,5 +1,10 @@
 package dev.stator.client.experiment.bench;
 
+import java.util.stream.Collectors;
+import dev.stator.runtime.text.Figures;
+import java.util.Locale;
+import dev.stator.model.settings.Quantity;
+
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.burst.BurstPlan;
@@ -243,11 +248,30 @@ record BenchPlan(
     return settings;
   }
 
+  /** Returns the options and cluster settings that a report lists. */
+  Map<String, String> describe() {
+    var settings = new HashMap<>(cluster.settings());
+    var routers = target.routers();
+    if (routers != null) {
+      settings.put("endpoint", routers.endpoints().stream().map(HostPort::toString).collect(Collectors.joining(",")));
+    }
+    settings.put("workload", workloadName);
+    settings.put("connections", Figures.count(connections()));
+    settings.put("rate", burst != null ? "burst" : traffic.rate() > 0 ? Figures.rate(traffic.rate()) + "/s" : "unlimited");
+    settings.put("duration", Quantity.formatMillis(timing.duration().toMillis()));
+    settings.put("warm-up", Quantity.formatMillis(timing.warmUp().toMillis()));
+    settings.put("item size", Figures.size(itemBytes()));
+    settings.put("keys", Figures.count(table.keys()));
+    settings.put("distribution", traffic.distribution().kind().name().toLowerCase(Locale.ROOT));
+    settings.put("seed", Long.toString(traffic.seed()));
+    return settings;
+  }
+
   ItemKeys items() {
     return new ItemKeys(table.keys(), table.rows());
   }
 
-  RequestTemplate.TemplateSettings template(String host, String tableName, boolean consistent) {
+  RequestTemplate.TemplateSettings template(String host, String tableName, boolean consistent, boolean returnsUnits) {
     return new RequestTemplate.TemplateSettings(
         host,
         tableName,
@@ -258,6 +282,7 @@ record BenchPlan(
         table.fields(),
         traffic.requestItems(),
         check,
-        table.expired() ? Instant.now().getEpochSecond() - 1 : 0);
+        table.expired() ? Instant.now().getEpochSecond() - 1 : 0,
+ returnsUnits);
   }
 }

@@ -1,9 +1,16 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.result.Expectations;
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.RunInfo;
+import dev.stator.client.experiment.result.report.RunReport;
+import dev.stator.client.experiment.result.RunResult;
+
 import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.experiment.bench.check.AckViolations;
 import dev.stator.client.experiment.bench.timeline.EventKind;
-import dev.stator.client.experiment.bench.timeline.HtmlReport;
+
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.runtime.text.Figures;
@@ -48,7 +55,9 @@ record BenchReport(
     List<String> faults,
     List<String> verdicts,
     boolean replicasEqual,
-    Timeline timeline) {
+    Timeline timeline,
+    LoadResult load,
+    RunInfo info) {
 
   /**
    * The results that only the transact workload has.
@@ -86,7 +95,19 @@ record BenchReport(
         && (burst == null || burst.passed());
   }
 
+  RunResult result() {
+    var checks =
+        passed() ? List.<Check>of() : List.of(Check.of("run", "no errors or violations", "see the details", false));
+    return new RunResult(info, load, Expectations.NONE, checks, timeline, details());
+  }
+
+  /** A plain measurement of the highest throughput has no answer to give. */
   String text() {
+    boolean hasAnswer = load.paced() || throttledRequests > 0 || plan.report() != null;
+    return (hasAnswer ? "\n" + new RunReport(result()).summary() : "") + details();
+  }
+
+  private String details() {
     var text = new StringBuilder();
     text.append(
         Figures.format(
@@ -133,11 +154,7 @@ record BenchReport(
   }
 
   String html() {
-    String table = plan.table().name() == null ? "" : " on " + plan.table().name();
-    String title = "stator bench " + plan.workloadName() + table;
-    return burst == null
-        ? HtmlReport.render(title, text(), timeline)
-        : HtmlReport.render(title, List.of(), text(), timeline, burst.series());
+    return new RunReport(result()).html();
   }
 
   private void appendEvents(StringBuilder text) {

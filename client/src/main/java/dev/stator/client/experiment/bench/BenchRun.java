@@ -1,5 +1,10 @@
 package dev.stator.client.experiment.bench;
 
+import java.util.function.DoubleUnaryOperator;
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.ResultRecorder;
+import dev.stator.client.experiment.result.RunInfo;
+
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.verify.PartitionVerdict;
@@ -61,6 +66,9 @@ final class BenchRun {
   private final List<String> faultLines = new CopyOnWriteArrayList<>();
   private final TimelineRecorder recorder;
 
+  /** Off unless a report needs them, because they make the responses larger. */
+  private final boolean measuresUnits;
+
   BenchRun(BenchPlan plan, Consumer<String> progress, EarlyStop stop) {
     this(plan, progress, stop::limit);
     stop.whenRequested(() -> gap.stopAt(System.nanoTime()));
@@ -68,14 +76,16 @@ final class BenchRun {
 
   /** {@code limitWork} lets a test end the measured phase by operation count instead of by time. */
   BenchRun(BenchPlan plan, Consumer<String> progress, UnaryOperator<Work> limitWork) {
-    this(plan, progress, limitWork, new TimelineRecorder());
+    this(plan, progress, limitWork, new TimelineRecorder(), plan.report() != null);
   }
 
   BenchRun(
       BenchPlan plan,
       Consumer<String> progress,
       UnaryOperator<Work> limitWork,
-      TimelineRecorder recorder) {
+      TimelineRecorder recorder,
+      boolean measuresUnits) {
+    this.measuresUnits = measuresUnits;
     this.recorder = recorder;
     this.limitWork = limitWork;
     this.plan = plan;
@@ -193,7 +203,7 @@ final class BenchRun {
   private DriverSettings settings(Routers routers, String table, boolean consistentReads) {
     return new DriverSettings(
         routers,
-        plan.template(routers.first().toString(), table, consistentReads),
+        plan.template(routers.first().toString(), table, consistentReads, measuresUnits),
         RetryPolicy.SDK,
         /* expectsThrottling= */ true,
         plan.timing().attemptTimeout(),
@@ -253,7 +263,9 @@ final class BenchRun {
       long scannedItems,
       BenchReport.@Nullable Transactions transactions,
       CpuMeter.Usage usage,
-      @Nullable BurstResult burst) {}
+      @Nullable BurstResult burst,
+      LoadResult result,
+      RunInfo info) {}
 
   Measurement measure(Routers routers, String table, Workload workload, FaultSchedule faults)
       throws InterruptedException {
@@ -266,6 +278,7 @@ final class BenchRun {
                 ? new OutageTimeout(workload.work(), System::nanoTime)
                 : workload.work());
     var burst = plan.burst();
+    ResultRecorder.loadClasses();
     if (burst == null) {
       long begin = System.nanoTime();
       var pacer = plan.traffic().rate() > 0 ? new Pacer(begin, plan.traffic().rate()) : null;
@@ -297,7 +310,8 @@ final class BenchRun {
     markHotSpotMoves(measureFrom);
     gap.restart(System.nanoTime());
     gap.stopAt(stopAt);
-    var crew = LoadDriverPool.start(settings, work, plan.crew(), gap::acknowledged, stopAt);
+    var recorded = new RecordedWork(work, plan, settings.template(), measureFrom);
+ var crew = LoadDriverPool.start(settings, recorded, plan.crew(), gap::acknowledged, stopAt);
     var ticker = new Ticker(crew, recorder, progress);
     if (plan.burst() == null) {
       ticker.until(measureFrom, "warm-up");
@@ -326,7 +340,21 @@ final class BenchRun {
         work instanceof BurstMeter meter
             ? meter.result(crew.timeouts(), crew.serverErrors())
             : null;
-    return new Measurement(crew, seconds, latencies, scanned, transactions, usage, burst);
+    var result = recorded.finish(seconds, burst != null ? burst::offeredUntil : schedule(workload));
+    var info = RunInfo.of(title(), recorder.elapsedNanos() / 1e9, 1, plan.describe());
+    return new Measurement(crew, seconds, latencies, scanned, transactions, usage, burst, result, info);
+  }
+
+  private String title() {
+    String table = plan.table().name();
+    return "stator bench " + plan.workloadName() + (table == null ? "" : " on " + table);
+  }
+
+  /** A finite workload runs until it has sent everything, so it leaves nothing unsent. */
+  private @Nullable DoubleUnaryOperator schedule(Workload workload) {
+    double rate = plan.traffic().rate();
+    double duration = workload.isFinite() ? 0 : plan.timing().duration().toMillis() / 1e3;
+    return rate > 0 ? seconds -> rate * Math.min(seconds, duration) : null;
   }
 
   /** Reports progress until the measurement ends, and returns its latencies. */
@@ -378,7 +406,9 @@ final class BenchRun {
         List.copyOf(faultLines),
         verdicts.stream().map(PartitionVerdict::line).toList(),
         verdicts.stream().allMatch(PartitionVerdict::equal),
-        recorder.timeline());
+        recorder.timeline(),
+ measured.result(),
+ measured.info());
   }
 
   private void faultLine(String line) {

@@ -131,6 +131,15 @@ public final class BenchWorkload {
     return plan.startupSettings();
   }
 
+  /** Returns the options that a report lists. */
+  public Map<String, String> describe() {
+    return plan.describe();
+  }
+
+  public boolean isPaced() {
+ return plan.traffic().rate() > 0;
+}
+
   public boolean writes() {
     return plan.workload().weights().keySet().stream()
         .anyMatch(op -> op.isWrite() || op == Op.READ_MODIFY_WRITE);
@@ -168,7 +177,7 @@ public final class BenchWorkload {
       Consumer<String> progress)
       throws InterruptedException {
     var run =
-        new BenchRun(plan, progress, work -> new LoggedWork(work, table(), traffic), recorder);
+        new BenchRun(plan, progress, work -> new LoggedWork(work, table(), traffic), recorder, /* measuresUnits= */ true);
     var workload = run.prepare(routers, table());
     var measured = run.measure(routers, table(), workload, faults);
     var crew = measured.crew();
@@ -182,7 +191,8 @@ public final class BenchWorkload {
             crew.firstErrors(),
             crew.retries(),
             crew.throttledRequests(),
-            writes() ? Map.of(ApiCall.Access.WRITE, run.longestGapMillis()) : Map.of());
+            writes() ? Map.of(ApiCall.Access.WRITE, run.longestGapMillis()) : Map.of(),
+ measured.result());
     var ledger = workload.ledger();
     return new Run(measurement, ledger == null ? null : writeCheck(run, ledger));
   }

@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.result.LoadResult;
+
 import dev.stator.client.TerminalText;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.ResultCount;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param results of the operations after all retries, including those of a warm-up
  * @param firstErrors the messages of a few failures
  * @param gapMillis the longest gap of each kind of request that was sent and measured
+ * @param result by access pattern, without the warm-up
  */
 public record LoadMeasurement(
     double seconds,
@@ -28,7 +31,8 @@ public record LoadMeasurement(
     List<String> firstErrors,
     long retries,
     long throttledRequests,
-    Map<ApiCall.Access, Long> gapMillis) {
+    Map<ApiCall.Access, Long> gapMillis,
+    LoadResult result) {
 
   public long operations() {
     return latencies.getTotalCount();

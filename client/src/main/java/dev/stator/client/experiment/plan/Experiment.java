@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.plan;
 
+import dev.stator.client.experiment.result.Expectations;
+
 import dev.stator.client.experiment.bench.BenchWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +70,7 @@ public record Experiment(
    * The expectations. Counts and durations are upper limits, and null means none.
    *
    * @param allowedErrors the error codes that do not count as failures
+   * @param limits on the share of the load that is sent, on throttling and on the median latency
    * @param items the exact number of items at the end, by table
    * @param check a command that must exit with 0 at the end
    * @param commandTimeout for the load's command, and for {@code check}
@@ -80,6 +83,7 @@ public record Experiment(
       Set<String> allowedErrors,
       @Nullable Duration longestGap,
       @Nullable Duration p99,
+      Expectations limits,
       int exitCode,
       Map<String, Long> items,
       @Nullable String check,

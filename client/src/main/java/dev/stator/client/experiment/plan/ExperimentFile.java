@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.plan;
 
+import dev.stator.client.experiment.result.Expectations;
+
 import dev.stator.client.PathArgument;
 import dev.stator.client.experiment.application.ShellCommand;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -55,6 +57,9 @@ public final class ExperimentFile {
           "allowed-errors",
           "longest-gap",
           "p99",
+          "p50",
+          "throttled",
+          "sent",
           "exit-code",
           "items",
           "check");
@@ -229,6 +234,9 @@ public final class ExperimentFile {
   }
 
   private static Expected expected(Map<String, YamlValue> members, Load load, Duration timeout) {
+    if (!(load instanceof Load.Bench(var bench) && bench.isPaced())) {
+      forbid(members, List.of("sent"), "needs a load with a rate.");
+    }
     switch (load) {
       case Load.Program _ ->
           forbid(
@@ -265,10 +273,24 @@ public final class ExperimentFile {
         value(members, "allowed-errors", ExperimentFile::errorCodes, Set.of()),
         optional(members, "longest-gap", YamlValue::positiveDuration),
         optional(members, "p99", YamlValue::positiveDuration),
+ limits(members),
         value(members, "exit-code", code -> (int) code.number(0, 255), 0),
         value(members, "items", ExperimentFile::items, Map.of()),
         optional(members, "check", ExperimentFile::script),
         timeout);
+  }
+
+  private static Expectations limits(Map<String, YamlValue> members) {
+    var limits = Expectations.DEFAULT;
+    for (String key : List.of("sent", "p50", "throttled")) {
+      var value = members.get(key);
+      if (value != null) {
+        var earlier = limits;
+        String text = value.text();
+        limits = value.locate(() -> earlier.with(key, text));
+      }
+    }
+    return limits;
   }
 
   private static Map<String, Long> items(YamlValue value) {

@@ -12,6 +12,9 @@ import org.HdrHistogram.Histogram;
  * if they occur after the warm-up, so that a backlog from the warm-up cannot hide them.
  */
 public final class PatternRecorder {
+  /** The error code of an operation whose last attempt was throttled. */
+  public static final String THROTTLED = "Throttled";
+
   private static final int ERROR_CODES_MAX = 32;
   private static final int ERROR_CODE_LENGTH_MAX = 200;
 

@@ -21,7 +21,12 @@ public final class ResultRecorder {
   private volatile boolean readsUnits = true;
 
   public ResultRecorder() {
-    var _ = LenientJson.parse("{\"a\":[1.5]}"); // Loads the parser before it can delay a request.
+    loadClasses();
+  }
+
+  /** Takes a moment on its first call. Call it before a schedule begins. */
+  public static void loadClasses() {
+    var _ = LenientJson.parse("{\"a\":[1.5]}");
   }
 
   /**

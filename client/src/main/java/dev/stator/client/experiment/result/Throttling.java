@@ -7,10 +7,11 @@ import java.util.stream.Stream;
 /**
  * The throttled attempts that had one cause.
  *
- * @param sampled the number of operations whose keys were counted
+ * @param sampled the number of operations whose requests were examined
+ * @param keyed those of them that contained a key
  * @param keys the most frequent partition keys among them, in descending order
  */
-public record Throttling(Cause cause, TimeSeries attempts, long sampled, List<KeyCount> keys) {
+public record Throttling(Cause cause, TimeSeries attempts, long sampled, long keyed, List<KeyCount> keys) {
   private static final int KEYS_KEPT = 20;
 
   /**
@@ -57,6 +58,7 @@ public record Throttling(Cause cause, TimeSeries attempts, long sampled, List<Ke
         cause,
         attempts.plus(other.attempts),
         sampled + other.sampled,
+ keyed + other.keyed,
         Sums.byKey(
             Stream.concat(keys.stream(), other.keys.stream()),
             KeyCount::key,

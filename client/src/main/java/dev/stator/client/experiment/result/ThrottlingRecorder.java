@@ -34,6 +34,7 @@ final class ThrottlingRecorder {
     final TimeSeriesBuilder attempts = new TimeSeriesBuilder();
     final Map<Throttling.Key, Long> keys = new HashMap<>();
     long sampled;
+    long keyed;
 
     /** Uses the Misra-Gries algorithm, which never overstates a count. */
     void count(Throttling.Key key) {
@@ -70,7 +71,9 @@ final class ThrottlingRecorder {
       var counts = byCause.computeIfAbsent(fits ? cause : UNKNOWN, _ -> new Counts());
       if (found.add(counts) && countKeys && fits) {
         counts.sampled++;
-        keys(cause, parts).forEach(counts::count);
+        var keys = keys(cause, parts);
+counts.keyed += keys.isEmpty() ? 0 : 1;
+keys.forEach(counts::count);
       }
     }
     return List.copyOf(found);
@@ -114,7 +117,7 @@ final class ThrottlingRecorder {
     byCause.forEach((cause, counts) -> {
       var keys = new ArrayList<Throttling.KeyCount>();
       counts.keys.forEach((key, count) -> keys.add(new Throttling.KeyCount(key, count)));
-      results.add(new Throttling(cause, counts.attempts.build(), counts.sampled, keys));
+      results.add(new Throttling(cause, counts.attempts.build(), counts.sampled, counts.keyed, keys));
     });
     return results;
   }

@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.result.Expectations;
+
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.result.Check;
@@ -56,8 +58,9 @@ final class Checks {
     }
     var p99 = expected.p99();
     if (p99 != null) {
-      checks.add(p99(p99, load));
-    }
+      checks.add(Expectations.latency("p99", 99, p99, load.latencies(), load.failed()));
+ }
+ checks.addAll(expected.limits().check(load.result()));
     return checks;
   }
 
@@ -87,20 +90,6 @@ final class Checks {
       }
     }
     return Check.of(name, atMost(limit), load.gapText(), met);
-  }
-
-  /** A failed operation counts as slower than any other, so that failures cannot improve it. */
-  private static Check p99(Duration limit, LoadMeasurement load) {
-    if (load.operations() == 0) {
-      return Check.notMeasured("p99", atMost(limit), "no operation succeeded");
-    }
-    long rank = Math.ceilDiv((load.operations() + load.failed()) * 99, 100);
-    if (rank > load.operations()) {
-      return Check.of("p99", atMost(limit), "more than 1% of the operations failed", false);
-    }
-    long micros = load.latencies().getValueAtPercentile(100.0 * (rank - 0.5) / load.operations());
-    return Check.of(
-        "p99", atMost(limit), Figures.latency(micros), micros <= limit.toMillis() * 1_000);
   }
 
   /** The counts of a workload's read-back. */

@@ -1,11 +1,16 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.result.Expectations;
+import dev.stator.client.experiment.result.RunInfo;
+import dev.stator.client.experiment.result.report.RunReport;
+import dev.stator.client.experiment.result.RunResult;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.client.Columns;
 import dev.stator.client.TerminalText;
 import dev.stator.client.experiment.bench.BenchJson;
 import dev.stator.client.experiment.bench.LoadMeasurement;
-import dev.stator.client.experiment.bench.timeline.HtmlReport;
+
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.traffic.ApiCall;
@@ -22,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param details lines that explain the checks, such as the end of a command's output
  */
 public record ExperimentReport(
-    String name,
+    RunInfo info,
     List<Check> checks,
     LoadMeasurement load,
     List<String> details,
@@ -37,7 +42,7 @@ public record ExperimentReport(
   }
 
   private String title() {
-    return name + (passed() ? ": passed" : ": FAILED");
+    return info.name() + (passed() ? ": passed" : ": FAILED");
   }
 
   public String text() {
@@ -46,9 +51,9 @@ public record ExperimentReport(
     checks.forEach(check ->
         rows.add(
             List.of(check.status().label(), check.name(), check.expected(), check.measured())));
-    return "%s%n%s%n%n%s%n"
+    return "%s%n%s%n%s%n%n%s%n"
         .formatted(
-            loadText(), String.join("\n", Columns.table("", rows)), TerminalText.escape(title()));
+            new RunReport(result()).summary(), loadText(), String.join("\n", Columns.table("", rows)), TerminalText.escape(title()));
   }
 
   private String loadText() {
@@ -69,15 +74,19 @@ public record ExperimentReport(
     return load.text() + "\n" + String.join("\n", Columns.table("r", rows)) + "\n";
   }
 
+  RunResult result() {
+    String text = loadText() + "\n" + String.join("\n", details);
+    return new RunResult(info, load.result(), Expectations.NONE, checks, timeline, text);
+  }
+
   String html() {
-    return HtmlReport.render(
-        title(), checks, loadText() + "\n" + String.join("\n", details), timeline);
+    return new RunReport(result()).html();
   }
 
   String json() {
     return JsonText.indented(json -> {
       json.writeStartObject();
-      json.writeStringField("name", name);
+      json.writeStringField("name", info.name());
       json.writeBooleanField("passed", passed());
       writeChecks(json);
       writeLoad(json);
@@ -107,7 +116,8 @@ public record ExperimentReport(
     json.writeObjectFieldStart("load");
     json.writeNumberField("seconds", load.seconds());
     json.writeNumberField("operations", load.operations());
-    json.writeNumberField("failed", load.failed());
+    BenchJson.offeredLoad(json, load.result());
+ json.writeNumberField("failed", load.failed());
     json.writeNumberField("retries", load.retries());
     json.writeNumberField("throttledRequests", load.throttledRequests());
     if (load.operations() > 0) {

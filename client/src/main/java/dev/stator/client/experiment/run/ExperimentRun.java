@@ -1,5 +1,9 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.runtime.text.Figures;
+import java.util.HashMap;
+import dev.stator.client.experiment.result.RunInfo;
+
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -95,7 +99,21 @@ public final class ExperimentRun implements AutoCloseable {
         .failures()
         .forEach(failure -> checks.add(Check.of("servers", "stop only in a step", failure, false)));
     return new ExperimentReport(
-        experiment.name(), checks, measurement, details, recorder.timeline());
+        info(), checks, measurement, details, recorder.timeline());
+  }
+
+  private RunInfo info() {
+    var cluster = experiment.cluster();
+    var settings = new HashMap<>(cluster.settings());
+    settings.put(
+        "cluster",
+        cluster.singleNode() ? "single node" : Figures.count(cluster.nodes(), "storage node"));
+    settings.put("regions", String.join(", ", cluster.regions()));
+    switch (experiment.load()) {
+      case Load.Bench(var workload) -> settings.putAll(workload.describe());
+      case Load.Program(String script) -> settings.put("command", script);
+    }
+    return RunInfo.of(experiment.name(), recorder.elapsedNanos() / 1e9, 1, settings);
   }
 
   private LoadMeasurement runWorkload(BenchWorkload workload, FinalChecks last)

@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.result.ResultFile;
+
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.plan.Experiment;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Starts a temporary cluster, runs a load while injecting faults, and checks the expectations.",
-      "Writes report.html, report.json and the servers' logs."
+      "Writes report.html, report.json, results.json and the servers' logs."
     },
     footer = {
       "",
@@ -43,6 +45,7 @@ import picocli.CommandLine.Parameters;
 final class RunCommand implements Callable<Integer> {
   private static final String HTML = "report.html";
   private static final String JSON = "report.json";
+  private static final String RESULTS = "results.json";
 
   @Parameters(paramLabel = "FILE", description = "The experiment, in YAML.")
   private Path file = Path.of("");
@@ -90,7 +93,7 @@ final class RunCommand implements Callable<Integer> {
         output != null ? output : Path.of("experiment-results", ExperimentFile.baseName(file));
     try {
       Files.createDirectories(directory);
-      for (String name : List.of(HTML, JSON)) {
+      for (String name : List.of(HTML, JSON, RESULTS)) {
         Files.delete(Files.write(directory.resolve(name), new byte[0]));
       }
       return directory;
@@ -115,8 +118,9 @@ final class RunCommand implements Callable<Integer> {
     failIfInterrupted();
     Files.writeString(directory.resolve(JSON), report.json());
     Files.writeString(directory.resolve(HTML), report.html());
-    System.out.print(json ? report.json() : "\n" + report.text());
-    progress("wrote " + directory.resolve(HTML) + " and " + JSON);
+    ResultFile.write(directory.resolve(RESULTS), report.result());
+ System.out.print(json ? report.json() : "\n" + report.text());
+    progress("wrote " + directory.resolve(HTML) + ", " + JSON + " and " + RESULTS);
     return report.passed() ? 0 : 1;
   }
 

@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.RunInfo;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,7 +50,7 @@ class ChecksTest {
         List.of(),
         0,
         0,
-        gapMillis == null ? Map.of() : Map.of(ApiCall.Access.WRITE, gapMillis));
+        gapMillis == null ? Map.of() : Map.of(ApiCall.Access.WRITE, gapMillis), LoadResult.NONE);
   }
 
   private static ResultCount row(ApiCall call, ResultCount.Status status, long count) {
@@ -113,7 +116,7 @@ class ChecksTest {
     var timedOut = Checks.exitCode("exit-code", 0, null, Duration.ofSeconds(1));
     var report =
         new ExperimentReport(
-            "x",
+            RunInfo.of("x", 0, 1, Map.of()),
             List.of(timedOut),
             load(1, 0, 0, 1L),
             List.of(),
@@ -138,7 +141,7 @@ class ChecksTest {
             List.of(),
             0,
             0,
-            Map.of(ApiCall.Access.WRITE, 1L));
+            Map.of(ApiCall.Access.WRITE, 1L), LoadResult.NONE);
     assertEquals(
         "writes missed, failed met, longest-gap not-measured, p99 met",
         statuses(Checks.ofLoad(EXPECTED, load)));
@@ -148,7 +151,7 @@ class ChecksTest {
   void everyFormatListsTheResults() {
     var report =
         new ExperimentReport(
-            "x", List.of(), load(1, 0, 7, 5L), List.of(), new Timeline(List.of(), List.of()));
+            RunInfo.of("x", 0, 1, Map.of()), List.of(), load(1, 0, 7, 5L), List.of(), new Timeline(List.of(), List.of()));
     for (String text : List.of(report.text(), report.html())) {
       assertTrue(text.matches("(?s).* 7 +PutItem +Orders +failed +NoResponse\\b.*"), text);
     }
@@ -178,7 +181,7 @@ class ChecksTest {
             List.of(),
             0,
             0,
-            Map.of(ApiCall.Access.WRITE, 1L));
+            Map.of(ApiCall.Access.WRITE, 1L), LoadResult.NONE);
     var defaults = ExperimentFile.parse("x", "load: {bench: put}").expected();
     assertEquals("TransactWriteItems on Orders missed", statuses(Checks.ofLoad(defaults, load)));
     assertEquals("failed met, longest-gap met, p99 met", statuses(Checks.ofLoad(EXPECTED, load)));

@@ -1,8 +1,6 @@
 package dev.stator.client.experiment.bench.burst;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.stator.client.experiment.bench.timeline.Series;
-import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.runtime.text.Figures;
 import java.io.IOException;
 import java.util.List;
@@ -127,17 +125,8 @@ public record BurstResult(
     json.writeArray(seconds.stream().mapToLong(count).toArray(), 0, seconds.size());
   }
 
-  /** Returns the lines of the HTML report's throughput chart. */
-  public List<Series> series() {
-    return List.of(
-        new Series("capacity", "reference", sample -> capacity),
-        new Series("offered", "second", sample -> at(sample).offered()),
-        new Series("sent", "third", sample -> at(sample).sent()),
-        new Series("goodput", "first", sample -> at(sample).goodput()));
-  }
-
-  private Second at(Timeline.Sample sample) {
-    long middle = (long) ((sample.fromSeconds() + sample.toSeconds()) / 2);
-    return seconds.get(Math.clamp(middle, 0, seconds.size() - 1));
+  /** Returns the number of operations that were offered in the first so many seconds. */
+  public double offeredUntil(double untilSeconds) {
+    return (double) seconds.stream().limit((long) untilSeconds).mapToLong(Second::offered).sum();
   }
 }

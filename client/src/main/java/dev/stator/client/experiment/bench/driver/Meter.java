@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
+import dev.stator.client.experiment.result.PatternRecorder;
+
 import dev.stator.client.experiment.traffic.CallResult;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -72,7 +74,7 @@ final class Meter {
     long intended = operation.intendedNanos;
     switch (result) {
       case OK, CONDITION_FAILED -> pattern.completed(intended, now);
-      case THROTTLED -> pattern.failed(intended, "Throttled");
+      case THROTTLED -> pattern.failed(intended, PatternRecorder.THROTTLED);
       case CONFLICT -> pattern.failed(intended, "TransactionConflict");
       case ERROR ->
           pattern.failed(

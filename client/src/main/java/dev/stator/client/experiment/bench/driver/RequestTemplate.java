@@ -72,6 +72,9 @@ public final class RequestTemplate {
 
   static RequestTemplate of(Op op, TemplateSettings settings) {
     String body = body(op, settings);
+    if (settings.returnsUnits()) {
+      body = "{\"ReturnConsumedCapacity\":\"INDEXES\"," + body.substring(1);
+    }
     String request = RequestHead.of(settings.host(), op.operation(), ID_GAP, body.length()) + body;
     return new RequestTemplate(op, request, settings.keys());
   }
@@ -87,6 +90,7 @@ public final class RequestTemplate {
    * @param transactionUpdates a transaction increments a counter in its items instead of putting
    *     them
    * @param expiryEpochSeconds the attribute {@code ttl} of the items that are put; 0 for none
+   * @param returnsUnits requests ask for their consumed capacity
    */
   public record TemplateSettings(
       String host,
@@ -98,7 +102,8 @@ public final class RequestTemplate {
       int fields,
       int requestItems,
       boolean transactionUpdates,
-      long expiryEpochSeconds) {
+      long expiryEpochSeconds,
+      boolean returnsUnits) {
     long rows() {
       return keys.rows();
     }

@@ -1,5 +1,5 @@
 /**
- * Records a benchmark over time and renders it as an HTML page. Start at {@link
+ * Records a benchmark over time. Start at {@link
  * dev.stator.client.experiment.bench.timeline.TimelineRecorder}.
  */
 @NullMarked

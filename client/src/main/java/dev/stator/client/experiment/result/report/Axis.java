@@ -1,4 +1,4 @@
-package dev.stator.client.experiment.bench.timeline;
+package dev.stator.client.experiment.result.report;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.stator.client.experiment.bench.timeline;
+package dev.stator.client.experiment.result.report;
 
 import dev.stator.client.TerminalText;
 import java.util.Arrays;

@@ -1,17 +1,20 @@
-package dev.stator.client.experiment.bench.timeline;
+package dev.stator.client.experiment.result.report;
+
+import dev.stator.client.experiment.bench.timeline.Timeline;
 
 import java.util.List;
 import java.util.Locale;
 
-/** Draws series of a timeline as an SVG chart, with a vertical line for each event. */
+/** Draws series as an SVG chart, with the faults and events of a timeline. */
 final class LineChart {
   private static final int WIDTH = 960;
-  private static final int HEIGHT = 290;
+  private static final int HEIGHT = 304;
   private static final int LEFT = 80;
   private static final int RIGHT = WIDTH - 20;
-  private static final int TOP = 48;
+  private static final int TOP = 62;
   private static final int BOTTOM = HEIGHT - 46;
-  private static final int LETTER_WIDTH = 11;
+  private static final double CHARACTER_WIDTH = 6.5;
+  private static final int MARKER_ROWS = 2;
   private static final int LABEL_ROWS = 4;
   private static final int LABEL_HEIGHT = 14;
   private static final int LEGEND_ENTRY_WIDTH = 110;
@@ -20,20 +23,17 @@ final class LineChart {
   private final Markup out;
   private final Axis time;
 
-  /** The timeline must have samples. */
-  LineChart(Timeline timeline, Markup out) {
+  LineChart(Timeline timeline, Axis time, Markup out) {
     this.timeline = timeline;
+    this.time = time;
     this.out = out;
-    this.time =
-        Axis.between(
-            Math.min(0, timeline.samples().getFirst().fromSeconds()),
-            timeline.samples().getLast().toSeconds());
   }
 
   void draw(String title, String unit, boolean logarithmic, List<Series> series) {
     var range =
         series.stream()
-            .flatMapToDouble(each -> timeline.samples().stream().mapToDouble(each.value()))
+            .flatMap(each -> visible(each).stream())
+.mapToDouble(Series.Point::value)
             .filter(value -> value > 0)
             .summaryStatistics();
     var axis =
@@ -86,27 +86,27 @@ final class LineChart {
     for (double tick : axis.ticks()) {
       out.add("<path class='grid' d='M%d %.1fH%d'/>", LEFT, y(axis, tick), RIGHT);
       out.add(
-          "<text x='%d' y='%.1f' text-anchor='end'>%s</text>",
+          "<text class='tick' x='%d' y='%.1f' text-anchor='end'>%s</text>",
           LEFT - 8, y(axis, tick) + 4, Axis.label(tick));
     }
     for (double tick : time.ticks()) {
       out.add("<path class='axis' d='M%.1f %dv5'/>", x(tick), BOTTOM);
       out.add(
-          "<text x='%.1f' y='%d' text-anchor='middle'>%s</text>",
+          "<text class='tick' x='%.1f' y='%d' text-anchor='middle'>%s</text>",
           x(tick), BOTTOM + 19, Axis.label(tick));
     }
     out.add("<path class='axis' d='M%d %dV%dH%d'/>", LEFT, TOP, BOTTOM, RIGHT);
     out.add(
-        "<text x='%d' y='%d' text-anchor='middle'>seconds since the measurement began</text>",
+        "<text class='tick' x='%d' y='%d' text-anchor='middle'>seconds since the measurement began</text>",
         (LEFT + RIGHT) / 2, HEIGHT - 8);
     out.add(
-        "<text transform='translate(16 %d) rotate(-90)' text-anchor='middle'>%s</text>",
+        "<text class='tick' transform='translate(16 %d) rotate(-90)' text-anchor='middle'>%s</text>",
         (TOP + BOTTOM) / 2, unit);
   }
 
-  /** A letter that would overlap the previous one is left out, unless it marks a fault. */
+  /** A name for which no row has room is left out. The marker's tooltip still has it. */
   private void drawEvents() {
-    double freeFrom = 0;
+    var freeFrom = new double[MARKER_ROWS];
     for (var event : timeline.events()) {
       if (event.seconds() < time.min() || event.seconds() > time.max()) {
         continue;
@@ -115,11 +115,16 @@ final class LineChart {
       out.add(
           "<g class='event %s'><title>%.1f s: %s</title><path d='M%.1f %dV%d'/>",
           event.kind().id(), event.seconds(), event.text(), x, TOP - 4, BOTTOM);
-      if (x >= freeFrom || event.kind() == EventKind.FAULT) {
-        out.add(
-            "<text x='%.1f' y='%d' text-anchor='middle'>%s</text>",
-            Math.max(x, freeFrom), TOP - 8, event.kind().letter());
-        freeFrom = Math.max(x, freeFrom) + LETTER_WIDTH;
+      double width = event.kind().label().length() * CHARACTER_WIDTH;
+      double left = Math.min(x - width / 2, WIDTH - width);
+      for (int row = 0; row < MARKER_ROWS; row++) {
+        if (left >= freeFrom[row]) {
+          out.add(
+              "<text x='%.1f' y='%d' text-anchor='middle'>%s</text>",
+              left + width / 2, TOP - 8 - row * LABEL_HEIGHT, event.kind().label());
+          freeFrom[row] = left + width + CHARACTER_WIDTH;
+          break;
+        }
       }
       out.add("</g>");
     }
@@ -129,10 +134,10 @@ final class LineChart {
   private void drawSeries(Series series, Axis axis, int legendX) {
     var path = new StringBuilder();
     boolean connected = false;
-    for (var sample : timeline.samples()) {
-      double value = series.value().applyAsDouble(sample);
+    for (var point : visible(series)) {
+      double value = point.value();
       if (!Double.isNaN(value)) {
-        double x = x((sample.fromSeconds() + sample.toSeconds()) / 2);
+        double x = x(point.seconds());
         path.append(
             String.format(
                 Locale.ROOT, connected ? "L%.1f %.1f" : "M%.1f %.1fh0", x, y(axis, value)));
@@ -143,6 +148,10 @@ final class LineChart {
     out.add(
         "<path class='line %s' d='M%d 14h24'/><text x='%d' y='18'>%s</text>",
         series.style(), legendX, legendX + 30, series.label());
+  }
+
+  private List<Series.Point> visible(Series series) {
+    return series.points().stream().filter(point -> point.seconds() >= time.min()).toList();
   }
 
   private double x(double seconds) {

@@ -1,0 +1,152 @@
+package dev.stator.client.experiment.result.report;
+
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import dev.stator.runtime.text.Figures;
+import java.util.List;
+import dev.stator.client.experiment.result.PatternResult;
+import dev.stator.client.experiment.result.RunResult;
+import dev.stator.client.experiment.result.Throttling;
+import dev.stator.client.experiment.result.TimeSeries;
+
+/** Explains one cause of throttling: its patterns, keys and rates, and what to change. */
+final class ThrottlingFinding {
+  /** A key is hot if it is in this share of the throttled operations, and in at least 3. */
+  private static final double HOT_SHARE = 0.1;
+
+  private static final int HOT_OPERATIONS_MIN = 3;
+  private static final int KEYS_SHOWN = 3;
+
+  /** Fewer operations with a known key do not show that the load is even. */
+  private static final int KEYED_OPERATIONS_MIN = 10;
+
+  private final RunResult run;
+  private final Throttling throttling;
+  private final String reason;
+  private final List<Throttling.KeyCount> hotKeys;
+
+  /**
+   * @param throttling of all patterns
+   */
+  ThrottlingFinding(RunResult run, Throttling throttling) {
+    this.run = run;
+    this.throttling = throttling;
+    this.reason = throttling.cause().reason();
+    long needed = Math.max(HOT_OPERATIONS_MIN, (long) Math.ceil(HOT_SHARE * throttling.sampled()));
+    this.hotKeys =
+        throttling.keys().stream()
+            .filter(key -> dependsOnKeys() && key.operations() >= needed)
+            .limit(KEYS_SHOWN)
+            .toList();
+  }
+
+  /** A limit of the whole table or account throttles whichever keys arrive. */
+  private boolean dependsOnKeys() {
+    return reason.isEmpty() || reason.contains("KeyRange");
+  }
+
+  Finding finding() {
+    var patterns =
+        run.load().patterns().stream()
+            .filter(pattern -> attempts(pattern).count() > 0)
+            .sorted(Comparator.comparingLong(pattern -> -attempts(pattern).count()))
+            .toList();
+    var evidence = new ArrayList<String>();
+    patterns.forEach(pattern -> evidence.add(onset(pattern)));
+    hotKeys.forEach(key -> evidence.add(share(key)));
+    evidence.add(
+        Figures.count(throttling.attempts().count(), "throttled attempt")
+            + (reason.isEmpty() ? ". The responses name no limit." : ": " + reason + "."));
+    return new Finding(Finding.Tone.DANGER, headline(patterns), evidence, advice());
+  }
+
+  private TimeSeries attempts(PatternResult pattern) {
+    return TimeSeries.sum(
+        pattern.throttling().stream()
+            .filter(each -> each.cause().equals(throttling.cause()))
+            .map(Throttling::attempts));
+  }
+
+  private String headline(List<PatternResult> patterns) {
+    String subject =
+        patterns.stream().map(PatternResult::name).collect(Collectors.joining(", "))
+            + (patterns.size() == 1 ? " is throttled" : " are throttled");
+    if (hotKeys.isEmpty()) {
+      return subject + " on " + throttling.cause().resource().text();
+    }
+    var key = hotKeys.getFirst().key();
+    return subject
+        + (reason.isEmpty() ? ", probably on " : " on ")
+        + key.resource().text()
+        + ", key "
+        + key.text();
+  }
+
+  /** The pattern's rate is its share of the whole load, which varies less than its own count. */
+  private String onset(PatternResult pattern) {
+    var attempts = attempts(pattern);
+    var seconds = attempts.activeSeconds();
+    int step = attempts.stepSeconds();
+    double end = run.load().seconds();
+    double from = Math.max(0, Math.min(seconds.getFirst(), end - step));
+    var offered = TimeSeries.sum(run.load().patterns().stream().map(PatternResult::offered));
+    double all = offered.rate(from, Math.min(end, from + step)) * run.info().scale();
+    double own = all * pattern.offered().total() / Math.max(1, offered.total());
+    double until = Math.min(end, seconds.getLast() + step);
+    return Figures.format(
+        "%s: from about %s/s%s, %s. While throttled, it completed %s/s.",
+        pattern.name(),
+        Figures.rate(own),
+        run.load().patterns().size() > 1 ? " (" + Figures.rate(all) + "/s in all)" : "",
+        seconds.getFirst() == 0 ? "from the start" : "after " + seconds.getFirst() + " s",
+        Figures.rate(pattern.completed().rate(from, until) * run.info().scale()));
+  }
+
+  private String share(Throttling.KeyCount key) {
+    return Figures.format(
+        "%s is in %s of the throttled operations.",
+        key.key().text(), Figures.percent((double) key.operations() / throttling.sampled()));
+  }
+
+  private String advice() {
+    String resource = throttling.cause().resource().text();
+    String access = reason.contains("Read") ? "read" : "write";
+    if (reason.contains("Provisioned")) {
+      return "Raise the provisioned " + access + " capacity of " + resource + ", or use on-demand mode.";
+    }
+    if (reason.contains("MaxOnDemand")) {
+      return "Raise the maximum " + access + " throughput of " + resource + ".";
+    }
+    if (reason.contains("AccountLimit")) {
+      return "Request a higher throughput quota for the account.";
+    }
+    if (reason.isEmpty()) {
+      return (hotKeys.isEmpty()
+              ? "Check the capacity of the table and its indexes."
+              : "Spread this key over several values, for example with a suffix.")
+          + " An overloaded endpoint or an injected fault also throttles without naming a limit.";
+    }
+    return hotKeys.isEmpty() ? adviceWithoutHotKey(resource) : adviceForHotKey(access);
+  }
+
+  private String adviceWithoutHotKey(String resource) {
+    if (throttling.keyed() < Math.max(KEYED_OPERATIONS_MIN, throttling.sampled() / 2)) {
+      return "A partition is at its limit, but the throttled requests do not reveal its key. Find it with 'stator insights'.";
+    }
+    return "No single key stands out, so the partitions are too few for this load. Raise the warm throughput of "
+        + resource
+        + ", or raise the load more slowly.";
+  }
+
+  private String adviceForHotKey(String access) {
+    var key = hotKeys.getFirst().key();
+    if (access.equals("read")) {
+      return "A partition serves 3,000 read units a second. Cache this key, read less of it, or copy its data to several keys.";
+    }
+    return "A partition serves 1,000 write units a second. Add a suffix to "
+        + key.attribute()
+        + " that spreads this value over several keys, and read them all."
+        + (key.resource().isIndex() ? " Or keep these items out of the index." : "");
+  }
+}
