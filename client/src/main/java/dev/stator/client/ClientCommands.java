@@ -1,7 +1,5 @@
 package dev.stator.client;
 
-import dev.stator.client.experiment.result.command.ResultsCommand;
-
 import dev.stator.client.data.files.ExportCommand;
 import dev.stator.client.data.files.ImportCommand;
 import dev.stator.client.data.migrate.MigrateCommand;
@@ -11,6 +9,7 @@ import dev.stator.client.experiment.demo.DemoCommand;
 import dev.stator.client.experiment.fault.ExpireCommand;
 import dev.stator.client.experiment.fault.FaultCommand;
 import dev.stator.client.experiment.load.LoadCommand;
+import dev.stator.client.experiment.result.command.ResultsCommand;
 import dev.stator.client.experiment.run.ExperimentCommand;
 import dev.stator.client.operate.access.AccessCommand;
 import dev.stator.client.operate.admin.ClusterCommand;
@@ -58,7 +57,7 @@ public final class ClientCommands {
         new ExpireCommand(),
         new BenchCommand(),
         new ExperimentCommand(),
- new ResultsCommand(),
+        new ResultsCommand(),
         new LoadCommand(),
         new ImportCommand(),
         new ExportCommand(),

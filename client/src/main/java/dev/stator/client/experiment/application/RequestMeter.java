@@ -1,14 +1,12 @@
 package dev.stator.client.experiment.application;
 
-import java.util.HashMap;
-import dev.stator.client.experiment.result.PatternRecorder;
-import dev.stator.client.experiment.result.ResultRecorder;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.driver.LoadCounters;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
 import dev.stator.client.experiment.bench.driver.Result;
+import dev.stator.client.experiment.result.PatternRecorder;
+import dev.stator.client.experiment.result.ResultRecorder;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.CallResult;
 import dev.stator.client.experiment.traffic.ResultCount;
@@ -16,6 +14,7 @@ import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.client.support.http.ErrorKind;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +73,10 @@ final class RequestMeter {
       return recorder.pattern("other", 1);
     }
     return patterns.computeIfAbsent(
-        call, _ -> recorder.pattern((call.operation() + " " + String.join(", ", call.tables())).strip(), 1));
+        call,
+        _ ->
+            recorder.pattern(
+                (call.operation() + " " + String.join(", ", call.tables())).strip(), 1));
   }
 
   private void recordThrottled(Attempt attempt, long nanos, String response) {
@@ -137,7 +139,7 @@ final class RequestMeter {
         throttled || result.isConflict() || ErrorKind.of(status, error) == ErrorKind.RETRYABLE;
     if (throttled) {
       throttledAttempts++;
- recordThrottled(attempt, nanos, error);
+      recordThrottled(attempt, nanos, error);
     } else if (failed || unavailable) {
       failedAttempts++;
     }
@@ -169,7 +171,7 @@ final class RequestMeter {
       return attempt.startNanos();
     }
     retries++;
- patternOf(attempt.call()).retried(nanos);
+    patternOf(attempt.call()).retried(nanos);
     return earlier.startNanos();
   }
 
@@ -193,7 +195,7 @@ final class RequestMeter {
 
   private void giveUp(FailedOperation operation) {
     traffic.count(operation.call(), operation.result());
- patternOf(operation.call()).failed(operation.startNanos(), operation.result().text());
+    patternOf(operation.call()).failed(operation.startNanos(), operation.result().text());
     if (firstErrors.size() < ERRORS_KEPT
         && traffic.statusOf(operation.result()) == ResultCount.Status.FAILED) {
       firstErrors.add(operation.call().operation() + ": " + operation.error());
@@ -214,7 +216,8 @@ final class RequestMeter {
         retries,
         throttledAttempts,
         gapMillis,
- recorder.finish(seconds, null)); }
+        recorder.finish(seconds, null));
+  }
 
   /** Returns the counts for the charts. Their errors are attempts, because a retry may follow. */
   LoadCounters counters(BooleanSupplier running) {

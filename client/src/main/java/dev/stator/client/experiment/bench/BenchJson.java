@@ -1,10 +1,9 @@
 package dev.stator.client.experiment.bench;
 
-import dev.stator.client.experiment.result.LoadResult;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
+import dev.stator.client.experiment.result.LoadResult;
 import dev.stator.proto.json.JsonText;
 import java.io.IOException;
 import java.util.List;
@@ -29,7 +28,7 @@ public final class BenchJson {
         json.writeNumberField("scannedMegabytesPerSecond", report.scannedMegabytesPerSecond());
       }
       offeredLoad(json, report.load());
- transactions(json, report);
+      transactions(json, report);
       var burst = report.burst();
       if (burst != null) {
         burst.write(json);

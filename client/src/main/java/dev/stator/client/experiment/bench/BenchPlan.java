@@ -1,10 +1,5 @@
 package dev.stator.client.experiment.bench;
 
-import java.util.stream.Collectors;
-import dev.stator.runtime.text.Figures;
-import java.util.Locale;
-import dev.stator.model.settings.Quantity;
-
 import dev.stator.client.CommandFailure;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.burst.BurstPlan;
@@ -21,12 +16,16 @@ import dev.stator.client.experiment.fault.Fault;
 import dev.stator.client.support.discovery.Routers;
 import dev.stator.model.settings.BalancerSettings;
 import dev.stator.model.settings.CapacitySettings;
+import dev.stator.model.settings.Quantity;
+import dev.stator.runtime.text.Figures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -253,11 +252,17 @@ record BenchPlan(
     var settings = new HashMap<>(cluster.settings());
     var routers = target.routers();
     if (routers != null) {
-      settings.put("endpoint", routers.endpoints().stream().map(HostPort::toString).collect(Collectors.joining(",")));
+      settings.put(
+          "endpoint",
+          routers.endpoints().stream().map(HostPort::toString).collect(Collectors.joining(",")));
     }
     settings.put("workload", workloadName);
     settings.put("connections", Figures.count(connections()));
-    settings.put("rate", burst != null ? "burst" : traffic.rate() > 0 ? Figures.rate(traffic.rate()) + "/s" : "unlimited");
+    settings.put(
+        "rate",
+        burst != null
+            ? "burst"
+            : traffic.rate() > 0 ? Figures.rate(traffic.rate()) + "/s" : "unlimited");
     settings.put("duration", Quantity.formatMillis(timing.duration().toMillis()));
     settings.put("warm-up", Quantity.formatMillis(timing.warmUp().toMillis()));
     settings.put("item size", Figures.size(itemBytes()));
@@ -271,7 +276,8 @@ record BenchPlan(
     return new ItemKeys(table.keys(), table.rows());
   }
 
-  RequestTemplate.TemplateSettings template(String host, String tableName, boolean consistent, boolean returnsUnits) {
+  RequestTemplate.TemplateSettings template(
+      String host, String tableName, boolean consistent, boolean returnsUnits) {
     return new RequestTemplate.TemplateSettings(
         host,
         tableName,
@@ -283,6 +289,6 @@ record BenchPlan(
         traffic.requestItems(),
         check,
         table.expired() ? Instant.now().getEpochSecond() - 1 : 0,
- returnsUnits);
+        returnsUnits);
   }
 }

@@ -1,18 +1,16 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.bench.burst.BurstResult;
+import dev.stator.client.experiment.bench.check.AckViolations;
+import dev.stator.client.experiment.bench.timeline.EventKind;
+import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.result.LoadResult;
 import dev.stator.client.experiment.result.RunInfo;
-import dev.stator.client.experiment.result.report.RunReport;
 import dev.stator.client.experiment.result.RunResult;
-
-import dev.stator.client.experiment.bench.burst.BurstResult;
-import dev.stator.client.experiment.bench.check.AckViolations;
-import dev.stator.client.experiment.bench.timeline.EventKind;
-
-import dev.stator.client.experiment.bench.timeline.Timeline;
-import dev.stator.client.experiment.bench.transact.TransactionSettings;
+import dev.stator.client.experiment.result.report.RunReport;
 import dev.stator.runtime.text.Figures;
 import java.util.Arrays;
 import java.util.List;
@@ -97,7 +95,9 @@ record BenchReport(
 
   RunResult result() {
     var checks =
-        passed() ? List.<Check>of() : List.of(Check.of("run", "no errors or violations", "see the details", false));
+        passed()
+            ? List.<Check>of()
+            : List.of(Check.of("run", "no errors or violations", "see the details", false));
     return new RunResult(info, load, Expectations.NONE, checks, timeline, details());
   }
 

@@ -1,10 +1,5 @@
 package dev.stator.client.experiment.bench;
 
-import java.util.function.DoubleUnaryOperator;
-import dev.stator.client.experiment.result.LoadResult;
-import dev.stator.client.experiment.result.ResultRecorder;
-import dev.stator.client.experiment.result.RunInfo;
-
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
 import dev.stator.admin.verify.PartitionVerdict;
@@ -34,6 +29,9 @@ import dev.stator.client.experiment.fault.Fault;
 import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.fault.TableFaultInjector;
 import dev.stator.client.experiment.fault.TimedFaults;
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.ResultRecorder;
+import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.client.support.discovery.Routers;
@@ -44,6 +42,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.DoubleUnaryOperator;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.HdrHistogram.Histogram;
@@ -311,7 +310,7 @@ final class BenchRun {
     gap.restart(System.nanoTime());
     gap.stopAt(stopAt);
     var recorded = new RecordedWork(work, plan, settings.template(), measureFrom);
- var crew = LoadDriverPool.start(settings, recorded, plan.crew(), gap::acknowledged, stopAt);
+    var crew = LoadDriverPool.start(settings, recorded, plan.crew(), gap::acknowledged, stopAt);
     var ticker = new Ticker(crew, recorder, progress);
     if (plan.burst() == null) {
       ticker.until(measureFrom, "warm-up");
@@ -342,7 +341,8 @@ final class BenchRun {
             : null;
     var result = recorded.finish(seconds, burst != null ? burst::offeredUntil : schedule(workload));
     var info = RunInfo.of(title(), recorder.elapsedNanos() / 1e9, 1, plan.describe());
-    return new Measurement(crew, seconds, latencies, scanned, transactions, usage, burst, result, info);
+    return new Measurement(
+        crew, seconds, latencies, scanned, transactions, usage, burst, result, info);
   }
 
   private String title() {
@@ -407,8 +407,8 @@ final class BenchRun {
         verdicts.stream().map(PartitionVerdict::line).toList(),
         verdicts.stream().allMatch(PartitionVerdict::equal),
         recorder.timeline(),
- measured.result(),
- measured.info());
+        measured.result(),
+        measured.info());
   }
 
   private void faultLine(String line) {

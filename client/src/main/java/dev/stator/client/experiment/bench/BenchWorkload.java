@@ -137,8 +137,8 @@ public final class BenchWorkload {
   }
 
   public boolean isPaced() {
- return plan.traffic().rate() > 0;
-}
+    return plan.traffic().rate() > 0;
+  }
 
   public boolean writes() {
     return plan.workload().weights().keySet().stream()
@@ -177,7 +177,12 @@ public final class BenchWorkload {
       Consumer<String> progress)
       throws InterruptedException {
     var run =
-        new BenchRun(plan, progress, work -> new LoggedWork(work, table(), traffic), recorder, /* measuresUnits= */ true);
+        new BenchRun(
+            plan,
+            progress,
+            work -> new LoggedWork(work, table(), traffic),
+            recorder,
+            /* measuresUnits= */ true);
     var workload = run.prepare(routers, table());
     var measured = run.measure(routers, table(), workload, faults);
     var crew = measured.crew();
@@ -192,7 +197,7 @@ public final class BenchWorkload {
             crew.retries(),
             crew.throttledRequests(),
             writes() ? Map.of(ApiCall.Access.WRITE, run.longestGapMillis()) : Map.of(),
- measured.result());
+            measured.result());
     var ledger = workload.ledger();
     return new Run(measurement, ledger == null ? null : writeCheck(run, ledger));
   }

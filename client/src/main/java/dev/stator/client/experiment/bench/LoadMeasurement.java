@@ -1,8 +1,7 @@
 package dev.stator.client.experiment.bench;
 
-import dev.stator.client.experiment.result.LoadResult;
-
 import dev.stator.client.TerminalText;
+import dev.stator.client.experiment.result.LoadResult;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.ResultCount;
 import dev.stator.runtime.text.Figures;

@@ -1,21 +1,21 @@
 package dev.stator.client.experiment.bench;
 
-import java.util.function.DoubleUnaryOperator;
-import java.util.EnumMap;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.stator.client.experiment.bench.driver.ItemKeys;
 import dev.stator.client.experiment.bench.driver.LaneOperation;
-import dev.stator.client.experiment.result.LoadResult;
-import java.util.Locale;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import dev.stator.client.experiment.bench.driver.Op;
-import dev.stator.client.experiment.result.PatternRecorder;
 import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.Result;
-import dev.stator.client.experiment.result.ResultRecorder;
 import dev.stator.client.experiment.bench.driver.Work;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.PatternRecorder;
+import dev.stator.client.experiment.result.ResultRecorder;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Records a built-in workload, with an access pattern for each kind of operation. */
 final class RecordedWork implements Work {
@@ -28,14 +28,18 @@ final class RecordedWork implements Work {
   private final long measureFrom;
   private final AtomicLong endedNanos = new AtomicLong(Long.MAX_VALUE);
 
-  RecordedWork(Work work, BenchPlan plan, RequestTemplate.TemplateSettings template, long measureFrom) {
+  RecordedWork(
+      Work work, BenchPlan plan, RequestTemplate.TemplateSettings template, long measureFrom) {
     this.work = work;
     this.keys = plan.items();
     this.table = template.table();
     this.measureFrom = measureFrom;
     var weights = new EnumMap<>(plan.workload().weights());
     weights.forEach((op, weight) -> {
-      String name = weights.size() == 1 ? plan.workloadName() : op.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      String name =
+          weights.size() == 1
+              ? plan.workloadName()
+              : op.name().toLowerCase(Locale.ROOT).replace('_', '-');
       patterns.put(op, recorder.pattern(name, weight));
     });
     this.firstPattern = patterns.values().iterator().next();
@@ -64,8 +68,13 @@ final class RecordedWork implements Work {
   /** Returns a request with the operation's table and, if it has only one, its partition key. */
   private String keyRequest(LaneOperation operation) {
     var request = JsonNodeFactory.instance.objectNode().put("TableName", table);
-    if (operation.op != Op.TRANSACT && operation.op != Op.SCAN && !operation.op.namesConsecutiveItems()) {
-      request.putObject("Key").putObject("pk").put("S", RequestTemplate.partitionKey(keys.partition(operation.key)));
+    if (operation.op != Op.TRANSACT
+        && operation.op != Op.SCAN
+        && !operation.op.namesConsecutiveItems()) {
+      request
+          .putObject("Key")
+          .putObject("pk")
+          .put("S", RequestTemplate.partitionKey(keys.partition(operation.key)));
     }
     return request.toString();
   }
@@ -83,6 +92,7 @@ final class RecordedWork implements Work {
   LoadResult finish(double seconds, @Nullable DoubleUnaryOperator schedule) {
     double ended = ((double) endedNanos.get() - (double) measureFrom) / 1e9;
     return recorder.finish(
-        seconds, schedule == null ? null : time -> schedule.applyAsDouble(Math.clamp(ended, 0, time)));
+        seconds,
+        schedule == null ? null : time -> schedule.applyAsDouble(Math.clamp(ended, 0, time)));
   }
 }

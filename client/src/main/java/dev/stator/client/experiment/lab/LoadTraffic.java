@@ -94,7 +94,8 @@ final class LoadTraffic {
             /* fields= */ 1,
             /* requestItems= */ 0,
             /* transactionUpdates= */ false,
-            /* expiryEpochSeconds= */ 0, /* returnsUnits= */ false);
+            /* expiryEpochSeconds= */ 0,
+            /* returnsUnits= */ false);
     var settings =
         new DriverSettings(
             routers, template, RETRIES, true, ATTEMPT_TIMEOUT, ATTEMPT_TIMEOUT, pacer);

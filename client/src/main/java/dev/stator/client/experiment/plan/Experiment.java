@@ -1,8 +1,7 @@
 package dev.stator.client.experiment.plan;
 
-import dev.stator.client.experiment.result.Expectations;
-
 import dev.stator.client.experiment.bench.BenchWorkload;
+import dev.stator.client.experiment.result.Expectations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

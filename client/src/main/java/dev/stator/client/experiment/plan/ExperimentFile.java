@@ -1,13 +1,12 @@
 package dev.stator.client.experiment.plan;
 
-import dev.stator.client.experiment.result.Expectations;
-
 import dev.stator.client.PathArgument;
 import dev.stator.client.experiment.application.ShellCommand;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.plan.Experiment.Cluster;
 import dev.stator.client.experiment.plan.Experiment.Expected;
 import dev.stator.client.experiment.plan.Experiment.Load;
+import dev.stator.client.experiment.result.Expectations;
 import dev.stator.model.settings.ClusterSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -273,7 +272,7 @@ public final class ExperimentFile {
         value(members, "allowed-errors", ExperimentFile::errorCodes, Set.of()),
         optional(members, "longest-gap", YamlValue::positiveDuration),
         optional(members, "p99", YamlValue::positiveDuration),
- limits(members),
+        limits(members),
         value(members, "exit-code", code -> (int) code.number(0, 255), 0),
         value(members, "items", ExperimentFile::items, Map.of()),
         optional(members, "check", ExperimentFile::script),

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * @param keyed those of them that contained a key
  * @param keys the most frequent partition keys among them, in descending order
  */
-public record Throttling(Cause cause, TimeSeries attempts, long sampled, long keyed, List<KeyCount> keys) {
+public record Throttling(
+    Cause cause, TimeSeries attempts, long sampled, long keyed, List<KeyCount> keys) {
   private static final int KEYS_KEPT = 20;
 
   /**
@@ -58,7 +59,7 @@ public record Throttling(Cause cause, TimeSeries attempts, long sampled, long ke
         cause,
         attempts.plus(other.attempts),
         sampled + other.sampled,
- keyed + other.keyed,
+        keyed + other.keyed,
         Sums.byKey(
             Stream.concat(keys.stream(), other.keys.stream()),
             KeyCount::key,

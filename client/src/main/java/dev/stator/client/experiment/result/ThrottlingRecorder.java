@@ -72,8 +72,8 @@ final class ThrottlingRecorder {
       if (found.add(counts) && countKeys && fits) {
         counts.sampled++;
         var keys = keys(cause, parts);
-counts.keyed += keys.isEmpty() ? 0 : 1;
-keys.forEach(counts::count);
+        counts.keyed += keys.isEmpty() ? 0 : 1;
+        keys.forEach(counts::count);
       }
     }
     return List.copyOf(found);
@@ -117,7 +117,8 @@ keys.forEach(counts::count);
     byCause.forEach((cause, counts) -> {
       var keys = new ArrayList<Throttling.KeyCount>();
       counts.keys.forEach((key, count) -> keys.add(new Throttling.KeyCount(key, count)));
-      results.add(new Throttling(cause, counts.attempts.build(), counts.sampled, counts.keyed, keys));
+      results.add(
+          new Throttling(cause, counts.attempts.build(), counts.sampled, counts.keyed, keys));
     });
     return results;
   }

@@ -1,10 +1,9 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.result.Expectations;
-
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.ResultCount;
 import dev.stator.model.settings.Quantity;
@@ -59,8 +58,8 @@ final class Checks {
     var p99 = expected.p99();
     if (p99 != null) {
       checks.add(Expectations.latency("p99", 99, p99, load.latencies(), load.failed()));
- }
- checks.addAll(expected.limits().check(load.result()));
+    }
+    checks.addAll(expected.limits().check(load.result()));
     return checks;
   }
 

@@ -1,18 +1,16 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.result.Expectations;
-import dev.stator.client.experiment.result.RunInfo;
-import dev.stator.client.experiment.result.report.RunReport;
-import dev.stator.client.experiment.result.RunResult;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.stator.client.Columns;
 import dev.stator.client.TerminalText;
 import dev.stator.client.experiment.bench.BenchJson;
 import dev.stator.client.experiment.bench.LoadMeasurement;
-
 import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.result.Expectations;
+import dev.stator.client.experiment.result.RunInfo;
+import dev.stator.client.experiment.result.RunResult;
+import dev.stator.client.experiment.result.report.RunReport;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.proto.json.JsonText;
 import dev.stator.runtime.text.Figures;
@@ -53,7 +51,10 @@ public record ExperimentReport(
             List.of(check.status().label(), check.name(), check.expected(), check.measured())));
     return "%s%n%s%n%s%n%n%s%n"
         .formatted(
-            new RunReport(result()).summary(), loadText(), String.join("\n", Columns.table("", rows)), TerminalText.escape(title()));
+            new RunReport(result()).summary(),
+            loadText(),
+            String.join("\n", Columns.table("", rows)),
+            TerminalText.escape(title()));
   }
 
   private String loadText() {
@@ -117,7 +118,7 @@ public record ExperimentReport(
     json.writeNumberField("seconds", load.seconds());
     json.writeNumberField("operations", load.operations());
     BenchJson.offeredLoad(json, load.result());
- json.writeNumberField("failed", load.failed());
+    json.writeNumberField("failed", load.failed());
     json.writeNumberField("retries", load.retries());
     json.writeNumberField("throttledRequests", load.throttledRequests());
     if (load.operations() > 0) {

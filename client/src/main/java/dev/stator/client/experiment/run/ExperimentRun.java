@@ -1,9 +1,5 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.runtime.text.Figures;
-import java.util.HashMap;
-import dev.stator.client.experiment.result.RunInfo;
-
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -12,11 +8,14 @@ import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.Experiment.Load;
 import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.client.support.discovery.Routers;
+import dev.stator.runtime.text.Figures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
@@ -98,8 +97,7 @@ public final class ExperimentRun implements AutoCloseable {
     deployment
         .failures()
         .forEach(failure -> checks.add(Check.of("servers", "stop only in a step", failure, false)));
-    return new ExperimentReport(
-        info(), checks, measurement, details, recorder.timeline());
+    return new ExperimentReport(info(), checks, measurement, details, recorder.timeline());
   }
 
   private RunInfo info() {

@@ -1,11 +1,10 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.result.ResultFile;
-
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;
+import dev.stator.client.experiment.result.ResultFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +118,7 @@ final class RunCommand implements Callable<Integer> {
     Files.writeString(directory.resolve(JSON), report.json());
     Files.writeString(directory.resolve(HTML), report.html());
     ResultFile.write(directory.resolve(RESULTS), report.result());
- System.out.print(json ? report.json() : "\n" + report.text());
+    System.out.print(json ? report.json() : "\n" + report.text());
     progress("wrote " + directory.resolve(HTML) + ", " + JSON + " and " + RESULTS);
     return report.passed() ? 0 : 1;
   }

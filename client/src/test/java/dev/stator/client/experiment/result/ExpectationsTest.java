@@ -1,12 +1,13 @@
 package dev.stator.client.experiment.result;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExpectationsTest {
   /** 110 operations are sent, and 30 of them are throttled and fail. */
@@ -25,9 +26,16 @@ class ExpectationsTest {
     "p99, 10s, MISSED"
   })
   void limitsApplyToTheLoadAndToAPattern(String key, String limit, Check.Status status) {
-    var checks = Expectations.NONE.with(key, limit).with("order", key, limit).with("absent", key, limit).check(ORDERS);
+    var checks =
+        Expectations.NONE
+            .with(key, limit)
+            .with("order", key, limit)
+            .with("absent", key, limit)
+            .check(ORDERS);
 
-    assertEquals(List.of(status, status, Check.Status.NOT_MEASURED), checks.stream().map(Check::status).toList());
+    assertEquals(
+        List.of(status, status, Check.Status.NOT_MEASURED),
+        checks.stream().map(Check::status).toList());
     assertEquals("order " + key, checks.get(1).name());
   }
 
@@ -44,9 +52,18 @@ class ExpectationsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"p99, 5", "p99, 0ms", "sent, 5", "sent, 101%", "throttled, -1", "throttled, no", "p42, 1s"})
+  @CsvSource({
+    "p99, 5",
+    "p99, 0ms",
+    "sent, 5",
+    "sent, 101%",
+    "throttled, -1",
+    "throttled, no",
+    "p42, 1s"
+  })
   void anInvalidLimitIsRejected(String key, String text) {
-    var error = assertThrows(IllegalArgumentException.class, () -> Expectations.NONE.with(key, text));
+    var error =
+        assertThrows(IllegalArgumentException.class, () -> Expectations.NONE.with(key, text));
     assertTrue(String.valueOf(error.getMessage()).startsWith("'" + key + "' "), error.toString());
   }
 }

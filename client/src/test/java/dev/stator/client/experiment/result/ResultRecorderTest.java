@@ -1,19 +1,20 @@
 package dev.stator.client.experiment.result;
 
-import org.HdrHistogram.Histogram;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static dev.stator.client.experiment.result.Runs.at;
 import static dev.stator.client.experiment.result.Runs.json;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import java.util.List;
+import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResultRecorderTest {
-  private static final String INDEX_LIMIT = Runs.throttledBy("IndexWriteKeyRangeThroughputExceeded", "ByStatus");
+  private static final String INDEX_LIMIT =
+      Runs.throttledBy("IndexWriteKeyRangeThroughputExceeded", "ByStatus");
 
   private final ResultRecorder recorder = Runs.recorder();
   private final PatternRecorder pattern = recorder.pattern("order", 3);
@@ -36,7 +37,8 @@ class ResultRecorderTest {
     assertEquals(List.of(4.0, 4.0, 4.0), load.total().offered().amounts());
     assertEquals(List.of(0.0, 4.0), load.total().sent().amounts());
     assertEquals(List.of(0.0, 0.0, 4.0), load.total().completed().amounts());
-    assertEquals(List.of(10L, 2L), load.patterns().stream().map(each -> each.offered().count()).toList());
+    assertEquals(
+        List.of(10L, 2L), load.patterns().stream().map(each -> each.offered().count()).toList());
     assertEquals(2.5, load.total().latencies().histogram().getMaxValue() / 1e6, 0.01);
   }
 
@@ -65,7 +67,11 @@ class ResultRecorderTest {
     assertEquals(1, sent.rate(100, 110), 1e-9);
     assertEquals(1_250, samples.size());
     assertEquals(
-        28_000, samples.stream().mapToDouble(each -> each.throttled() * (each.toSeconds() - each.fromSeconds())).sum(), 1e-3);
+        28_000,
+        samples.stream()
+            .mapToDouble(each -> each.throttled() * (each.toSeconds() - each.fromSeconds()))
+            .sum(),
+        1e-3);
   }
 
   private List<String> units() {
@@ -86,12 +92,20 @@ class ResultRecorderTest {
     pattern.consumed(at(-1), false, () -> query);
     pattern.consumed(at(1), false, () -> query);
     pattern.consumed(at(2), false, () -> query);
-    pattern.consumed(at(2), true, () -> json(
-        "{`ConsumedCapacity`:[{`TableName`:`Shop`,`CapacityUnits`:6,`ReadCapacityUnits`:2,`WriteCapacityUnits`:4},{`TableName`:`Log`,`CapacityUnits`:2}]}"));
+    pattern.consumed(
+        at(2),
+        true,
+        () ->
+            json(
+                "{`ConsumedCapacity`:[{`TableName`:`Shop`,`CapacityUnits`:6,`ReadCapacityUnits`:2,`WriteCapacityUnits`:4},{`TableName`:`Log`,`CapacityUnits`:2}]}"));
     pattern.consumed(at(2), true, () -> "{\"ConsumedCapacity\":{ not JSON");
 
     assertEquals(
-        List.of("index ByStatus of table Shop R 3.0", "table Shop R 2.0", "table Shop W 4.0", "table Log W 2.0"),
+        List.of(
+            "index ByStatus of table Shop R 3.0",
+            "table Shop R 2.0",
+            "table Shop W 4.0",
+            "table Log W 2.0"),
         units());
   }
 
@@ -123,7 +137,10 @@ class ResultRecorderTest {
         at(1),
         true,
         json("{`CancellationReasons`:[{`Code`:`None`},{`Code`:`ThrottlingError`}]}"),
-        () -> json("{`TransactItems`:[{`Put`:%s},{`Put`:%s}]}", Runs.put("a", "OLD"), Runs.put("b", "NEW")));
+        () ->
+            json(
+                "{`TransactItems`:[{`Put`:%s},{`Put`:%s}]}",
+                Runs.put("a", "OLD"), Runs.put("b", "NEW")));
     pattern.throttled(
         at(1),
         true,
@@ -151,6 +168,7 @@ class ResultRecorderTest {
       pattern.throttled(at(1), true, INDEX_LIMIT, () -> Runs.put("a", "NEW"));
     }
     var throttling = total().throttling().getFirst();
-    assertEquals(List.of(1_000L, 200L), List.of(throttling.attempts().count(), throttling.sampled()));
+    assertEquals(
+        List.of(1_000L, 200L), List.of(throttling.attempts().count(), throttling.sampled()));
   }
 }

@@ -1,19 +1,20 @@
 package dev.stator.client.experiment.result;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.timeline.EventKind;
-import java.nio.file.Files;
+import dev.stator.client.experiment.bench.timeline.Timeline;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import dev.stator.client.experiment.bench.timeline.Timeline;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import org.junit.jupiter.api.io.TempDir;
 
 class RunResultTest {
   private final RunResult first = Runs.orders("order", 10, "NEW");
@@ -28,8 +29,13 @@ class RunResultTest {
             List.of(new Timeline.Event(1, EventKind.SPLIT, "split")),
             List.of(new Timeline.Span(0, 1, "kill")));
     var result =
-        new RunResult(first.info(), first.load(), first.expectations().with("order", "p99", "1s"),
-            List.of(Check.notMeasured("lost", "0", "why")), timeline, "details");
+        new RunResult(
+            first.info(),
+            first.load(),
+            first.expectations().with("order", "p99", "1s"),
+            List.of(Check.notMeasured("lost", "0", "why")),
+            timeline,
+            "details");
     ResultFile.write(directory.resolve("a.json"), result);
 
     assertEquals(result, ResultFile.read(directory.resolve("a.json")));
@@ -57,14 +63,18 @@ class RunResultTest {
 
   @Test
   void aMergeAddsTheGeneratorsAndChecksTheSum() {
-    var merged = Runs.orders("order", 100, "NEW").merge(first).merge(Runs.orders("order", 10, "NEW"));
+    var merged =
+        Runs.orders("order", 100, "NEW").merge(first).merge(Runs.orders("order", 10, "NEW"));
     var total = merged.load().total();
 
     assertEquals(
         List.of(330L, 330L, 270L, 270L, 60L, 60L),
         List.of(
-            total.offered().count(), total.sent().count(), total.completed().count(),
-            total.latencies().histogram().getTotalCount(), total.failed(),
+            total.offered().count(),
+            total.sent().count(),
+            total.completed().count(),
+            total.latencies().histogram().getTotalCount(),
+            total.failed(),
             total.throttling().getFirst().keys().getFirst().operations()));
     assertEquals(540, total.totalUnits(true));
     assertEquals(40, merged.timeline().samples().getLast().operations());
@@ -80,7 +90,8 @@ class RunResultTest {
             first,
             Runs.orders("other", 10, "NEW"),
             Runs.run("order", 10, first.load(), first.timeline()),
-            new RunResult(late, first.load(), first.expectations(), List.of(), first.timeline(), ""))) {
+            new RunResult(
+                late, first.load(), first.expectations(), List.of(), first.timeline(), ""))) {
       assertThrows(IllegalArgumentException.class, () -> first.merge(other));
     }
   }

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.result;
 
+import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import dev.stator.client.experiment.bench.timeline.Timeline;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
 
 /** Builds results from recorded requests, with times in seconds since the start. */
 public final class Runs {
@@ -43,7 +43,9 @@ public final class Runs {
   }
 
   public static String put(String key, String status) {
-    return json("{`TableName`:`Shop`,`Item`:{`PK`:{`S`:`%s`},`SK`:{`S`:`a`},`Status`:{`S`:`%s`}}}", key, status);
+    return json(
+        "{`TableName`:`Shop`,`Item`:{`PK`:{`S`:`%s`},`SK`:{`S`:`a`},`Status`:{`S`:`%s`}}}",
+        key, status);
   }
 
   /**
@@ -61,17 +63,26 @@ public final class Runs {
         long start = at(second + i / 40.0);
         pattern.sent(start, start);
         if (i < limit) {
-          pattern.consumed(start, true, () -> json(
-              "{`ConsumedCapacity`:{`TableName`:`Shop`,`CapacityUnits`:2.0,`Table`:{`CapacityUnits`:1.0},`GlobalSecondaryIndexes`:{`ByStatus`:{`CapacityUnits`:1.0}}}}"));
+          pattern.consumed(
+              start,
+              true,
+              () ->
+                  json(
+                      "{`ConsumedCapacity`:{`TableName`:`Shop`,`CapacityUnits`:2.0,`Table`:{`CapacityUnits`:1.0},`GlobalSecondaryIndexes`:{`ByStatus`:{`CapacityUnits`:1.0}}}}"));
           pattern.completed(start, start + at(0.002));
           latencies.recordValue(2_000);
         } else {
           String request = put("ORDER#" + second + "-" + i, status);
-          pattern.throttled(start, true, throttledBy("IndexWriteKeyRangeThroughputExceeded", "ByStatus"), () -> request);
+          pattern.throttled(
+              start,
+              true,
+              throttledBy("IndexWriteKeyRangeThroughputExceeded", "ByStatus"),
+              () -> request);
           pattern.failed(start, PatternRecorder.THROTTLED);
         }
       }
-      timeline.sample(at(second), at(second + 1.0), latencies, Math.max(0, 2 * second + 2 - limit), 0);
+      timeline.sample(
+          at(second), at(second + 1.0), latencies, Math.max(0, 2 * second + 2 - limit), 0);
     }
     return run(name, 100, recorder.finish(10, time -> time * (time + 1)), timeline.timeline());
   }

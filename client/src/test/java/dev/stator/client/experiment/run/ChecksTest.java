@@ -1,8 +1,5 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.result.LoadResult;
-import dev.stator.client.experiment.result.RunInfo;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +10,8 @@ import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.CallResult;
 import dev.stator.client.experiment.traffic.ResultCount;
@@ -50,7 +49,8 @@ class ChecksTest {
         List.of(),
         0,
         0,
-        gapMillis == null ? Map.of() : Map.of(ApiCall.Access.WRITE, gapMillis), LoadResult.NONE);
+        gapMillis == null ? Map.of() : Map.of(ApiCall.Access.WRITE, gapMillis),
+        LoadResult.NONE);
   }
 
   private static ResultCount row(ApiCall call, ResultCount.Status status, long count) {
@@ -141,7 +141,8 @@ class ChecksTest {
             List.of(),
             0,
             0,
-            Map.of(ApiCall.Access.WRITE, 1L), LoadResult.NONE);
+            Map.of(ApiCall.Access.WRITE, 1L),
+            LoadResult.NONE);
     assertEquals(
         "writes missed, failed met, longest-gap not-measured, p99 met",
         statuses(Checks.ofLoad(EXPECTED, load)));
@@ -151,7 +152,11 @@ class ChecksTest {
   void everyFormatListsTheResults() {
     var report =
         new ExperimentReport(
-            RunInfo.of("x", 0, 1, Map.of()), List.of(), load(1, 0, 7, 5L), List.of(), new Timeline(List.of(), List.of()));
+            RunInfo.of("x", 0, 1, Map.of()),
+            List.of(),
+            load(1, 0, 7, 5L),
+            List.of(),
+            new Timeline(List.of(), List.of()));
     for (String text : List.of(report.text(), report.html())) {
       assertTrue(text.matches("(?s).* 7 +PutItem +Orders +failed +NoResponse\\b.*"), text);
     }
@@ -181,7 +186,8 @@ class ChecksTest {
             List.of(),
             0,
             0,
-            Map.of(ApiCall.Access.WRITE, 1L), LoadResult.NONE);
+            Map.of(ApiCall.Access.WRITE, 1L),
+            LoadResult.NONE);
     var defaults = ExperimentFile.parse("x", "load: {bench: put}").expected();
     assertEquals("TransactWriteItems on Orders missed", statuses(Checks.ofLoad(defaults, load)));
     assertEquals("failed met, longest-gap met, p99 met", statuses(Checks.ofLoad(EXPECTED, load)));

@@ -1,7 +1,6 @@
 package dev.stator.client.experiment.bench.driver;
 
 import dev.stator.client.experiment.result.PatternRecorder;
-
 import dev.stator.client.experiment.traffic.CallResult;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,24 +1,25 @@
 package dev.stator.client.experiment.result.command;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
+import dev.stator.client.experiment.result.ResultFile;
+import dev.stator.client.experiment.result.RunResult;
+import dev.stator.client.experiment.result.report.RunReport;
+import java.nio.file.Path;
 import java.util.List;
-import picocli.CommandLine.Mixin;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import dev.stator.client.experiment.result.ResultFile;
-import dev.stator.client.experiment.result.report.RunReport;
-import dev.stator.client.experiment.result.RunResult;
 
 /** {@code stator results merge}. */
 @Command(
     name = "merge",
     mixinStandardHelpOptions = true,
-    description = "Adds the results of generators that shared a run, and checks the expectations on the sum.",
+    description =
+        "Adds the results of generators that shared a run, and checks the expectations on the sum.",
     footer = {
       "",
       "Exit codes: 0 if every check is met; 1 if not; 2 for an invalid file, or files of different runs.",
@@ -27,7 +28,10 @@ import dev.stator.client.experiment.result.RunResult;
       "  stator results merge host1.json host2.json --results run.json --report run.html"
     })
 final class MergeCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", arity = "2..*", description = "The results file of each generator.")
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "2..*",
+      description = "The results file of each generator.")
   private List<Path> files = List.of();
 
   @Option(names = "--results", paramLabel = "FILE.json", description = "Write the merged results.")

@@ -1,16 +1,19 @@
 package dev.stator.client.experiment.result.command;
 
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
-import java.nio.file.Path;
 import dev.stator.admin.advisor.cost.PriceFile;
 import dev.stator.admin.advisor.cost.Prices;
 import dev.stator.client.experiment.bench.timeline.ReportFile;
+import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** The options that all subcommands of {@code stator results} have. */
 final class ReportOptions {
-  @Option(names = "--report", paramLabel = "FILE.html", description = "Also write the report as a page with charts.")
+  @Option(
+      names = "--report",
+      paramLabel = "FILE.html",
+      description = "Also write the report as a page with charts.")
   private @Nullable Path report;
 
   @Option(

@@ -25,6 +25,7 @@ public final class ResultsCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "Missing subcommand. Use show, merge or compare.");
+    throw new ParameterException(
+        spec.commandLine(), "Missing subcommand. Use show, merge or compare.");
   }
 }

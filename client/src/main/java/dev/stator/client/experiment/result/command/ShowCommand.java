@@ -1,13 +1,13 @@
 package dev.stator.client.experiment.result.command;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import dev.stator.client.Guarded;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
 import dev.stator.client.experiment.result.ResultFile;
 import dev.stator.client.experiment.result.report.RunReport;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** {@code stator results show}. */
 @Command(

@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.result.report;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import dev.stator.client.experiment.result.Expectations;
-import dev.stator.runtime.text.Figures;
-import java.util.List;
-import java.util.Optional;
 import dev.stator.client.experiment.result.PatternRecorder;
 import dev.stator.client.experiment.result.PatternResult;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.model.settings.CapacitySettings;
+import dev.stator.runtime.text.Figures;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 
 /** The findings with which a report opens, the most important first. */
 final class Answer {
@@ -56,16 +56,22 @@ final class Answer {
     long failed = total.failed() - total.errors().getOrDefault(PatternRecorder.THROTTLED, 0L);
     var evidence = new ArrayList<String>();
     for (var pattern : run.load().patterns()) {
-      pattern.errors().forEach((code, count) -> {
-        if (!code.equals(PatternRecorder.THROTTLED)) {
-          evidence.add(pattern.name() + ": " + Figures.count(count) + " with " + code + ".");
-        }
-      });
+      pattern
+          .errors()
+          .forEach((code, count) -> {
+            if (!code.equals(PatternRecorder.THROTTLED)) {
+              evidence.add(pattern.name() + ": " + Figures.count(count) + " with " + code + ".");
+            }
+          });
     }
     return failed == 0
         ? Optional.empty()
         : Optional.of(
-            new Finding(Finding.Tone.WARNING, Figures.count(failed, "operation") + " failed", evidence, ""));
+            new Finding(
+                Finding.Tone.WARNING,
+                Figures.count(failed, "operation") + " failed",
+                evidence,
+                ""));
   }
 
   private static Finding notThrottled(RunResult run, PatternResult total, boolean complete) {
@@ -76,10 +82,14 @@ final class Answer {
     double peak = total.completed().peakRate(CostEstimate.peakSeconds(run)) * run.info().scale();
     evidence.add("At its peak, the load completed " + Figures.rate(peak) + " operations a second.");
     if (!Boolean.parseBoolean(run.info().settings().get(CapacitySettings.ENFORCE.name()))) {
-      evidence.add("This holds for DynamoDB's limits only if the endpoint enforces them (--enforce-capacity).");
+      evidence.add(
+          "This holds for DynamoDB's limits only if the endpoint enforces them (--enforce-capacity).");
     }
     return new Finding(
-        complete ? Finding.Tone.SUCCESS : Finding.Tone.WARNING, "No request was throttled", evidence, "");
+        complete ? Finding.Tone.SUCCESS : Finding.Tone.WARNING,
+        "No request was throttled",
+        evidence,
+        "");
   }
 
   /** Says what was really sent. */
@@ -88,13 +98,20 @@ final class Answer {
     String counts =
         Figures.format(
             "%s%s sent and %s completed in %s s.",
-            run.load().paced() ? Figures.count(total.offered().count(), "operation") + " offered, " : "",
-            run.load().paced() ? Figures.count(total.sent().count()) : Figures.count(total.sent().count(), "operation"),
+            run.load().paced()
+                ? Figures.count(total.offered().count(), "operation") + " offered, "
+                : "",
+            run.load().paced()
+                ? Figures.count(total.sent().count())
+                : Figures.count(total.sent().count(), "operation"),
             Figures.count(total.completed().count()),
             Figures.rate(run.load().seconds()));
     return run.info().scale() == 1
         ? counts
-        : "The run sent 1/" + Axis.label(run.info().scale()) + " of the load: " + counts
+        : "The run sent 1/"
+            + Axis.label(run.info().scale())
+            + " of the load: "
+            + counts
             + " Rates, units and costs are at full scale; counts are not.";
   }
 }

@@ -1,21 +1,21 @@
 package dev.stator.client.experiment.result.report;
 
-import java.util.ArrayList;
+import dev.stator.admin.advisor.cost.Prices;
+import dev.stator.client.TerminalText;
+import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.result.PatternResult;
+import dev.stator.client.experiment.result.RunInfo;
+import dev.stator.client.experiment.result.RunResult;
+import dev.stator.client.experiment.result.TimeSeries;
 import dev.stator.runtime.text.Figures;
-import java.util.function.Function;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import dev.stator.client.experiment.result.PatternResult;
-import dev.stator.admin.advisor.cost.Prices;
-import dev.stator.client.experiment.result.RunInfo;
-import dev.stator.client.experiment.result.RunResult;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import dev.stator.client.TerminalText;
-import dev.stator.client.experiment.result.TimeSeries;
-import dev.stator.client.experiment.bench.timeline.Timeline;
 
 /** Compares two runs, such as a design before and after a change. */
 public final class Comparison {
@@ -39,7 +39,10 @@ public final class Comparison {
   }
 
   private static String answerText(String side, RunReport report) {
-    return TerminalText.escape(side + ": " + report.title()) + "\n" + report.answerText().indent(2) + "\n";
+    return TerminalText.escape(side + ": " + report.title())
+        + "\n"
+        + report.answerText().indent(2)
+        + "\n";
   }
 
   public String html() {
@@ -60,12 +63,14 @@ public final class Comparison {
   }
 
   private static void answer(Page page, String side, RunReport report) {
-    page.card(side + ": " + report.title(), () -> {
-      page.findings(report.run);
-      page.out.add("<p>%s</p>", report.cost.summary());
-      page.note(Answer.loadNote(report.run));
-      page.note(Page.origin(report.run.info()));
-    });
+    page.card(
+        side + ": " + report.title(),
+        () -> {
+          page.findings(report.run);
+          page.out.add("<p>%s</p>", report.cost.summary());
+          page.note(Answer.loadNote(report.run));
+          page.note(Page.origin(report.run.info()));
+        });
   }
 
   private void charts(Markup out) {
@@ -114,9 +119,16 @@ public final class Comparison {
     for (int i = 0; i < metricsBefore.size(); i++) {
       var metric = metricsBefore.get(i);
       double first = patternBefore.map(metric.value()::applyAsDouble).orElse(Double.NaN);
-      double second = patternAfter.map(metricsAfter.get(i).value()::applyAsDouble).orElse(Double.NaN);
+      double second =
+          patternAfter.map(metricsAfter.get(i).value()::applyAsDouble).orElse(Double.NaN);
       if (first > 0 || second > 0) {
-        rows.add(List.of(label, metric.name(), metric.text(first), metric.text(second), change(first, second)));
+        rows.add(
+            List.of(
+                label,
+                metric.name(),
+                metric.text(first),
+                metric.text(second),
+                change(first, second)));
         label = "";
       }
     }
@@ -139,7 +151,8 @@ public final class Comparison {
             .distinct()
             .sorted()
             .filter(name -> !Objects.equals(first.get(name), second.get(name)))
-            .map(name -> List.of(name, first.getOrDefault(name, "-"), second.getOrDefault(name, "-")))
+            .map(name ->
+                List.of(name, first.getOrDefault(name, "-"), second.getOrDefault(name, "-")))
             .toList();
     return new Table("", List.of("Setting", "Before", "After"), rows);
   }

@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.result.report;
 
-import dev.stator.client.experiment.result.ConsumedUnits;
 import dev.stator.admin.advisor.cost.CostModel;
-import dev.stator.runtime.text.Figures;
-import java.util.List;
 import dev.stator.admin.advisor.cost.MonthlyCost;
 import dev.stator.admin.advisor.cost.Prices;
+import dev.stator.admin.advisor.cost.Workload;
+import dev.stator.client.experiment.result.ConsumedUnits;
 import dev.stator.client.experiment.result.Resource;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.client.experiment.result.TimeSeries;
-import dev.stator.admin.advisor.cost.Workload;
+import dev.stator.runtime.text.Figures;
+import java.util.List;
 
 /** The monthly cost of the units that a run consumed, at full scale. */
 record CostEstimate(RunResult run, Prices prices) {
@@ -67,7 +67,8 @@ record CostEstimate(RunResult run, Prices prices) {
     }
     var cost = total();
     return "Monthly cost: %s on demand, %s with auto scaling, %s provisioned for the peak."
-        .formatted(money(cost.onDemand()), money(cost.autoScaled()), money(cost.provisionedForPeak()));
+        .formatted(
+            money(cost.onDemand()), money(cost.autoScaled()), money(cost.provisionedForPeak()));
   }
 
   String assumptions() {

@@ -1,7 +1,6 @@
 package dev.stator.client.experiment.result.report;
 
 import dev.stator.client.experiment.bench.timeline.Timeline;
-
 import java.util.List;
 import java.util.Locale;
 
@@ -33,7 +32,7 @@ final class LineChart {
     var range =
         series.stream()
             .flatMap(each -> visible(each).stream())
-.mapToDouble(Series.Point::value)
+            .mapToDouble(Series.Point::value)
             .filter(value -> value > 0)
             .summaryStatistics();
     var axis =

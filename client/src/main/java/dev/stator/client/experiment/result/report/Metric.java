@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.result.report;
 
-import java.util.function.DoubleFunction;
+import dev.stator.client.experiment.result.PatternResult;
 import dev.stator.runtime.text.Figures;
 import java.util.List;
-import dev.stator.client.experiment.result.PatternResult;
+import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -22,7 +22,8 @@ record Metric(String name, ToDoubleFunction<PatternResult> value, DoubleFunction
         new Metric("Offered/s", each -> each.offered().total() * offeredFactor, Figures::amount),
         new Metric("Sent/s", each -> each.sent().total() * factor, Figures::amount),
         new Metric("Completed/s", each -> each.completed().total() * factor, Figures::amount),
-        new Metric("Throttled", each -> each.throttled().total() / each.attempts(), Metric::percent),
+        new Metric(
+            "Throttled", each -> each.throttled().total() / each.attempts(), Metric::percent),
         new Metric("Failed", each -> each.failed() / each.sent().total(), Metric::percent),
         latency(50),
         latency(99),

@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.result.report;
 
-import java.time.format.DateTimeFormatter;
-import dev.stator.runtime.text.Figures;
-import java.io.IOException;
-import java.util.Locale;
-import java.util.Objects;
 import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.result.RunResult;
-import java.nio.charset.StandardCharsets;
+import dev.stator.runtime.text.Figures;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Objects;
 
 /** Writes the parts that the page of a run and the page of a comparison share. */
 final class Page {
@@ -25,7 +25,8 @@ final class Page {
       <style>\
       """;
   private static final DateTimeFormatter DATE =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
 
   final Markup out = new Markup();
 
@@ -70,7 +71,8 @@ final class Page {
 
   void findings(RunResult run) {
     for (var finding : Answer.of(run)) {
-      out.add("<article class='finding %s'><h3>%s</h3>", finding.tone().cssClass(), finding.headline());
+      out.add(
+          "<article class='finding %s'><h3>%s</h3>", finding.tone().cssClass(), finding.headline());
       if (!finding.evidence().isEmpty()) {
         out.add("<ul>");
         finding.evidence().forEach(line -> out.add("<li>%s</li>", line));

@@ -1,11 +1,11 @@
 package dev.stator.client.experiment.result.report;
 
+import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.result.RunResult;
 import dev.stator.runtime.text.Figures;
 import java.util.LinkedHashMap;
 import java.util.List;
-import dev.stator.client.experiment.result.RunResult;
-import dev.stator.client.experiment.bench.timeline.Timeline;
 
 /** The HTML page of one run. */
 final class RunPage {
@@ -25,7 +25,9 @@ final class RunPage {
     var checks = run.checks();
     out.add("<header><h1>%s", run.info().name());
     if (!checks.isEmpty()) {
-      out.add("<span class='badge %s'>%s</span>", run.passed() ? "success" : "danger", run.passed() ? "passed" : "FAILED");
+      out.add(
+          "<span class='badge %s'>%s</span>",
+          run.passed() ? "success" : "danger", run.passed() ? "passed" : "FAILED");
     }
     out.add("</h1><p class='muted'>%s</p></header>", Page.origin(run.info()));
     page.card("Result", this::answer);
@@ -74,7 +76,11 @@ final class RunPage {
     for (var check : checks) {
       out.add(
           "<tr><td class='%s'>%s</td><td>%s</td><td>%s</td><td>%s</td></tr>",
-          check.status().id(), check.status().label(), check.name(), check.expected(), check.measured());
+          check.status().id(),
+          check.status().label(),
+          check.name(),
+          check.expected(),
+          check.measured());
     }
     out.add("</table>");
   }
@@ -88,24 +94,26 @@ final class RunPage {
     double scale = run.info().scale();
     double from = Math.min(0, timeline.samples().getFirst().fromSeconds());
     var chart = new LineChart(timeline, Axis.between(from, timeline.endSeconds()), out);
-    page.scrolling("Charts", () -> {
-      chart.draw("Load", "operations per second", false, load());
-      chart.draw(
-          "Throttling and failures",
-          "per second",
-          false,
-          List.of(
-              Series.of("throttled", "second", timeline, each -> each.throttled() * scale),
-              Series.of("failed", "third", timeline, each -> each.errors() * scale)));
-      chart.draw(
-          "Latency, including retries",
-          "milliseconds (log scale)",
-          true,
-          List.of(
-              Series.of("p50", "first", timeline, Timeline.Sample::p50),
-              Series.of("p99", "second", timeline, Timeline.Sample::p99),
-              Series.of("p99.9", "third", timeline, Timeline.Sample::p999)));
-    });
+    page.scrolling(
+        "Charts",
+        () -> {
+          chart.draw("Load", "operations per second", false, load());
+          chart.draw(
+              "Throttling and failures",
+              "per second",
+              false,
+              List.of(
+                  Series.of("throttled", "second", timeline, each -> each.throttled() * scale),
+                  Series.of("failed", "third", timeline, each -> each.errors() * scale)));
+          chart.draw(
+              "Latency, including retries",
+              "milliseconds (log scale)",
+              true,
+              List.of(
+                  Series.of("p50", "first", timeline, Timeline.Sample::p50),
+                  Series.of("p99", "second", timeline, Timeline.Sample::p99),
+                  Series.of("p99.9", "third", timeline, Timeline.Sample::p999)));
+        });
     if (from < -0.5) {
       page.note("The warm-up is shaded grey.");
     }
@@ -113,14 +121,16 @@ final class RunPage {
       page.note("Faults are shaded red until their processes are ready again.");
     }
     if (run.info().generators().size() > 1) {
-      page.note("The latency chart shows the highest value of any generator. The tables are exact.");
+      page.note(
+          "The latency chart shows the highest value of any generator. The tables are exact.");
     }
   }
 
   private List<Series> load() {
     double scale = run.info().scale();
     if (!run.load().paced()) {
-      return List.of(Series.of("completed", "first", run.timeline(), each -> each.operations() * scale));
+      return List.of(
+          Series.of("completed", "first", run.timeline(), each -> each.operations() * scale));
     }
     var total = run.load().total();
     return List.of(
@@ -134,7 +144,8 @@ final class RunPage {
         "r",
         List.of("Seconds", "Event", "Details"),
         run.timeline().events().stream()
-            .map(each -> List.of(Figures.format("%.1f", each.seconds()), each.kind().label(), each.text()))
+            .map(each ->
+                List.of(Figures.format("%.1f", each.seconds()), each.kind().label(), each.text()))
             .toList());
   }
 

@@ -1,15 +1,15 @@
 package dev.stator.client.experiment.result.report;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import dev.stator.runtime.text.Figures;
-import java.util.function.Function;
-import java.util.List;
 import dev.stator.admin.advisor.cost.PriceFile;
 import dev.stator.admin.advisor.cost.Prices;
-import dev.stator.client.experiment.result.RunResult;
-import java.util.stream.Stream;
 import dev.stator.client.TerminalText;
+import dev.stator.client.experiment.result.RunResult;
+import dev.stator.runtime.text.Figures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The report of a workload file, a built-in benchmark or an experiment. */
 public final class RunReport {
@@ -36,12 +36,16 @@ public final class RunReport {
     var text = new StringBuilder(summary());
     if (!run.details().isBlank()) {
       text.append('\n');
-      run.details().strip().lines().forEach(line -> text.append(TerminalText.escape(line)).append('\n'));
+      run.details()
+          .strip()
+          .lines()
+          .forEach(line -> text.append(TerminalText.escape(line)).append('\n'));
     }
     if (!run.checks().isEmpty()) {
       var rows =
           run.checks().stream()
-              .map(each -> List.of(each.status().label(), each.name(), each.expected(), each.measured()))
+              .map(each ->
+                  List.of(each.status().label(), each.name(), each.expected(), each.measured()))
               .toList();
       text.append('\n')
           .append(new Table("", List.of("Result", "Check", "Expected", "Measured"), rows).text())
@@ -71,11 +75,14 @@ public final class RunReport {
       lines.add(cost.summary());
       lines.add("  " + cost.assumptions());
     }
-    return lines.stream().map(line -> TerminalText.escape(line) + "\n").collect(Collectors.joining());
+    return lines.stream()
+        .map(line -> TerminalText.escape(line) + "\n")
+        .collect(Collectors.joining());
   }
 
   String title() {
-    return run.info().name() + (run.checks().isEmpty() ? "" : run.passed() ? ": passed" : ": FAILED");
+    return run.info().name()
+        + (run.checks().isEmpty() ? "" : run.passed() ? ": passed" : ": FAILED");
   }
 
   /** Leaves out the metrics that were not measured. */
@@ -92,12 +99,16 @@ public final class RunReport {
     var rows =
         patterns.stream()
             .map(pattern ->
-                row(pattern.name(), metrics, metric -> metric.text(metric.value().applyAsDouble(pattern))))
+                row(
+                    pattern.name(),
+                    metrics,
+                    metric -> metric.text(metric.value().applyAsDouble(pattern))))
             .toList();
     return new Table("l" + "r".repeat(metrics.size()), row("Pattern", metrics, Metric::name), rows);
   }
 
-  private static List<String> row(String first, List<Metric> metrics, Function<Metric, String> cell) {
+  private static List<String> row(
+      String first, List<Metric> metrics, Function<Metric, String> cell) {
     return Stream.concat(Stream.of(first), metrics.stream().map(cell)).toList();
   }
 
@@ -121,7 +132,14 @@ public final class RunReport {
     }
     return new Table(
         "lllrrrr",
-        List.of("Pattern", "Table or index", "Units", "Per operation", "Mean/s", "Peak/s", "On demand/month"),
+        List.of(
+            "Pattern",
+            "Table or index",
+            "Units",
+            "Per operation",
+            "Mean/s",
+            "Peak/s",
+            "On demand/month"),
         rows);
   }
 }

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.result.report;
 
-import java.util.ArrayList;
-import java.util.List;
+import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.client.experiment.result.TimeSeries;
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -18,12 +18,14 @@ record Series(String label, String style, List<Point> points) {
    */
   record Point(double seconds, double value) {}
 
-  static Series of(String label, String style, Timeline timeline, ToDoubleFunction<Timeline.Sample> value) {
+  static Series of(
+      String label, String style, Timeline timeline, ToDoubleFunction<Timeline.Sample> value) {
     return new Series(
         label,
         style,
         timeline.samples().stream()
-            .map(each -> new Point((each.fromSeconds() + each.toSeconds()) / 2, value.applyAsDouble(each)))
+            .map(each ->
+                new Point((each.fromSeconds() + each.toSeconds()) / 2, value.applyAsDouble(each)))
             .toList());
   }
 

@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.result.report;
 
-import java.util.ArrayList;
 import dev.stator.client.Columns;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -13,7 +13,8 @@ import java.util.Locale;
 record Table(String alignment, List<String> header, List<List<String>> rows) {
   String text() {
     var lines = new ArrayList<List<String>>();
-    lines.add(header.stream().map(name -> name.toUpperCase(Locale.ROOT).replace("/S", "/s")).toList());
+    lines.add(
+        header.stream().map(name -> name.toUpperCase(Locale.ROOT).replace("/S", "/s")).toList());
     lines.addAll(rows);
     return String.join("\n", Columns.table(alignment, lines)) + "\n";
   }

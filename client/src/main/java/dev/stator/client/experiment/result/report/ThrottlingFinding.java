@@ -1,14 +1,14 @@
 package dev.stator.client.experiment.result.report;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import dev.stator.runtime.text.Figures;
-import java.util.List;
 import dev.stator.client.experiment.result.PatternResult;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.client.experiment.result.Throttling;
 import dev.stator.client.experiment.result.TimeSeries;
+import dev.stator.runtime.text.Figures;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Explains one cause of throttling: its patterns, keys and rates, and what to change. */
 final class ThrottlingFinding {
@@ -113,7 +113,11 @@ final class ThrottlingFinding {
     String resource = throttling.cause().resource().text();
     String access = reason.contains("Read") ? "read" : "write";
     if (reason.contains("Provisioned")) {
-      return "Raise the provisioned " + access + " capacity of " + resource + ", or use on-demand mode.";
+      return "Raise the provisioned "
+          + access
+          + " capacity of "
+          + resource
+          + ", or use on-demand mode.";
     }
     if (reason.contains("MaxOnDemand")) {
       return "Raise the maximum " + access + " throughput of " + resource + ".";

@@ -22,7 +22,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RequestTemplateTest {
   private static final RequestTemplate.TemplateSettings SETTINGS =
       new RequestTemplate.TemplateSettings(
-          "127.0.0.1:8000", "bench", 100, true, true, new ItemKeys(1_000, 1), 1, 3, false, 0, /* returnsUnits= */ false);
+          "127.0.0.1:8000",
+          "bench",
+          100,
+          true,
+          true,
+          new ItemKeys(1_000, 1),
+          1,
+          3,
+          false,
+          0,
+          /* returnsUnits= */ false);
 
   private static String write(RequestTemplate template, long id, long key, long sequence) {
     var out = ByteBuffer.allocate(template.length());
@@ -77,7 +87,17 @@ class RequestTemplateTest {
   void consecutiveItemsWrapAroundTheTable(Op op) throws IOException {
     var settings =
         new RequestTemplate.TemplateSettings(
-            "h", "t", 100, false, true, new ItemKeys(100, 10), 1, 3, false, 77, /* returnsUnits= */ false);
+            "h",
+            "t",
+            100,
+            false,
+            true,
+            new ItemKeys(100, 10),
+            1,
+            3,
+            false,
+            77,
+            /* returnsUnits= */ false);
     String request = write(RequestTemplate.of(op, settings), 1, 98, 0);
     var body = new ObjectMapper().readTree(request.substring(request.indexOf("\r\n\r\n")));
     assertEquals(
@@ -106,7 +126,17 @@ class RequestTemplateTest {
   void conditionalPutsDemandPresenceUnlessEveryWriteIsNew() {
     var keyed =
         new RequestTemplate.TemplateSettings(
-            "h", "t", 100, false, true, new ItemKeys(1_000, 1), 1, 1, false, 0, /* returnsUnits= */ false);
+            "h",
+            "t",
+            100,
+            false,
+            true,
+            new ItemKeys(1_000, 1),
+            1,
+            1,
+            false,
+            0,
+            /* returnsUnits= */ false);
     assertTrue(
         RequestTemplate.body(Op.CONDITIONAL_PUT, SETTINGS).contains("attribute_not_exists(pk)"));
     assertTrue(RequestTemplate.body(Op.CONDITIONAL_PUT, keyed).contains("attribute_exists(pk)"));
@@ -125,7 +155,17 @@ class RequestTemplateTest {
     int size = RequestTemplate.overheadBytes(10, 10) + 1_000;
     var settings =
         new RequestTemplate.TemplateSettings(
-            "h", "t", size, false, true, new ItemKeys(100, 10), 10, 1, false, 0, /* returnsUnits= */ false);
+            "h",
+            "t",
+            size,
+            false,
+            true,
+            new ItemKeys(100, 10),
+            10,
+            1,
+            false,
+            0,
+            /* returnsUnits= */ false);
     String request = write(RequestTemplate.of(op, settings), 1, key, 0);
     return new ObjectMapper().readTree(request.substring(request.indexOf("\r\n\r\n")));
   }
@@ -173,7 +213,17 @@ class RequestTemplateTest {
   void theItemsOfACollectionDifferBySortKey() {
     var sorted =
         new RequestTemplate.TemplateSettings(
-            "h", "t", 100, false, true, new ItemKeys(1_000, 10), 1, 1, false, 0, /* returnsUnits= */ false);
+            "h",
+            "t",
+            100,
+            false,
+            true,
+            new ItemKeys(1_000, 10),
+            1,
+            1,
+            false,
+            0,
+            /* returnsUnits= */ false);
     String put = write(RequestTemplate.of(Op.PUT, sorted), 1, 123, 0);
     assertTrue(
         put.contains("\"pk\":{\"S\":\"k000000000000012\"},\"sk\":{\"S\":\"000000000000003\"}"));

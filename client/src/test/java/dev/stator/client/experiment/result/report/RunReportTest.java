@@ -1,27 +1,26 @@
 package dev.stator.client.experiment.result.report;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.stator.client.experiment.bench.timeline.EventKind;
-import dev.stator.client.experiment.result.Expectations;
-import dev.stator.client.experiment.result.LoadResult;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.stator.admin.advisor.cost.PriceFile;
-import dev.stator.client.experiment.result.RunInfo;
-import dev.stator.client.experiment.result.RunResult;
-import dev.stator.client.experiment.bench.timeline.Timeline;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import dev.stator.client.experiment.result.Runs;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.admin.advisor.cost.PriceFile;
+import dev.stator.client.experiment.bench.timeline.EventKind;
+import dev.stator.client.experiment.bench.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.result.Expectations;
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.RunInfo;
+import dev.stator.client.experiment.result.RunResult;
+import dev.stator.client.experiment.result.Runs;
 import java.io.StringReader;
 import java.util.List;
+import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xml.sax.InputSource;
 
 class RunReportTest {
@@ -86,8 +85,7 @@ class RunReportTest {
             List.of(sample(0, 1, 1), sample(1, 1, 1)),
             List.of(),
             List.of(new Timeline.Span(1, 9, HOSTILE)));
-    String html =
-        html("t", List.of(Check.of("c", "0", HOSTILE, false)), "s", timeline);
+    String html = html("t", List.of(Check.of("c", "0", HOSTILE, false)), "s", timeline);
 
     assertEquals("3", select(html, "count(//rect[@x='510.0' and @width='430.0'])"));
     assertEquals(HOSTILE, select(html, "//text[@class='fault']"));
@@ -104,7 +102,9 @@ class RunReportTest {
 
   private static String html(String name, List<Check> checks, String details, Timeline timeline) {
     var info = RunInfo.of(name, 0, 1, Map.of(name, name));
-    return new RunReport(new RunResult(info, LoadResult.NONE, Expectations.NONE, checks, timeline, details)).html();
+    return new RunReport(
+            new RunResult(info, LoadResult.NONE, Expectations.NONE, checks, timeline, details))
+        .html();
   }
 
   /** 80 orders of 2 units in 10 s at scale 100 are 1,600 units a second, for 730 hours. */
@@ -128,7 +128,10 @@ class RunReportTest {
     assertEquals("2,628 USD", select(report.html(), "//dd"));
     assertEquals("1", select(report.html(), "count(//svg[1]/text[. = '2,000'])"));
     for (String text : List.of(report.text(), report.html())) {
-      assertTrue(text.contains("sent 1/100 of the load: 110 operations offered, 110 sent and 80 completed"), text);
+      assertTrue(
+          text.contains(
+              "sent 1/100 of the load: 110 operations offered, 110 sent and 80 completed"),
+          text);
       assertTrue(text.contains("have not been checked against AWS"), text);
     }
   }
@@ -147,7 +150,10 @@ class RunReportTest {
     var recorder = Runs.recorder();
     for (int i = 0; i < 100; i++) {
       String request = keys == 0 ? "" : Runs.put("k" + i % keys, "NEW");
-      recorder.pattern("put", 1).throttled(0, true, reason.isEmpty() ? "{}" : Runs.throttledBy(reason, ""), () -> request);
+      recorder
+          .pattern("put", 1)
+          .throttled(
+              0, true, reason.isEmpty() ? "{}" : Runs.throttledBy(reason, ""), () -> request);
     }
     var finding = findings(recorder.finish(1, null)).getFirst();
 
@@ -166,15 +172,22 @@ class RunReportTest {
     recorder.pattern("put", 1).completed(0, 1);
 
     assertEquals(
-        List.of("WARNING Only 1 of 2,000 offered operations were sent", "WARNING No request was throttled"),
-        findings(recorder.finish(10, seconds -> 200 * seconds)).stream().map(each -> each.tone() + " " + each.headline()).toList());
+        List.of(
+            "WARNING Only 1 of 2,000 offered operations were sent",
+            "WARNING No request was throttled"),
+        findings(recorder.finish(10, seconds -> 200 * seconds)).stream()
+            .map(each -> each.tone() + " " + each.headline())
+            .toList());
     assertEquals(Finding.Tone.SUCCESS, findings(recorder.finish(10, null)).getFirst().tone());
   }
 
   @Test
   void aComparisonShowsBothAnswersAndTheChanges() throws Exception {
     var comparison =
-        new Comparison(Runs.orders(HOSTILE, 10, "<b>"), Runs.orders(HOSTILE, 100, "NEW"), PriceFile.read(null));
+        new Comparison(
+            Runs.orders(HOSTILE, 10, "<b>"),
+            Runs.orders(HOSTILE, 100, "NEW"),
+            PriceFile.read(null));
     String text = comparison.text().replaceAll(" +", " ");
     String html = comparison.html();
 
