@@ -3,15 +3,17 @@ package dev.stator.replication.ratis;
 import dev.stator.replication.memory.BufferPool;
 import dev.stator.replication.ratis.history.HistoryMessages;
 import dev.stator.replication.ratis.internals.RaftSettings;
+import dev.stator.replication.ratis.leader.AppendSchedule;
 import dev.stator.replication.ratis.leader.DepartingVoterLimit;
 import dev.stator.replication.ratis.leader.FollowerPacing;
+import dev.stator.replication.ratis.leader.FollowerProgress;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
 import dev.stator.replication.ratis.leader.LaneSender;
+import dev.stator.replication.ratis.message.AppendRequest;
 import dev.stator.replication.ratis.message.FollowerDisks;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.retention.LogHolds;
 import dev.stator.replication.transport.Lane;
-import dev.stator.replication.transport.PeerClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -36,9 +38,9 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.raftlog.segmented.SegmentReader;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +50,8 @@ import org.slf4j.LoggerFactory;
  * Replicates a leader's log to one follower: sends everything that the follower lacks, waits for
  * the reply, and repeats. With one request in flight, every reply belongs to the latest request,
  * and entries logged meanwhile are batched.
+ *
+ * <p>{@link FollowerProgress} decides what the follower is sent, and {@link AppendSchedule} when.
  *
  * <p>Small requests to a voter that keeps up go through {@link LaneSender}. The appender's own
  * thread sends all others. Both paths build requests and handle replies with the same methods.
@@ -68,25 +72,13 @@ import org.slf4j.LoggerFactory;
  */
 final class Appender extends LogAppenderBase {
   private static final Logger LOGGER = LoggerFactory.getLogger(Appender.class);
-  private static final long SOON_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-  /** Slow requests mean a busy machine, so a commit waits longer for an entry to carry it. */
-  private static final int ROUND_TRIPS_BEFORE_NUDGE = 8;
-
   private static final long PAUSE_MILLIS_STEP = 5;
   private static final long PAUSE_MILLIS_MAX = 100;
 
-  /** Small entries take several times their size on the follower's heap. */
-  private static final int REQUEST_ENTRIES_MAX = 128;
-
   private static final long MEMORY_WAIT_MILLIS_MAX = 500;
+  private static final ByteString HISTORY_OMITTED = HistoryMessages.OMITTED.toByteString();
 
-  /** A request that fails sooner has not timed out. */
-  private static final long PROMPT_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** Longer than a follower waits for memory before it refuses a request. */
-  private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_250);
-
+  private final RatisStateMachine<?> stateMachine;
   private final PeerCalls calls;
   private final BufferPool memory;
   private final LogHolds holds;
@@ -95,41 +87,15 @@ final class Appender extends LogAppenderBase {
   private final FollowerDisks disks;
   private final Semaphore woken = new Semaphore(0);
   private final AtomicBoolean parallelHeartbeat = new AtomicBoolean();
-  private volatile long commitSent = RaftLog.INVALID_LOG_INDEX;
-  private volatile long nudgeAtNanos = System.nanoTime();
-  private volatile boolean answers = true;
+  private final AppendSchedule schedule = new AppendSchedule(System.nanoTime());
 
-  /**
-   * Whether the follower has accepted this leader's history. Until then, each request has it. A
-   * follower that has restarted since refuses the next request.
-   */
-  private volatile boolean admitted;
+  /** Replaced through {@link #update} by the thread that holds the right to send. */
+  private volatile FollowerProgress progress;
 
-  /**
-   * An unanswered request is repeated without later entries. If it timed out during a slow fsync,
-   * more entries would need another one, and time out too.
-   */
-  private volatile int entriesMax = REQUEST_ENTRIES_MAX;
-
-  private volatile long entriesSentNanos = System.nanoTime();
-
-  /** The size of the entries that await a reply, or 0. */
-  private volatile long unansweredBytes;
-
-  /** Until when new entries wait for a batch; see {@link FollowerPacing}. */
-  private volatile long entriesDueNanos = System.nanoTime();
-
-  private long commitDueNanos = System.nanoTime();
   private volatile boolean heartbeatTriggered;
 
-  /**
-   * Whether the follower installs a snapshot. It then rejects entries until it has been notified
-   * again after the installation.
-   */
-  private volatile boolean installs;
-
   private final BatchedHeartbeat batched =
-      new BatchedHeartbeat(this, () -> answers && !installs && !hasUnsentCommit(), woken::release);
+      new BatchedHeartbeat(this, this::isUpToDate, woken::release);
 
   private final LaneSender lane;
 
@@ -141,8 +107,11 @@ final class Appender extends LogAppenderBase {
    *
    * @param committed the leader's commit index when the request was sent
    */
-  private record Sent(
-      AppendEntriesRequestProto request, boolean paced, long committed, long sentNanos) {}
+  private record Sent(AppendRequest request, boolean paced, long committed, long sentNanos) {
+    boolean hasEntries() {
+      return request.proto().getEntriesCount() > 0;
+    }
+  }
 
   Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
     super(division, leader, follower);
@@ -154,18 +123,11 @@ final class Appender extends LogAppenderBase {
             follower.getId(),
             () -> leader.isFollowerBootstrapping(follower),
             () -> DivisionBridge.fsyncedIndexes(division));
-    holds =
-        division.getStateMachine() instanceof RatisStateMachine<?> own
-            ? own.holds()
-            : new LogHolds(System::nanoTime);
-    pacing =
-        division.getStateMachine() instanceof RatisStateMachine<?> own
-            ? own.log().pacing()
-            : new FollowerPacing(() -> false, () -> false);
-    disks =
-        division.getStateMachine() instanceof RatisStateMachine<?> own
-            ? own.log().notices().disks()
-            : new FollowerDisks();
+    stateMachine = RatisStateMachine.of(division);
+    holds = stateMachine.holds();
+    pacing = stateMachine.log().pacing();
+    disks = stateMachine.log().notices().disks();
+    progress = FollowerProgress.startingAt(follower.getNextIndex());
     lane =
         new LaneSender(new LaneFollower(), () -> calls.laneTo(follower.getId()), calls.scheduler());
   }
@@ -177,8 +139,7 @@ final class Appender extends LogAppenderBase {
   }
 
   private boolean hasResigned() {
-    return getServer().getStateMachine() instanceof RatisStateMachine<?> own
-        && own.log().hasResigned(getServer().getInfo().getCurrentTerm());
+    return stateMachine.log().hasResigned(getServer().getInfo().getCurrentTerm());
   }
 
   @Override
@@ -239,16 +200,16 @@ final class Appender extends LogAppenderBase {
       return TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS_MAX);
     }
     if (hasAppendEntries()) {
-      return waitsForRemainingVoters() ? SOON_NANOS : 0;
+      return waitsForRemainingVoters() ? AppendSchedule.SOON_NANOS : 0;
     }
-    long nudge = nudgeAtNanos - System.nanoTime();
-    boolean mayBeDue = nudge > 0 && commitSent < getFollower().getNextIndex() - 1;
+    long nudge = schedule.nudgeInNanos(System.nanoTime());
+    boolean mayBeDue = nudge > 0 && progress.commitSent() < progress.nextIndex() - 1;
     return mayBeDue || hasUnsentCommit() ? nudge : LaneSender.NEVER;
   }
 
   /** A triggered heartbeat ends the pause, because the group waits for all followers. */
   private long pausedNanos() {
-    return heartbeatTriggered ? 0 : entriesDueNanos - System.nanoTime();
+    return heartbeatTriggered ? 0 : schedule.entriesDueInNanos(System.nanoTime());
   }
 
   @Override
@@ -258,7 +219,11 @@ final class Appender extends LogAppenderBase {
   }
 
   private boolean hasUnsentCommit() {
-    return commitSent < getRaftLog().getLastCommittedIndex();
+    return progress.commitSent() < getRaftLog().getLastCommittedIndex();
+  }
+
+  private boolean isUpToDate() {
+    return progress.state() == FollowerProgress.State.REPLICATE && !hasUnsentCommit();
   }
 
   /** Ratis also calls this after every commit, which rarely needs a request. */
@@ -267,7 +232,8 @@ final class Appender extends LogAppenderBase {
     if (pausedNanos() > 0) {
       return; // a timer or the thread waits for the end of the pause
     }
-    if (shouldSendAppendEntries() || (hasUnsentCommit() && System.nanoTime() - nudgeAtNanos >= 0)) {
+    if (shouldSendAppendEntries()
+        || (hasUnsentCommit() && schedule.nudgeInNanos(System.nanoTime()) <= 0)) {
       lane.advance();
     }
   }
@@ -292,13 +258,13 @@ final class Appender extends LogAppenderBase {
   private boolean step() throws InterruptedException {
     if (heartbeatTriggered) {
       heartbeatTriggered = false;
-      commitDueNanos = System.nanoTime();
+      schedule.pauseCommitUntil(System.nanoTime());
     }
     resetHeartbeatTrigger();
     try {
       boolean hasRoom = !waitsForDiskSpace();
       // A notification holds the log, so a follower that may be down must first answer a heartbeat.
-      boolean probe = !answers;
+      boolean probe = progress.isProbing();
       var firstInLog = hasRoom && !probe ? shouldNotifyToInstallSnapshot() : null;
       if (firstInLog != null) {
         askToInstall(firstInLog);
@@ -314,9 +280,7 @@ final class Appender extends LogAppenderBase {
     } catch (RaftLogIOException | ExecutionException own) {
       if (isRunning()) {
         LOGGER.warn("{}: cannot read the log to build a request: {}", this, own.toString());
-        if (getServer().getStateMachine() instanceof RatisStateMachine<?> state) {
-          state.scrub().checkSegmentOf(getFollower().getNextIndex());
-        }
+        stateMachine.scrub().checkSegmentOf(progress.nextIndex());
       }
       return false;
     } catch (IOException failed) {
@@ -330,20 +294,26 @@ final class Appender extends LogAppenderBase {
    * of other groups to the same peer.
    */
   boolean hasOverdueEntries() {
-    long own = unansweredBytes;
-    long bytes = Math.max(own, memory.usedBytes() / 2); // a request reserves twice its size
-    return own > 0
-        && System.nanoTime() - entriesSentNanos > OVERDUE_NANOS + bytes * PeerClient.NANOS_PER_BYTE;
+    long peerBytes = memory.usedBytes() / 2; // a request reserves twice its size
+    return schedule.isOverdue(peerBytes, System.nanoTime());
+  }
+
+  /** Ratis reads the indexes from its own record of the follower, but never changes them. */
+  private void update(FollowerProgress updated) {
+    var follower = getFollower();
+    progress = updated;
+    if (updated.nextIndex() < follower.getNextIndex()) {
+      follower.setNextIndex(updated.nextIndex());
+    } else {
+      follower.updateNextIndex(updated.nextIndex());
+    }
+    follower.updateMatchIndex(updated.matchIndex());
   }
 
   private void recordFailure(IOException failed) {
-    unansweredBytes = 0;
     LOGGER.debug("{}: {}", this, failed.toString());
-    answers = false;
-    admitted = false; // it may return with another directory
-    if (System.nanoTime() - entriesSentNanos < PROMPT_FAILURE_NANOS) {
-      entriesMax = REQUEST_ENTRIES_MAX;
-    }
+    schedule.failed(System.nanoTime());
+    update(progress.failed());
     disks.disconnected(getFollowerId().toString());
     checkLearnerTimeout();
   }
@@ -385,8 +355,8 @@ final class Appender extends LogAppenderBase {
   }
 
   private SegmentReader.Span nextSpan() {
-    long next = getFollower().getNextIndex();
-    return SegmentReader.span(getRaftLog(), next, entriesMax, RaftSettings.ENTRY_BYTES_MAX);
+    return SegmentReader.span(
+        getRaftLog(), progress.nextIndex(), schedule.entriesMax(), RaftSettings.ENTRY_BYTES_MAX);
   }
 
   /** Counts the entries and the serialized request. */
@@ -404,7 +374,7 @@ final class Appender extends LogAppenderBase {
    * @param end the log's next index before the entries were read
    */
   private @Nullable Sent beginAppend(List<LogEntryProto> entries, long end) throws IOException {
-    long next = getFollower().getNextIndex();
+    long next = progress.nextIndex();
     var previous = getPrevious(next);
     boolean followsSnapshot = next == 0 || next == getFollower().getSnapshotIndex() + 1;
     if (entries.isEmpty() || (previous == null && !followsSnapshot)) {
@@ -416,42 +386,42 @@ final class Appender extends LogAppenderBase {
     boolean paced =
         next + entries.size() >= end // a follower that is catching up never waits
             && DivisionBridge.isOneOfThreeVoters(getServer(), getFollowerId());
-    entriesMax = entries.size();
-    entriesSentNanos = System.nanoTime();
-    unansweredBytes = request.getSerializedSize();
-    return begin(paced ? withPacedCommit(request) : request, paced);
+    if (paced) {
+      request = withPacedCommit(request);
+    }
+    schedule.entriesSent(entries.size(), request.getSerializedSize(), System.nanoTime());
+    return begin(request, paced);
   }
 
   private AppendEntriesRequestProto withPacedCommit(AppendEntriesRequestProto request) {
     long now = System.nanoTime();
-    if (now - commitDueNanos >= 0 || commitSent < 0) {
-      commitDueNanos = now + pacing.commitIntervalNanos();
+    long commitSent = progress.commitSent();
+    if (schedule.isCommitDue(now) || commitSent < 0) {
+      schedule.pauseCommitUntil(now + pacing.commitIntervalNanos());
       return request;
     }
-    return request.toBuilder()
-        .setLeaderCommit(Math.min(commitSent, request.getLeaderCommit()))
-        .build();
+    return request.getLeaderCommit() <= commitSent
+        ? request
+        : request.toBuilder().setLeaderCommit(commitSent).build();
   }
 
   /** Returns null if this leader was deposed, because it may have read another leader's entries. */
-  private @Nullable Sent begin(AppendEntriesRequestProto built, boolean paced) throws IOException {
+  private @Nullable Sent begin(AppendEntriesRequestProto proto, boolean paced) throws IOException {
+    var history =
+        progress.admitted() ? HISTORY_OMITTED : history(proto.getLeaderTerm()).toByteString();
     var request =
-        HoldFields.withRecoveryIndex(built, holds.recoveryIndex()).toBuilder()
-            .mergeUnknownFields(admitted ? HistoryMessages.OMITTED : history(built.getLeaderTerm()))
-            .build();
+        new AppendRequest(
+            proto, HoldFields.recoveryIndexField(holds.recoveryIndex()).concat(history));
     if (!isRunning()) {
       return null;
     }
     long sentNanos = System.nanoTime();
-    getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
+    getFollower().updateLastRpcSendTime(proto.getEntriesCount() == 0);
     return new Sent(request, paced, getRaftLog().getLastCommittedIndex(), sentNanos);
   }
 
   private UnknownFieldSet history(long term) throws IOException {
-    var guard = GroupStorage.historyOf(getServer());
-    return guard == null
-        ? UnknownFieldSet.getDefaultInstance()
-        : HistoryMessages.field(guard.recorder().asLeader(term));
+    return HistoryMessages.field(stateMachine.storage().history().recorder().asLeader(term));
   }
 
   private boolean send(@Nullable Sent sent) throws IOException {
@@ -460,7 +430,7 @@ final class Appender extends LogAppenderBase {
     }
     var reply = calls.appendEntries(sent.request, () -> heartbeatIfDue(sent.request));
     boolean taken = recordReply(sent, reply);
-    if (taken && sent.request.getEntriesCount() > 0) {
+    if (taken && sent.hasEntries()) {
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
     return taken;
@@ -468,36 +438,31 @@ final class Appender extends LogAppenderBase {
 
   /** Returns whether the follower accepted the request. The caller then commits its entries. */
   private boolean recordReply(Sent sent, AppendEntriesReplyProto reply) throws IOException {
-    var request = sent.request;
+    var request = sent.request.proto();
     boolean taken = reply.getResult() == AppendResult.SUCCESS;
     getFollower().updateLastRpcResponseTime();
-    if (getServer().getStateMachine() instanceof RatisStateMachine<?> own) {
-      own.log().notices().readFrom(getFollowerId().toString(), reply);
-    }
+    stateMachine.log().notices().readFrom(getFollowerId().toString(), reply);
     recordConfirmation(request, reply, sent.sentNanos);
     disks.readFrom(getFollowerId().toString(), reply, this::configurations);
-    admitted = true;
-    answers = true;
-    unansweredBytes = 0;
-    if (request.getEntriesCount() > 0) {
-      entriesMax = REQUEST_ENTRIES_MAX;
-    }
     long now = System.nanoTime();
-    long elapsed = now - sent.sentNanos;
-    long soon = Math.max(SOON_NANOS, pacing.contendedIntervalNanos());
-    nudgeAtNanos = now + Math.max(soon, ROUND_TRIPS_BEFORE_NUDGE * elapsed);
+    schedule.replied(sent.hasEntries(), sent.sentNanos, now, pacing.contendedIntervalNanos());
+    long matchedBefore = progress.matchIndex();
+    update(progress.replied(request, reply));
     switch (reply.getResult()) {
-      case SUCCESS -> recordSuccess(request, reply);
-      case INCONSISTENCY -> refused(reply.getNextIndex());
+      case SUCCESS -> getFollower().updateCommitIndex(reply.getFollowerCommit());
+      case INCONSISTENCY -> {}
       case NOT_LEADER -> stepDown(reply.getTerm());
       case UNRECOGNIZED -> throw new IOException("result " + reply.getResultValue());
     }
-    if (taken && sent.paced) {
-      long match = getFollower().getMatchIndex();
-      pacing.acknowledged(getFollowerId(), request.getLeaderTerm(), match, elapsed);
-      entriesDueNanos = sent.sentNanos + pacing.entryIntervalNanos(getFollowerId());
+    long match = progress.matchIndex();
+    if (!sent.hasEntries() && match > matchedBefore) {
+      getLeaderState().onFollowerSuccessAppendEntries(getFollower()); // an earlier reply was lost
     }
-    long next = getFollower().getNextIndex();
+    if (taken && sent.paced) {
+      pacing.acknowledged(getFollowerId(), request.getLeaderTerm(), match, now - sent.sentNanos);
+      schedule.pauseEntriesUntil(sent.sentNanos + pacing.entryIntervalNanos(getFollowerId()));
+    }
+    long next = progress.nextIndex();
     holds.replicating(getFollowerId().toString(), next, taken && next > sent.committed);
     return taken;
   }
@@ -508,8 +473,8 @@ final class Appender extends LogAppenderBase {
     boolean confirms =
         reply.getResult() == AppendResult.SUCCESS
             || reply.getResult() == AppendResult.INCONSISTENCY;
-    if (confirms && getServer().getStateMachine() instanceof RatisStateMachine<?> own) {
-      own.log().acks().accepted(getFollowerId(), request.getLeaderTerm(), sentNanos);
+    if (confirms) {
+      stateMachine.log().acks().accepted(getFollowerId(), request.getLeaderTerm(), sentNanos);
     }
   }
 
@@ -517,11 +482,9 @@ final class Appender extends LogAppenderBase {
     @Override
     public boolean isSteady() {
       return isRunning()
-          && !installs
-          && admitted
+          && progress.isSteady()
           && !heartbeatTriggered
           && getHeartbeatWaitTimeMs() > 0
-          && getFollower().getMatchIndex() + 1 == getFollower().getNextIndex()
           && !waitsForDiskSpace()
           && !getLeaderState().isFollowerBootstrapping(getFollower())
           && DivisionBridge.isStableVoter(getServer(), getFollowerId());
@@ -550,7 +513,7 @@ final class Appender extends LogAppenderBase {
       var sent = beginAppend(entries, end);
       long bytes = memoryFor(span);
       if (sent == null || !memory.reserve(bytes, Duration.ZERO)) {
-        unansweredBytes = 0;
+        schedule.unsent();
         return null;
       }
       return new LaneRequest(sent, bytes);
@@ -583,7 +546,7 @@ final class Appender extends LogAppenderBase {
 
     @Override
     public byte[] encode() {
-      return sent.request.toByteArray();
+      return sent.request.encode();
     }
 
     @Override
@@ -606,7 +569,7 @@ final class Appender extends LogAppenderBase {
 
     @Override
     public void commit() {
-      if (sent.request.getEntriesCount() > 0) {
+      if (sent.hasEntries()) {
         CommitBridge.replied(Appender.this);
       }
     }
@@ -623,7 +586,7 @@ final class Appender extends LogAppenderBase {
 
     @Override
     public void unsent() {
-      unansweredBytes = 0;
+      schedule.unsent();
       memory.release(reservedBytes);
     }
   }
@@ -632,51 +595,30 @@ final class Appender extends LogAppenderBase {
     Thread.startVirtualThread(() -> onFollowerTerm(followerTerm));
   }
 
-  private void recordSuccess(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
-    var follower = getFollower();
-    commitSent = request.getLeaderCommit();
-    follower.updateCommitIndex(reply.getFollowerCommit());
-    if (request.getEntriesCount() > 0) {
-      follower.updateNextIndex(reply.getMatchIndex() + 1);
-      follower.updateMatchIndex(reply.getMatchIndex());
-    } else if (request.hasPreviousLog()
-        && follower.updateMatchIndex(
-            Math.min(request.getPreviousLog().getIndex(), reply.getFollowerCommit()))) {
-      getLeaderState().onFollowerSuccessAppendEntries(follower); // an earlier reply was lost
-    }
-  }
-
-  /**
-   * Lowers the next index, even below the match index, because the follower may have lost its log.
-   * A follower that rejects the very index that it asks for is installing a snapshot, possibly for
-   * an earlier leader.
-   */
-  private void refused(long wanted) {
-    installs |= wanted == getFollower().getNextIndex();
-    getFollower().setNextIndex(wanted);
-  }
-
   /** Sends a parallel heartbeat if one is due. Called during a request; must not block. */
-  private void heartbeatIfDue(AppendEntriesRequestProto request) {
+  private void heartbeatIfDue(AppendRequest request) {
     if (isRunning()
         && getHeartbeatWaitTimeMs() <= 0
         && parallelHeartbeat.compareAndSet(false, true)) {
-      var heartbeat = request.toBuilder().clearEntries();
+      var heartbeat = request.proto().toBuilder().clearEntries();
       // The follower measures its lag by this index, and commits nothing because of it.
       heartbeat
           .addCommitInfosBuilder()
           .setServer(getServer().getPeer().getRaftPeerProto())
           .setCommitIndex(getRaftLog().getLastCommittedIndex());
-      calls.parallelHeartbeats().execute(() -> sendInParallel(heartbeat.build()));
+      calls
+          .parallelHeartbeats()
+          .execute(
+              () -> sendInParallel(new AppendRequest(heartbeat.build(), request.addedFields())));
     }
   }
 
-  private void sendInParallel(AppendEntriesRequestProto heartbeat) {
+  private void sendInParallel(AppendRequest heartbeat) {
     try {
       getFollower().updateLastRpcSendTime(true);
       long sentNanos = System.nanoTime();
-      var reply = calls.appendEntries(heartbeat);
-      recordConfirmation(heartbeat, reply, sentNanos);
+      var reply = calls.appendEntries(heartbeat, () -> {});
+      recordConfirmation(heartbeat.proto(), reply, sentNanos);
       getFollower().updateLastRpcResponseTime();
       if (reply.getResult() == AppendResult.NOT_LEADER) {
         onFollowerTerm(reply.getTerm());
@@ -704,11 +646,12 @@ final class Appender extends LogAppenderBase {
     follower.updateLastRpcSendTime(false);
     var reply = calls.installSnapshot(request);
     follower.updateLastRpcResponseTime();
-    installs = reply.getResult() == InstallSnapshotResult.IN_PROGRESS;
+    update(progress.notified(reply.getResult() == InstallSnapshotResult.IN_PROGRESS));
     switch (reply.getResult()) {
       case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
         holds.replicating(follower.getId().toString(), reply.getSnapshotIndex() + 1, false);
-        follower.setSnapshotIndex(reply.getSnapshotIndex());
+        follower.setSnapshotIndex(reply.getSnapshotIndex()); // may lower the match index
+        update(progress.snapshotInstalled(reply.getSnapshotIndex()));
         follower.updateCommitIndex(reply.getSnapshotIndex());
         follower.setAttemptedToInstallSnapshot();
       }
@@ -728,7 +671,8 @@ final class Appender extends LogAppenderBase {
    */
   @Override
   public boolean shouldInstallSnapshot(boolean hasSnapshot) {
-    return installs || (super.shouldInstallSnapshot(hasSnapshot) && !logContinuesSnapshot());
+    return progress.installsSnapshot()
+        || (super.shouldInstallSnapshot(hasSnapshot) && !logContinuesSnapshot());
   }
 
   /** A snapshot has only committed entries, so the leader's first entry can follow it. */

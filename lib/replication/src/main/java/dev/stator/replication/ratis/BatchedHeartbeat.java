@@ -17,6 +17,7 @@ final class BatchedHeartbeat implements HeartbeatSender.Member {
   private static final long SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final LogAppender appender;
+  private final RatisStateMachine<?> stateMachine;
   private final BooleanSupplier upToDate;
   private final Runnable wake;
   private final long term;
@@ -29,6 +30,7 @@ final class BatchedHeartbeat implements HeartbeatSender.Member {
    */
   BatchedHeartbeat(LogAppender appender, BooleanSupplier upToDate, Runnable wake) {
     this.appender = appender;
+    this.stateMachine = RatisStateMachine.of(appender.getServer());
     this.upToDate = upToDate;
     this.wake = wake;
     this.term = appender.getServer().getInfo().getCurrentTerm();
@@ -51,9 +53,8 @@ final class BatchedHeartbeat implements HeartbeatSender.Member {
             && follower.getMatchIndex() == committed
             && follower.getNextIndex() == committed + 1
             && !appender.getLeaderState().isFollowerBootstrapping(follower)
-            && division.getStateMachine() instanceof RatisStateMachine<?> own
-            && own.runs()
-            && own.holds().recoveryIndex() == LogHolds.NONE;
+            && stateMachine.runs()
+            && stateMachine.holds().recoveryIndex() == LogHolds.NONE;
     return idle
         ? new Heartbeat(division.getMemberId().getGroupId().getUuid(), term, committed)
         : null;
@@ -63,10 +64,8 @@ final class BatchedHeartbeat implements HeartbeatSender.Member {
   public void accepted(Heartbeat heartbeat, long sentNanos) {
     var follower = appender.getFollower();
     follower.updateLastRpcResponseTime();
-    if (appender.getServer().getStateMachine() instanceof RatisStateMachine<?> own) {
-      own.log().acks().accepted(follower.getId(), term, sentNanos);
-      own.holds().responded(follower.getId().toString());
-    }
+    stateMachine.log().acks().accepted(follower.getId(), term, sentNanos);
+    stateMachine.holds().responded(follower.getId().toString());
     setBatched(true);
   }
 

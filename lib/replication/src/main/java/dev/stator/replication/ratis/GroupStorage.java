@@ -152,11 +152,8 @@ final class GroupStorage implements RaftStorageMetadataFile {
     }
   }
 
-  /** Returns the guard of a division, or null if it has another state machine. */
-  static @Nullable HistoryGuard historyOf(RaftServer.Division division) {
-    return division.getStateMachine() instanceof RatisStateMachine<?> own
-        ? own.storage().history
-        : null;
+  static HistoryGuard historyOf(RaftServer.Division division) {
+    return RatisStateMachine.of(division).storage().history;
   }
 
   HistoryGuard history() {

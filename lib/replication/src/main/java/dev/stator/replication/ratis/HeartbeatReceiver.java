@@ -38,7 +38,8 @@ final class HeartbeatReceiver {
   private boolean accept(RaftPeerId leader, Heartbeat heartbeat) {
     try {
       var division = server.getDivision(RaftGroupId.valueOf(heartbeat.group()));
-      if (!(division.getStateMachine() instanceof RatisStateMachine<?> own) || !own.runs()) {
+      var own = RatisStateMachine.of(division);
+      if (!own.runs()) {
         return false;
       }
       own.log().peers().admit(leader);

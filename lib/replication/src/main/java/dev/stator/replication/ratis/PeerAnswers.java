@@ -12,7 +12,6 @@ import dev.stator.replication.transport.PeerServer;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -143,7 +142,7 @@ final class PeerAnswers implements PeerServer.Service {
               new HeartbeatReceiver(server).receive(HeartbeatBatch.decode(request)).toByteArray());
       case PeerCalls.LOG_REPORT -> {
         var header = RaftRpcRequestProto.parseFrom(request);
-        var guard = Objects.requireNonNull(VoteGuard.of(division(header)));
+        var guard = VoteGuard.of(division(header));
         yield CompletableFuture.completedFuture(limited(header, guard::report).encode());
       }
       case PeerCalls.PROGRESS -> {
@@ -155,7 +154,7 @@ final class PeerAnswers implements PeerServer.Service {
         var asked = HistoryMessages.Request.decode(request);
         // A removed replica also asks a sole voter.
         var division = asked.conflict() ? division(asked.header()) : addressee(asked.header());
-        var guard = Objects.requireNonNull(GroupStorage.historyOf(division));
+        var guard = GroupStorage.historyOf(division);
         String peerId = asked.header().getRequestorId().toStringUtf8();
         yield CompletableFuture.completedFuture(
             limited(asked.header(), () -> guard.answer(peerId, asked.conflict())).encode());
@@ -179,28 +178,27 @@ final class PeerAnswers implements PeerServer.Service {
 
   private MessageLite startElection(StartLeaderElectionRequestProto request) throws IOException {
     var division = division(request.getServerRequest());
-    if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
-      if (own.log().notices().isStopping()) {
-        throw new IOException(server.getId() + " is shutting down");
-      }
-      if (StallFailover.isStalled(division)) {
-        throw new IOException(division.getMemberId() + " is stalled");
-      }
-      own.storage().history().requireNotSuspended();
-      own.storage().votes().requireElectable();
-      own.log()
-          .candidacy()
-          .starting(Candidacy.Cause.TRANSFER, request.getLeaderLastEntry().getTerm());
+    var own = RatisStateMachine.of(division);
+    if (own.log().notices().isStopping()) {
+      throw new IOException(server.getId() + " is shutting down");
     }
+    if (StallFailover.isStalled(division)) {
+      throw new IOException(division.getMemberId() + " is stalled");
+    }
+    own.storage().history().requireNotSuspended();
+    own.storage().votes().requireElectable();
+    own.log()
+        .candidacy()
+        .starting(Candidacy.Cause.TRANSFER, request.getLeaderLastEntry().getTerm());
     return server.startLeaderElection(request);
   }
 
   private ProgressReport progress(ProgressRequest request) throws IOException {
-    if (division(request.header()).getStateMachine() instanceof RatisStateMachine<?> own
-        && !own.installsSnapshot()) {
-      return own.stallFailover().answer(request);
+    var own = RatisStateMachine.of(division(request.header()));
+    if (own.installsSnapshot()) {
+      throw new IOException(server.getId() + " is installing a snapshot");
     }
-    throw new IOException(server.getId() + " is installing a snapshot");
+    return own.stallFailover().answer(request);
   }
 
   private static CompletableFuture<byte[]> atOnce(MessageLite reply) {
@@ -216,6 +214,7 @@ final class PeerAnswers implements PeerServer.Service {
     var division = division(request.getServerRequest());
     var history =
         admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), request);
+    var own = RatisStateMachine.of(division);
     var latest = latest(division);
     synchronized (latest) {
       var asked = request.toBuilder();
@@ -224,10 +223,7 @@ final class PeerAnswers implements PeerServer.Service {
         asked.setNotification(latest.install);
       }
       InstallSnapshotReplyProto reply;
-      synchronized (
-          division.getStateMachine() instanceof RatisStateMachine<?> own
-              ? own.log().configurationLock()
-              : latest) {
+      synchronized (own.log().configurationLock()) {
         if (hasOutdatedVoters(division, request)) {
           asked.clearLastRaftConfigurationLogEntryProto();
         }
@@ -238,9 +234,7 @@ final class PeerAnswers implements PeerServer.Service {
         latest.install =
             reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? asked.getNotification() : null;
       }
-      return division.getStateMachine() instanceof RatisStateMachine<?> own
-          ? HoldFields.withFetchProgress(reply, own.fetchProgress())
-          : reply;
+      return HoldFields.withFetchProgress(reply, own.fetchProgress());
     }
   }
 
@@ -253,13 +247,11 @@ final class PeerAnswers implements PeerServer.Service {
       throws IOException {
     var history = HistoryMessages.in(request);
     var guard = GroupStorage.historyOf(division);
-    if (guard != null) {
-      guard.requireNotSuspended();
-      if (history != null) {
-        guard.admitLeader(header.getRequestorId().toStringUtf8(), term, history);
-      } else if (HistoryMessages.isOmitted(request)) {
-        guard.requireAdmitted(header.getRequestorId().toStringUtf8(), term);
-      }
+    guard.requireNotSuspended();
+    if (history != null) {
+      guard.admitLeader(header.getRequestorId().toStringUtf8(), term, history);
+    } else if (HistoryMessages.isOmitted(request)) {
+      guard.requireAdmitted(header.getRequestorId().toStringUtf8(), term);
     }
     return history;
   }
@@ -270,9 +262,9 @@ final class PeerAnswers implements PeerServer.Service {
       long term,
       @Nullable History history)
       throws IOException {
-    var guard = history == null ? null : GroupStorage.historyOf(division);
-    if (history != null && guard != null) {
-      guard.follow(header.getRequestorId().toStringUtf8(), term, history);
+    if (history != null) {
+      GroupStorage.historyOf(division)
+          .follow(header.getRequestorId().toStringUtf8(), term, history);
     }
   }
 
@@ -300,20 +292,19 @@ final class PeerAnswers implements PeerServer.Service {
       awaitOpen(request.getServerRequest());
     }
     var division = division(request.getServerRequest());
-    var guard = VoteGuard.of(division);
-    if (guard != null) {
-      guard.requireAllowed(request);
-    }
+    var own = RatisStateMachine.of(division);
+    var guard = own.storage().votes();
+    guard.requireAllowed(request);
     var vote = voteDuringChange(division, request);
     if (vote == null) {
       vote =
-          request.getPreVote() && division.getStateMachine() instanceof RatisStateMachine<?> own
+          request.getPreVote()
               ? own.log().failoverElection().preVote(request)
               : server.requestVote(request);
     }
     VoteBridge.letNoLeaverCampaign(division); // a vote restarts the election timer
-    var history = GroupStorage.historyOf(division);
-    if (history != null && !vote.getServerReply().getSuccess()) {
+    var history = own.storage().history();
+    if (!vote.getServerReply().getSuccess()) {
       // No leader contacts a replica that the group has replaced.
       vote =
           vote.toBuilder()
@@ -321,7 +312,7 @@ final class PeerAnswers implements PeerServer.Service {
               .build();
     }
     // Ratis ignores a vote from an empty log, which the restriction has made safe.
-    return VoteGuard.isRestricted(division) ? vote.toBuilder().clearLastEntry().build() : vote;
+    return guard.isRestricted() ? vote.toBuilder().clearLastEntry().build() : vote;
   }
 
   /** Returns the vote in the cases that Ratis does not handle, and null in the others. */
@@ -362,8 +353,7 @@ final class PeerAnswers implements PeerServer.Service {
   }
 
   private static boolean runs(RaftServer.Division division) {
-    return division.getInfo().isAlive()
-        && (!(division.getStateMachine() instanceof RatisStateMachine<?> own) || own.runs());
+    return division.getInfo().isAlive() && RatisStateMachine.of(division).runs();
   }
 
   /** Returns the division that a request addresses. Fails if that is not running here. */
@@ -373,9 +363,10 @@ final class PeerAnswers implements PeerServer.Service {
     }
     var division = server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
     requireRunning(division);
-    if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
-      own.log().peers().admit(RaftPeerId.valueOf(request.getRequestorId()));
-    }
+    RatisStateMachine.of(division)
+        .log()
+        .peers()
+        .admit(RaftPeerId.valueOf(request.getRequestorId()));
     return division;
   }
 
@@ -391,7 +382,7 @@ final class PeerAnswers implements PeerServer.Service {
 
   private static boolean isOnlyVoter(RaftServer.Division division) {
     return DivisionBridge.isElectable(division)
-        && !VoteGuard.isRestricted(division)
+        && !VoteGuard.of(division).isRestricted()
         && division.getRaftConf().getCurrentPeers().size() == 1;
   }
 
@@ -406,23 +397,20 @@ final class PeerAnswers implements PeerServer.Service {
     var division = division(request.getServerRequest());
     var history =
         admitLeader(division, request.getServerRequest(), request.getLeaderTerm(), request);
-    if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
-      own.log().peers().contactedByLeader();
-      own.holds().announced(request.getLeaderTerm(), HoldFields.recoveryIndex(request));
-    }
+    var own = RatisStateMachine.of(division);
+    own.log().peers().contactedByLeader();
+    own.holds().announced(request.getLeaderTerm(), HoldFields.recoveryIndex(request));
     var reply = appendInOrder(division, withVerifiedCommit(request));
     requireRunning(division); // another request may have brought a term that could not be written
     learn(division, request.getServerRequest(), request.getLeaderTerm(), history);
     VoteBridge.letNoLeaverCampaign(division);
-    if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
-      if (request.getLeaderTerm() == division.getInfo().getCurrentTerm()) {
-        own.lag().announced(request.getLeaderTerm(), commitIndex(request));
-      }
-      var notices = own.log().notices();
-      reply =
-          reply.thenApply(answer ->
-              notices.disks().addTo(notices.addTo(answer, own.isFitToLead()), own.diskNotice()));
+    if (request.getLeaderTerm() == division.getInfo().getCurrentTerm()) {
+      own.lag().announced(request.getLeaderTerm(), commitIndex(request));
     }
+    var notices = own.log().notices();
+    reply =
+        reply.thenApply(answer ->
+            notices.disks().addTo(notices.addTo(answer, own.isFitToLead()), own.diskNotice()));
     if (request.getEntriesCount() == 0) {
       return reply;
     }
@@ -489,19 +477,15 @@ final class PeerAnswers implements PeerServer.Service {
       CompletableFuture<AppendEntriesReplyProto> flushed,
       long waitedMillis) {
     try {
+      var own = RatisStateMachine.of(division);
       var log = division.getRaftLog();
       // Ratis accepts the entries after a snapshot before the snapshot is durable.
-      boolean fsynced =
-          log.getFlushIndex() >= answer.getMatchIndex()
-              && !(division.getStateMachine() instanceof RatisStateMachine<?> state
-                  && state.installsSnapshot());
+      boolean fsynced = log.getFlushIndex() >= answer.getMatchIndex() && !own.installsSnapshot();
       // Only the leader of a later term can have replaced the entries.
       if (division.getInfo().getCurrentTerm() != term) {
         flushed.completeExceptionally(new IOException("term " + term + " has ended"));
       } else if (fsynced) {
-        if (division.getStateMachine() instanceof RatisStateMachine<?> own) {
-          own.cache().evict(); // before the request's memory is released
-        }
+        own.cache().evict(); // before the request's memory is released
         flushed.complete(answer);
       } else if (!division.getInfo().isAlive() || log.getNextIndex() <= answer.getMatchIndex()) {
         flushed.completeExceptionally(

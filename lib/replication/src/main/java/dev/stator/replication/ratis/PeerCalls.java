@@ -5,6 +5,7 @@ import dev.stator.replication.memory.LogMemory;
 import dev.stator.replication.ratis.history.HistoryMessages;
 import dev.stator.replication.ratis.internals.RaftSettings;
 import dev.stator.replication.ratis.leader.HeartbeatSender;
+import dev.stator.replication.ratis.message.AppendRequest;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HeartbeatBatch.Heartbeat;
 import dev.stator.replication.ratis.message.LogReport;
@@ -159,13 +160,14 @@ final class PeerCalls implements RaftServerRpc {
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
       throws IOException {
-    return appendEntries(request, () -> {});
+    return appendEntries(new AppendRequest(request, ByteString.EMPTY), () -> {});
   }
 
-  AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request, Runnable meanwhile)
+  AppendEntriesReplyProto appendEntries(AppendRequest request, Runnable meanwhile)
       throws IOException {
+    var address = address(request.proto().getServerRequest().getReplyId());
     return AppendEntriesReplyProto.parseFrom(
-        call(APPEND_ENTRIES, request.getServerRequest(), request, meanwhile));
+        client.call(address, APPEND_ENTRIES, request.encode(), meanwhile));
   }
 
   @Override
@@ -175,21 +177,16 @@ final class PeerCalls implements RaftServerRpc {
     if (request.getPreVote() && StallFailover.isStalled(division)) {
       throw new IOException(division.getMemberId() + " is stalled");
     }
-    var guard = VoteGuard.of(division);
-    if (guard != null) {
-      guard.requireAllowed(request); // a candidate counts its own vote
-    }
-    long extraNanos =
-        !request.getPreVote() && division.getStateMachine() instanceof RatisStateMachine<?> own
-            ? own.log().candidacy().extraWaitNanos()
-            : 0;
+    var own = RatisStateMachine.of(division);
+    own.storage().votes().requireAllowed(request); // a candidate counts its own vote
+    long extraNanos = request.getPreVote() ? 0 : own.log().candidacy().extraWaitNanos();
     var address = address(request.getServerRequest().getReplyId());
     var reply =
         RequestVoteReplyProto.parseFrom(
             client.call(address, REQUEST_VOTE, request.toByteArray(), extraNanos, () -> {}));
-    var history = GroupStorage.historyOf(division);
+    var history = own.storage().history();
     var ofVoter = HistoryMessages.in(reply);
-    if (history != null && ofVoter != null) {
+    if (ofVoter != null) {
       history.compareWithVoter(request.getServerRequest().getReplyId().toStringUtf8(), ofVoter);
     }
     return reply;

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -168,15 +167,12 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   private boolean hasConflict(RaftServer.Division division) {
-    var history = GroupStorage.historyOf(division);
-    return history != null && history.hasConflict() && alive();
+    return GroupStorage.historyOf(division).hasConflict() && alive();
   }
 
   /** Ratis's own contact time also restarts after each vote and failed election. */
   private static long leaderContactMillis(RaftServer.Division division) {
-    return division.getStateMachine() instanceof RatisStateMachine<?> own
-        ? own.lag().silenceMillis()
-        : Long.MAX_VALUE;
+    return RatisStateMachine.of(division).lag().silenceMillis();
   }
 
   @Override
@@ -193,11 +189,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   public @Nullable Duration timeBehind() {
     var lag = lag();
     try {
-      return lag == null
-              && alive()
-              && log.division().getStateMachine() instanceof RatisStateMachine<?> own
-          ? own.lag().timeBehind()
-          : lag;
+      return lag == null && alive() ? RatisStateMachine.of(log.division()).lag().timeBehind() : lag;
     } catch (IOException gone) {
       return null;
     }
@@ -230,8 +222,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   @Override
   public void scrub(LongConsumer throttleBytes) {
     try {
-      if (alive() && log.division().getStateMachine() instanceof RatisStateMachine<?> own) {
-        own.scrub().checkAll(throttleBytes);
+      if (alive()) {
+        RatisStateMachine.of(log.division()).scrub().checkAll(throttleBytes);
       }
     } catch (IOException gone) {
       LOG.debug("group {} is closed", groupId, gone);
@@ -241,8 +233,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   @Override
   public boolean isVoteRestricted() {
     try {
-      var history = GroupStorage.historyOf(log.division());
-      return VoteGuard.isRestricted(log.division()) || (history != null && history.isSuspended());
+      var storage = RatisStateMachine.of(log.division()).storage();
+      return storage.votes().isRestricted() || storage.history().isSuspended();
     } catch (IOException gone) {
       return false;
     }
@@ -251,7 +243,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   @Override
   public List<String> awaitedVoters() {
     try {
-      return Objects.requireNonNull(VoteGuard.of(log.division())).awaitedVoters();
+      return VoteGuard.of(log.division()).awaitedVoters();
     } catch (IOException gone) {
       return List.of();
     }
@@ -315,7 +307,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   private boolean campaignOnce() {
     try {
       // A group's first campaign has no pre-vote, which would enforce the restriction.
-      Objects.requireNonNull(VoteGuard.of(log.division())).requireElectable();
+      VoteGuard.of(log.division()).requireElectable();
       return DivisionBridge.campaign(log.division(), false);
     } catch (IOException gone) {
       return false;

@@ -220,8 +220,7 @@ final class RatisLog implements EntryLog {
   /** See {@link dev.stator.replication.ReplicatedLog#purgeThrough}. Blocks. */
   boolean purgeThrough(long index) {
     try {
-      return division().getStateMachine() instanceof RatisStateMachine<?> state
-          && state.purgeThrough(index);
+      return RatisStateMachine.of(division()).purgeThrough(index);
     } catch (IOException notThere) {
       return false;
     }
@@ -235,9 +234,7 @@ final class RatisLog implements EntryLog {
   boolean isCurrent(long silenceMillisMax, long unappliedEntriesMax) {
     try {
       var known = division();
-      if (!(known.getStateMachine() instanceof RatisStateMachine<?> state)) {
-        return false;
-      }
+      var state = RatisStateMachine.of(known);
       var info = known.getInfo();
       if (hasResigned(info.getCurrentTerm())) {
         return false;
@@ -267,9 +264,7 @@ final class RatisLog implements EntryLog {
   @Nullable Duration lag() {
     try {
       var known = division();
-      if (!(known.getStateMachine() instanceof RatisStateMachine<?> state)) {
-        return null;
-      }
+      var state = RatisStateMachine.of(known);
       long term = known.getInfo().getCurrentTerm();
       if (role() == Role.LEADING && isRecentlyConfirmed(term)) {
         state.lag().announced(term, known.getRaftLog().getLastCommittedIndex());

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,11 +78,11 @@ final class RatisRecovery implements GroupRecovery {
       throws IOException {
     var log = running(groupId);
     var division = log.division();
-    Objects.requireNonNull(VoteGuard.of(division)).limitToTerm(term);
+    VoteGuard.of(division).limitToTerm(term);
     if (log.lastPosition().term() >= term) {
       return;
     }
-    Objects.requireNonNull(GroupStorage.historyOf(division)).recovered(term);
+    GroupStorage.historyOf(division).recovered(term);
     // The first request ends any leadership or candidacy, so that the log no longer changes.
     long leaderTerm = Math.max(term, division.getInfo().getCurrentTerm() + 1);
     synchronized (log.configurationLock()) {

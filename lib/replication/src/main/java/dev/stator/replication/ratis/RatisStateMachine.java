@@ -120,6 +120,11 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     this.snapshots = new FollowerSnapshots(replica, log, executor, snapshotWanted);
   }
 
+  /** Returns the state machine of a division. {@link RatisProcess} creates no other kind. */
+  static RatisStateMachine<?> of(RaftServer.Division division) {
+    return (RatisStateMachine<?>) division.getStateMachine();
+  }
+
   @Override
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {

@@ -66,10 +66,7 @@ final class StallFailover {
 
   /** Whether a replica must not campaign, because it could not serve. */
   static boolean isStalled(RaftServer.Division division) {
-    var current =
-        division.getStateMachine() instanceof RatisStateMachine<?> own
-            ? own.stallFailover().timer
-            : null;
+    var current = RatisStateMachine.of(division).stallFailover().timer;
     return current != null && current.isStalled();
   }
 

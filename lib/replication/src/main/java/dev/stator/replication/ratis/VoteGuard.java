@@ -17,7 +17,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,16 +67,8 @@ final class VoteGuard {
     this.executor = executor;
   }
 
-  /** Returns the guard of a division, or null if it has another state machine. */
-  static @Nullable VoteGuard of(RaftServer.Division division) {
-    return division.getStateMachine() instanceof RatisStateMachine<?> own
-        ? own.storage().votes()
-        : null;
-  }
-
-  static boolean isRestricted(RaftServer.Division division) {
-    var guard = of(division);
-    return guard != null && guard.isRestricted();
+  static VoteGuard of(RaftServer.Division division) {
+    return RatisStateMachine.of(division).storage().votes();
   }
 
   boolean isRestricted() {

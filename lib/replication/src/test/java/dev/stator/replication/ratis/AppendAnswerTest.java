@@ -66,10 +66,10 @@ class AppendAnswerTest extends FollowerFixture {
   void entriesThatALaterLeaderMayHaveReplacedAreNotAcknowledged() throws Exception {
     try (var follower = follower()) {
       var port = new PeerAnswers(follower);
-      flushing = new CompletableFuture<>();
+      stallFsync();
       var earlier = send(port, -1, 2);
       var later = port.append(request(-1, 3).setLeaderTerm(TERM + 1).build());
-      flushing.complete(null);
+      resumeFsync();
       assertEquals(AppendResult.SUCCESS, Futures.get(later).getResult());
       assertNotNull(Futures.get(earlier.handle((_, failure) -> failure)));
     }
@@ -99,7 +99,7 @@ class AppendAnswerTest extends FollowerFixture {
     CompletableFuture<AppendEntriesReplyProto> again;
     try (var follower = follower()) {
       var port = new PeerAnswers(follower);
-      flushing = new CompletableFuture<>();
+      stallFsync();
       var _ = send(port, -1, 2);
       again = send(port, -1, 2);
       assertFalse(again.isDone());

@@ -13,32 +13,25 @@ import dev.stator.replication.transport.ClusterCheck;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
-import dev.stator.testing.TestPorts;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -49,36 +42,26 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Slow
-class ArrivalTest {
+class ArrivalTest extends FollowerFixture {
   private static final int ENTRIES = 5;
 
-  @TempDir Path dir;
   private final AtomicLong logicalClock = new AtomicLong();
 
   /** Notes when entries arrive and when they are applied. */
   private final class Noting extends BaseStateMachine {
     private final Map<TermIndex, Long> arrived = new ConcurrentHashMap<>();
-    private final Map<TermIndex, Long> applied = new ConcurrentHashMap<>();
     private final Map<TermIndex, Object> contexts = new ConcurrentHashMap<>();
-    private final AtomicInteger repeated = new AtomicInteger();
-    private final List<RaftPeerRole> roles = new ArrayList<>();
 
     @Override
     public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
       long now = logicalClock.incrementAndGet();
-      if (arrived.putIfAbsent(TermIndex.valueOf(entry), now) != null) {
-        repeated.incrementAndGet();
-      }
-      synchronized (roles) {
-        roles.add(role);
-      }
+      arrived.put(TermIndex.valueOf(entry), now);
       return super.startTransaction(entry, role).setStateMachineContext(now);
     }
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
       var at = TermIndex.valueOf(transaction.getLogEntry());
-      applied.put(at, logicalClock.incrementAndGet());
       var context = transaction.getStateMachineContext();
       if (context != null) {
         contexts.put(at, context);
@@ -89,76 +72,48 @@ class ArrivalTest {
 
   @Test
   void aFollowerIsToldOfAnEntryWhenItIsAppended() throws Exception {
-    var group = RaftGroupId.valueOf(UUID.randomUUID());
-    var peers = List.of(peer("n1"), peer("n2"), peer("n3"));
-    var machines = new ConcurrentHashMap<String, Noting>();
-    var servers = new ArrayList<RaftServer>();
-    try {
-      for (var peer : peers) {
-        var machine = new Noting();
-        machines.put(peer.id(), machine);
-        servers.add(server(peer, RaftGroup.valueOf(group, RatisCalls.peers(peers)), machine));
-      }
-      var leader = servers.getFirst().getDivision(group);
-      Await.until(
-          "n1 leads",
-          () -> {
-            DivisionBridge.campaign(leader, true);
-            return leader.getInfo().isLeaderReady();
-          });
-      var calls = new RatisCalls("n1");
-      for (int i = 0; i < ENTRIES; i++) {
-        var reply =
-            Futures.get(
-                servers
-                    .getFirst()
-                    .submitClientRequestAsync(calls.write(group, Message.valueOf("entry " + i))));
-        long replied = logicalClock.incrementAndGet();
-        assertTrue(reply.isSuccess(), reply.toString());
-        check(
-            machines,
-            TermIndex.valueOf(leader.getInfo().getCurrentTerm(), reply.getLogIndex()),
-            replied);
-      }
-      assertTrue(
-          Objects.requireNonNull(machines.get("n1")).arrived.isEmpty(),
-          "the leader's own entries do not arrive");
-    } finally {
-      for (var server : servers) {
-        server.close();
-      }
+    var machine = new Noting();
+    try (var server = server(machine, peer("n1"), peer("n2"), peer("n3"))) {
+      DivisionBridge.pauseElections(server.getDivision(group));
+      var follower = (RaftServerAsynchronousProtocol) server;
+      Futures.get(follower.appendEntriesAsync(request(-1, ENTRIES).build()));
+      assertEquals(ENTRIES, machine.arrived.size());
+      assertEquals(Map.of(), machine.contexts);
+
+      Futures.get(
+          follower.appendEntriesAsync(request(-1, ENTRIES).setLeaderCommit(ENTRIES - 1).build()));
+
+      Await.until("all are applied", () -> machine.contexts.size() == ENTRIES);
+      assertEquals(machine.arrived, machine.contexts, "the note of the append is there at apply");
+      assertEquals(ENTRIES, logicalClock.get(), "an entry is announced once");
     }
   }
 
-  private static void check(Map<String, Noting> machines, TermIndex entry, long replied) {
-    boolean beforeReply = false;
-    for (var id : List.of("n2", "n3")) {
-      var follower = Objects.requireNonNull(machines.get(id));
-      Await.until(id + " applies " + entry, () -> follower.contexts.containsKey(entry));
-      long arrived = follower.arrived.getOrDefault(entry, Long.MAX_VALUE);
-      long applied = follower.applied.getOrDefault(entry, Long.MIN_VALUE);
-      assertEquals(
-          follower.contexts.get(entry), arrived, "the note of the append is there at apply");
-      assertTrue(arrived <= applied, "it arrived before it was applied");
-      assertEquals(0, follower.repeated.get(), "an entry is announced once");
-      synchronized (follower.roles) {
-        assertTrue(
-            follower.roles.stream().allMatch(role -> role == RaftPeerRole.FOLLOWER),
-            follower.roles.toString());
-      }
-      beforeReply |= arrived < replied;
+  @Test
+  void theLeadersOwnEntriesDoNotArrive() throws Exception {
+    var machine = new Noting();
+    try (var server = server(machine, peer("n1"))) {
+      var leader = server.getDivision(group);
+      DivisionBridge.campaign(leader, true);
+      Await.until("n1 leads", () -> leader.getInfo().isLeaderReady());
+
+      var write = new RatisCalls("n1").write(group, Message.valueOf("entry"));
+
+      assertTrue(Futures.get(server.submitClientRequestAsync(write)).isSuccess());
+      assertEquals(Map.of(), machine.arrived);
     }
-    assertTrue(beforeReply, "a majority had the entry before the leader answered");
   }
 
-  private RaftServer server(Peer peer, RaftGroup group, Noting machine) throws Exception {
+  /** Starts the first peer with Ratis alone, which handles no request from the network. */
+  private RaftServer server(Noting machine, Peer... peers) throws Exception {
+    var peer = peers[0];
     var config = LoopbackCluster.manualElectionConfig(dir.resolve(peer.id()), peer);
     var log = Files.createDirectories(config.dir().resolve("log"));
     var trash = Files.createDirectories(config.dir().resolve("trash"));
     var server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(peer.id()))
-            .setGroup(group)
+            .setGroup(RaftGroup.valueOf(group, RatisCalls.peers(List.of(peers))))
             .setProperties(RaftSettings.of(config, new PeerRpc(), log, trash))
             .setParameters(PeerRpc.parameters(TestMemory.ample(), Security.NONE, ClusterCheck.NONE))
             .setOption(RaftStorage.StartupOption.FORMAT)
@@ -166,9 +121,5 @@ class ArrivalTest {
             .build();
     server.start();
     return server;
-  }
-
-  private static Peer peer(String id) throws Exception {
-    return new Peer(id, "127.0.0.1:" + TestPorts.reserve(), "");
   }
 }

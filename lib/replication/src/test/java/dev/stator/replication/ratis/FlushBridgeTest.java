@@ -68,7 +68,7 @@ class FlushBridgeTest extends FollowerFixture {
       cluster
           .state("n1")
           .beforeCopies(() -> {
-            var storage = ((RatisStateMachine<?>) started.join().getStateMachine()).storage();
+            var storage = RatisStateMachine.of(started.join()).storage();
             storage.truncating(2);
             storage.truncating(1);
           });

@@ -1,17 +1,14 @@
 package dev.stator.replication.ratis;
 
+import dev.stator.replication.Futures;
 import dev.stator.replication.LoopbackCluster;
 import dev.stator.replication.Peer;
-import dev.stator.replication.memory.TestMemory;
-import dev.stator.replication.ratis.internals.RaftSettings;
-import dev.stator.replication.ratis.message.RatisCalls;
-import dev.stator.replication.transport.ClusterCheck;
-import dev.stator.runtime.security.Security;
+import dev.stator.replication.lease.LeaseStamp;
+import dev.stator.replication.replica.EntryFrame;
 import dev.stator.testing.TestPorts;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -21,24 +18,38 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs n1 of a group of three. The test sends the requests of its leader, n2. */
 abstract class FollowerFixture {
   static final long TERM = 1_000;
+  private static final ClientId LEADER_CLIENT = ClientId.randomId();
 
   @TempDir Path dir;
 
-  final RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
+  RaftGroupId group;
+  private LoopbackCluster cluster;
   private long calls;
-  volatile CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
+  private final CompletableFuture<Void> fsyncResumed = new CompletableFuture<>();
+
+  @BeforeEach
+  void createCluster() throws IOException {
+    cluster = new LoopbackCluster(dir, 3, false).manualElections();
+    group = RaftGroupId.valueOf(cluster.groupId());
+  }
+
+  @AfterEach
+  void closeCluster() {
+    resumeFsync();
+    cluster.close();
+  }
 
   CompletableFuture<AppendEntriesReplyProto> send(PeerAnswers port, long previous, int count)
       throws Exception {
@@ -67,42 +78,47 @@ abstract class FollowerFixture {
   }
 
   private static LogEntryProto entry(long index) {
+    var frame = EntryFrame.encode(new LeaseStamp(1, index + 1, 0, 0), new byte[0], List.of());
     return LogEntryProto.newBuilder()
         .setTerm(TERM)
         .setIndex(index)
         .setStateMachineLogEntry(
-            StateMachineLogEntryProto.newBuilder().setClientId(ClientId.randomId().toByteString()))
+            StateMachineLogEntryProto.newBuilder()
+                .setClientId(LEADER_CLIENT.toByteString())
+                .setCallId(index)
+                .setLogData(ByteString.copyFrom(frame)))
         .build();
   }
 
-  RaftServer follower() throws Exception {
-    return follower(RaftStorage.StartupOption.FORMAT);
+  /** Starts n1, or restarts it with its files. */
+  RaftServer follower() throws IOException {
+    cluster.stop("n1");
+    cluster.start(cluster.peers().getFirst(), cluster.peers());
+    return division().getRaftServer();
   }
 
-  RaftServer follower(RaftStorage.StartupOption option) throws Exception {
-    var peers = List.of(peer("n1"), peer("n2"), peer("n3"));
-    var config = LoopbackCluster.manualElectionConfig(dir, peers.getFirst());
-    var log = Files.createDirectories(dir.resolve("log"));
-    var trash = Files.createDirectories(dir.resolve("trash"));
-    var server =
-        RaftServer.newBuilder()
-            .setServerId(RaftPeerId.valueOf("n1"))
-            .setGroup(RaftGroup.valueOf(group, RatisCalls.peers(peers)))
-            .setProperties(RaftSettings.of(config, new PeerRpc(), log, trash))
-            .setParameters(PeerRpc.parameters(TestMemory.ample(), Security.NONE, ClusterCheck.NONE))
-            .setOption(option)
-            .setStateMachine(new SlowToFlush())
-            .build();
-    server.start();
-    return server;
+  RaftServer.Division division() throws IOException {
+    return ((RatisGroup<?>) cluster.log("n1")).log().division();
   }
 
-  /** The log waits for it with every flush. */
-  private final class SlowToFlush extends BaseStateMachine {
-    @Override
-    public CompletableFuture<Void> flush(long index) {
-      return flushing;
-    }
+  /** Holds the monitor under which entries become durable, until {@link #resumeFsync}. */
+  void stallFsync() throws IOException, ReflectiveOperationException {
+    var field = GroupStorage.class.getDeclaredField("durability");
+    field.setAccessible(true);
+    var monitor = field.get(RatisStateMachine.of(division()).storage());
+    var held = new CompletableFuture<Void>();
+    var _ =
+        Futures.runAsync(() -> {
+          synchronized (monitor) {
+            held.complete(null);
+            fsyncResumed.join();
+          }
+        });
+    Futures.get(held);
+  }
+
+  void resumeFsync() {
+    fsyncResumed.complete(null);
   }
 
   static Peer peer(String id) throws Exception {

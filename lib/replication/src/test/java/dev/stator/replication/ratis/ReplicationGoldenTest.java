@@ -2,6 +2,7 @@ package dev.stator.replication.ratis;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.lease.LeaseStamp;
+import dev.stator.replication.ratis.message.AppendRequest;
 import dev.stator.replication.ratis.message.HeartbeatBatch;
 import dev.stator.replication.ratis.message.HoldFields;
 import dev.stator.replication.ratis.message.LogReport;
@@ -43,8 +44,10 @@ class ReplicationGoldenTest {
         "recovery index in an append request",
         7L,
         index ->
-            HoldFields.withRecoveryIndex(AppendEntriesRequestProto.getDefaultInstance(), index)
-                .toByteArray(),
+            new AppendRequest(
+                    AppendEntriesRequestProto.getDefaultInstance(),
+                    HoldFields.recoveryIndexField(index))
+                .encode(),
         bytes -> HoldFields.recoveryIndex(AppendEntriesRequestProto.parseFrom(bytes)));
     golden.check(
         "fetch progress in an install snapshot reply",

@@ -225,7 +225,6 @@ class SlowGroupTest {
   private Object durability(String node) throws IOException, ReflectiveOperationException {
     var field = GroupStorage.class.getDeclaredField("durability");
     field.setAccessible(true);
-    return Objects.requireNonNull(
-        field.get(((RatisStateMachine<?>) division(node).getStateMachine()).storage()));
+    return Objects.requireNonNull(field.get(RatisStateMachine.of(division(node)).storage()));
   }
 }

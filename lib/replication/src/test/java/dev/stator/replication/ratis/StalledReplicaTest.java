@@ -296,7 +296,7 @@ class StalledReplicaTest {
     for (String name : List.of("durability", "state")) {
       var field = GroupStorage.class.getDeclaredField(name);
       field.setAccessible(true);
-      block(field.get(((RatisStateMachine<?>) division(node).getStateMachine()).storage()));
+      block(field.get(RatisStateMachine.of(division(node)).storage()));
     }
   }
 

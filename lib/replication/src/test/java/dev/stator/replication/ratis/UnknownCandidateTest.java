@@ -1,6 +1,5 @@
 package dev.stator.replication.ratis;
 
-import static org.apache.ratis.server.storage.RaftStorage.StartupOption.RECOVER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,7 +24,7 @@ class UnknownCandidateTest extends FollowerFixture {
       Futures.get(send(new PeerAnswers(voter), -1, LAST_INDEX + 1));
       assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX + 1), "with a live leader");
     }
-    try (var voter = follower(RECOVER)) {
+    try (var voter = follower()) {
       assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX - 1), "for an older log");
       assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX), "for the same log");
       assertFalse(grants(voter, "n4", TERM - 1, LAST_INDEX + 1), "in an earlier term");
@@ -33,7 +32,7 @@ class UnknownCandidateTest extends FollowerFixture {
       assertTrue(grants(voter, "n4", TERM + 1, LAST_INDEX + 1));
       assertFalse(grants(voter, "n5", TERM + 1, LAST_INDEX + 2), "twice in a term");
     }
-    try (var voter = follower(RECOVER)) {
+    try (var voter = follower()) {
       assertFalse(grants(voter, "n5", TERM + 1, LAST_INDEX + 2), "twice, after a restart");
       assertTrue(grants(voter, "n5", TERM + 2, LAST_INDEX + 2));
     }

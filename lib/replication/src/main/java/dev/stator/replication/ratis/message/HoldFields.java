@@ -3,6 +3,7 @@ package dev.stator.replication.ratis.message;
 import dev.stator.replication.retention.LogHolds;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 
@@ -15,11 +16,9 @@ public final class HoldFields {
 
   private HoldFields() {}
 
-  public static AppendEntriesRequestProto withRecoveryIndex(
-      AppendEntriesRequestProto request, long index) {
-    return index == LogHolds.NONE
-        ? request
-        : request.toBuilder().setUnknownFields(field(index)).build();
+  /** Returns the encoded field for an {@link AppendRequest}; empty if there is no such index. */
+  public static ByteString recoveryIndexField(long index) {
+    return index == LogHolds.NONE ? ByteString.EMPTY : field(index).toByteString();
   }
 
   public static long recoveryIndex(AppendEntriesRequestProto request) {
