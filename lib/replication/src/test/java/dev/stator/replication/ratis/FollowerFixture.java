@@ -37,7 +37,7 @@ abstract class FollowerFixture {
   RaftGroupId group;
   private LoopbackCluster cluster;
   private long calls;
-  private final CompletableFuture<Void> fsyncResumed = new CompletableFuture<>();
+  private CompletableFuture<Void> fsyncResumed = CompletableFuture.completedFuture(null);
 
   @BeforeEach
   void createCluster() throws IOException {
@@ -107,11 +107,13 @@ abstract class FollowerFixture {
     field.setAccessible(true);
     var monitor = field.get(RatisStateMachine.of(division()).storage());
     var held = new CompletableFuture<Void>();
+    var resumed = new CompletableFuture<Void>();
+    fsyncResumed = resumed;
     var _ =
         Futures.runAsync(() -> {
           synchronized (monitor) {
             held.complete(null);
-            fsyncResumed.join();
+            resumed.join();
           }
         });
     Futures.get(held);
