@@ -183,9 +183,10 @@ class LogLimitsTest {
       write(cluster);
       awaitEqual(cluster, "n3");
       cluster.stop("n3");
-      Files.write(segments("n3").getFirst(), "not a log".getBytes(StandardCharsets.UTF_8));
+      var oldest = segments("n3").getFirst();
       cluster.logLimits(_ -> LogLimits.withOwnAccount().withReplicaRetention(Long.MAX_VALUE, 1));
       restart(cluster, "n3");
+      assertFalse(Files.exists(oldest));
       write(cluster);
       awaitEqual(cluster, "n3");
     }

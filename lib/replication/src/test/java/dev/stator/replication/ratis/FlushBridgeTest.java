@@ -39,19 +39,18 @@ class FlushBridgeTest extends FollowerFixture {
 
   @Test
   void everyChangeIsATruncationUnlessItsThreadHasAnnouncedASnapshot() throws Exception {
-    try (var follower = follower()) {
-      var log = follower.getDivision(group).getRaftLog();
-      var bridge = FlushBridge.install(log, new Recorder());
-      Futures.get(send(new PeerAnswers(follower), -1, 5));
+    var follower = follower();
+    var log = follower.getDivision(group).getRaftLog();
+    var bridge = FlushBridge.install(log, new Recorder());
+    Futures.get(send(new PeerAnswers(follower), -1, 5));
 
-      Futures.get(log.truncate(4));
-      bridge.expectSnapshot();
-      Futures.get(log.truncate(3));
-      bridge.setUnconditionally(2, _ -> {});
-      bridge.setUnconditionally(2, _ -> {});
+    Futures.get(log.truncate(4));
+    bridge.expectSnapshot();
+    Futures.get(log.truncate(3));
+    bridge.setUnconditionally(2, _ -> {});
+    bridge.setUnconditionally(2, _ -> {});
 
-      assertEquals(List.of("truncated 3", "truncated 2", "replaced 2", "truncated 2"), events);
-    }
+    assertEquals(List.of("truncated 3", "truncated 2", "replaced 2", "truncated 2"), events);
   }
 
   /** Ratis drops the queued truncations, so their limit on the flush index must end too. */

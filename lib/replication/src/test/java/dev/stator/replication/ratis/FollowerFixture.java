@@ -92,9 +92,13 @@ abstract class FollowerFixture {
 
   /** Starts n1, or restarts it with its files. */
   RaftServer follower() throws IOException {
-    cluster.stop("n1");
+    stopFollower();
     cluster.start(cluster.peers().getFirst(), cluster.peers());
     return division().getRaftServer();
+  }
+
+  void stopFollower() {
+    cluster.stop("n1");
   }
 
   RaftServer.Division division() throws IOException {

@@ -20,22 +20,21 @@ class UnknownCandidateTest extends FollowerFixture {
 
   @Test
   void aVoteNeedsANewerLogNoLeaderAndNoOtherVoteInTheTerm() throws Exception {
-    try (var voter = follower()) {
-      Futures.get(send(new PeerAnswers(voter), -1, LAST_INDEX + 1));
-      assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX + 1), "with a live leader");
-    }
-    try (var voter = follower()) {
-      assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX - 1), "for an older log");
-      assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX), "for the same log");
-      assertFalse(grants(voter, "n4", TERM - 1, LAST_INDEX + 1), "in an earlier term");
-      assertEquals(TERM, voter.getDivision(group).getInfo().getCurrentTerm());
-      assertTrue(grants(voter, "n4", TERM + 1, LAST_INDEX + 1));
-      assertFalse(grants(voter, "n5", TERM + 1, LAST_INDEX + 2), "twice in a term");
-    }
-    try (var voter = follower()) {
-      assertFalse(grants(voter, "n5", TERM + 1, LAST_INDEX + 2), "twice, after a restart");
-      assertTrue(grants(voter, "n5", TERM + 2, LAST_INDEX + 2));
-    }
+    var voter = follower();
+    Futures.get(send(new PeerAnswers(voter), -1, LAST_INDEX + 1));
+    assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX + 1), "with a live leader");
+
+    voter = follower();
+    assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX - 1), "for an older log");
+    assertFalse(grants(voter, "n4", TERM + 1, LAST_INDEX), "for the same log");
+    assertFalse(grants(voter, "n4", TERM - 1, LAST_INDEX + 1), "in an earlier term");
+    assertEquals(TERM, voter.getDivision(group).getInfo().getCurrentTerm());
+    assertTrue(grants(voter, "n4", TERM + 1, LAST_INDEX + 1));
+    assertFalse(grants(voter, "n5", TERM + 1, LAST_INDEX + 2), "twice in a term");
+
+    voter = follower();
+    assertFalse(grants(voter, "n5", TERM + 1, LAST_INDEX + 2), "twice, after a restart");
+    assertTrue(grants(voter, "n5", TERM + 2, LAST_INDEX + 2));
   }
 
   private boolean grants(RaftServer voter, String candidate, long term, long lastIndex)
