@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.Futures;
-import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.testing.Slow;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
@@ -138,13 +136,5 @@ class AppendAnswerTest extends FollowerFixture {
       Futures.get(port.answer(PeerCalls.INSTALL_SNAPSHOT, late.build().toByteArray()));
       assertEquals(2, follower.getDivision(group).getRaftConf().getLogEntryIndex());
     }
-  }
-
-  private static LogEntryProto voters(long term, long index, String... ids) throws Exception {
-    var entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index);
-    for (String id : ids) {
-      entry.getConfigurationEntryBuilder().addPeers(RatisCalls.peer(peer(id)).getRaftPeerProto());
-    }
-    return entry.build();
   }
 }

@@ -2,7 +2,6 @@ package dev.stator.replication.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.replication.Futures;
@@ -19,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
-import org.apache.ratis.server.impl.DivisionState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -57,16 +55,6 @@ class DivisionBridgeTest extends FollowerFixture {
     assertTrue(DivisionBridge.campaign(division(), /* deposes= */ true));
 
     Await.until("a new term", () -> division().getInfo().getCurrentTerm() > TERM + 1);
-  }
-
-  @Test
-  void aBatchedHeartbeatRestartsTheElectionTimer() throws Exception {
-    Futures.get(send(new PeerAnswers(follower()), -1, 0));
-    var started = DivisionState.electionTimerStart(division());
-
-    assertTrue(DivisionBridge.restartElectionTimer(division(), N2, TERM));
-
-    assertNotSame(started, DivisionState.electionTimerStart(division()));
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.stator.replication.Futures;
 import dev.stator.replication.LoopbackCluster;
 import dev.stator.replication.Peer;
 import dev.stator.replication.lease.LeaseStamp;
+import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.replication.replica.EntryFrame;
 import dev.stator.testing.TestPorts;
 import java.io.IOException;
@@ -125,6 +126,14 @@ abstract class FollowerFixture {
 
   void resumeFsync() {
     fsyncResumed.complete(null);
+  }
+
+  static LogEntryProto voters(long term, long index, String... ids) throws Exception {
+    var entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index);
+    for (String id : ids) {
+      entry.getConfigurationEntryBuilder().addPeers(RatisCalls.peer(peer(id)).getRaftPeerProto());
+    }
+    return entry.build();
   }
 
   static Peer peer(String id) throws Exception {
