@@ -5,25 +5,39 @@ import { href, useSearchParam } from '../app/router';
 import type { PageProps } from '../app/router';
 import { TablePicker } from '../tables/TablePicker';
 import { Alert, Button, Page, QueryView, Tabs } from '../ui';
-import { formatDuration, formatNumber } from '../ui/format';
+import { formatDuration, formatNumber, formatTime } from '../ui/format';
 import { CostView } from './CostView';
 import { FindingList } from './FindingList';
 import { findingCount } from './report';
-import type { AdvisorResponse } from './report';
+import type { AdvisorResponse, Report } from './report';
+import { scopeRequest } from './scope';
+import { ScopeForm } from './ScopeForm';
 import './advisor.css';
 
 const POLL_MILLIS = 10_000;
 
-/** `#/advisor` and `#/advisor/cost`. With `?table=NAME`, they cover one table. */
+/** `#/advisor` and `#/advisor/cost`, with the optional parameters `table`, `from`, `to` and `scale`. */
 export function AdvisorPage({ params }: PageProps): JSX.Element {
   const [table, setTable] = useSearchParam('table');
-  const scope = { table: table === '' ? undefined : table };
-  const query = useQuery((signal) => call<AdvisorResponse>('advisor/report', scope, signal), [table], {
-    pollMillis: POLL_MILLIS,
-  });
+  const [from] = useSearchParam('from');
+  const [to] = useSearchParam('to');
+  const [scale] = useSearchParam('scale');
+  const scope = Object.fromEntries(
+    Object.entries({ table, from, to, scale }).filter(([, value]) => value !== ''),
+  );
+  const query = useQuery(
+    (signal) =>
+      call<AdvisorResponse>(
+        'advisor/report',
+        { table: scope.table, ...scopeRequest({ from, to, scale }) },
+        signal,
+      ),
+    [table, from, to, scale],
+    { pollMillis: POLL_MILLIS },
+  );
   const tab = params.tab === 'cost' ? 'cost' : 'findings';
   const latest = query.data?.report;
-  const period = latest ? ` in the last ${formatDuration(latest.periodSeconds * 1000)}` : '';
+  const period = latest ? describeScope(latest) : '';
   const tabs = [
     {
       id: 'findings',
@@ -45,6 +59,7 @@ export function AdvisorPage({ params }: PageProps): JSX.Element {
         </div>
       }
     >
+      <ScopeForm key={`${from} ${to} ${scale}`} params={{ from, to, scale }} />
       <Tabs label="Advisor" tabs={tabs} selected={tab} />
       <QueryView query={query}>
         {({ report, priceError }) => (
@@ -62,4 +77,9 @@ export function AdvisorPage({ params }: PageProps): JSX.Element {
       </QueryView>
     </Page>
   );
+}
+
+function describeScope({ fromMillis, toMillis, periodSeconds, scale }: Report): string {
+  const period = ` from ${formatTime(fromMillis)} to ${formatTime(toMillis)} (${formatDuration(1000 * periodSeconds)})`;
+  return scale === 1 ? period : `${period}, multiplied by ${scale}`;
 }

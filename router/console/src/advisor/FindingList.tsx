@@ -20,8 +20,8 @@ export function FindingList({ report }: { report: Report }): JSX.Element {
     return (
       <Card>
         <Empty title="No findings">
-          The advisor looks for throttling, hot keys, items near the size limit, heavy scans and unused
-          indexes. Findings appear a few seconds after the requests that cause them.
+          The advisor looks for throttling, peaks above capacity, hot keys, items near the size limit, heavy
+          scans and unused indexes. Findings appear a few seconds after the requests that cause them.
         </Empty>
       </Card>
     );
@@ -57,7 +57,7 @@ function FindingCard({ finding }: { finding: Finding }): JSX.Element {
           {finding.index !== null && `, index ${finding.index}`}
         </span>
         <span class="spacer" />
-        <span class="muted small">Last {formatDuration(finding.periodSeconds * 1000)}</span>
+        <span class="muted small">Over {formatDuration(finding.periodSeconds * 1000)}</span>
       </div>
       <p>{finding.evidence}</p>
       {finding.keys.length > 0 && (
@@ -97,6 +97,8 @@ function nextStep({ kind, cause, table }: Finding): { label: string; href: strin
       return cause === 'key-range'
         ? { label: 'Heat map', href: href('/heat', { table, metric: 'throttled' }) }
         : { label: 'Cluster', href: href('/cluster') };
+    case 'over-capacity':
+      return { label: 'Capacity', href: tableHref(table, 'capacity') };
     case 'hot-key':
       return { label: 'Heat map', href: href('/heat', { table }) };
     case 'scan-heavy':

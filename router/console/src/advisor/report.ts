@@ -7,6 +7,10 @@ export interface AdvisorResponse {
 
 /** Findings and costs. Both lists are limited to the most important entries. */
 export interface Report {
+  fromMillis: number;
+  toMillis: number;
+  /** The factor for all measured rates. */
+  scale: number;
   periodSeconds: number;
   caveats: string[];
   findingCounts: Record<Severity, number>;
@@ -18,7 +22,8 @@ export interface Report {
 export type Severity = 'critical' | 'warning' | 'info';
 
 /** The rule that produced a finding. */
-export type FindingKind = 'throttling' | 'hot-key' | 'large-item' | 'scan-heavy' | 'unused-index';
+export type FindingKind =
+  'throttling' | 'over-capacity' | 'hot-key' | 'large-item' | 'scan-heavy' | 'unused-index';
 
 /** Identifies a table in any account and region of the cluster. */
 export interface TableName {

@@ -8,6 +8,7 @@ import { scaleMax } from './colorScale';
 import './heat.css';
 import { HeatLegend } from './HeatLegend';
 import { HeatPlot } from './HeatPlot';
+import { KeyList } from './HottestKeys';
 import { describeChange } from './labels';
 import { RangeDetails } from './RangeDetails';
 import { METRICS, type Change, type HeatGrid, type KeyRange, type Metric } from './types';
@@ -82,6 +83,7 @@ export function ControlledHeatMap({
         }
       </QueryView>
       {selected && <RangeDetails range={selected} onClose={() => onSelect(undefined)} />}
+      {query.data && <KeyList grid={query.data} onSelect={onSelect} />}
       <ChangeList changes={query.data?.changes ?? []} />
     </div>
   );

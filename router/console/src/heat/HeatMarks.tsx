@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { percent, placeSections, rowCount, xOf, yOf } from './cells';
 import { MARK_COLORS } from './colorScale';
 import type { HeatGrid, KeyRange } from './types';
@@ -7,10 +7,12 @@ interface Props {
   grid: HeatGrid;
   selected: KeyRange | undefined;
   pointed: KeyRange | undefined;
+  /** Drawn over the lines, and under the other marks. */
+  children: ComponentChildren;
 }
 
 /** Draws sections, partition boundaries, splits, merges and the selection over the cells. */
-export function HeatMarks({ grid, selected, pointed }: Props): JSX.Element {
+export function HeatMarks({ grid, selected, pointed, children }: Props): JSX.Element {
   const sections = placeSections(grid);
   return (
     <svg class="heat-marks" aria-hidden="true">
@@ -34,6 +36,7 @@ export function HeatMarks({ grid, selected, pointed }: Props): JSX.Element {
           );
         }),
       )}
+      {children}
       {grid.changes.map(({ millis, split, rightId, place }) => (
         <svg
           key={`${split ? 'split' : 'merge'} ${rightId}`}

@@ -30,7 +30,7 @@ export function HeatPage(): JSX.Element {
   return (
     <Page
       title="Heat map"
-      description="Load by key range over time. A thin bright line is a hot key: select it to see which."
+      description="Load by key range over time. A bright line is a hot key, and the hottest ones are labelled."
     >
       <Card>
         <div class="row end">

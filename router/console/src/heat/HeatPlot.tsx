@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { formatNumber, formatTime, plural } from '../ui/format';
 import {
   cellAt,
@@ -16,6 +16,8 @@ import {
 } from './cells';
 import { HeatCanvas } from './HeatCanvas';
 import { HeatMarks } from './HeatMarks';
+import { KeyLabels, KeyLines } from './HottestKeys';
+import { placeLabels } from './keyLabels';
 import { describeChange, describePeriod, describePositions, sectionName } from './labels';
 import type { HeatGrid, KeyRange, Section } from './types';
 
@@ -43,6 +45,7 @@ export function HeatPlot({ grid, max, unit, height, selected, onSelect }: Props)
   const cell = cursor && clampCell(grid, cursor);
   const pointed = cell && rangeOf(grid, cell);
   const lines = cell && pointed ? describeCell(grid, cell, pointed, unit) : [];
+  const labels = useMemo(() => placeLabels(grid, height), [grid, height]);
 
   function cellOf(event: MouseEvent): Cell {
     const box = (event.currentTarget as HTMLElement).getBoundingClientRect();
@@ -95,7 +98,9 @@ export function HeatPlot({ grid, max, unit, height, selected, onSelect }: Props)
         onKeyDown={onKeyDown}
       >
         <HeatCanvas grid={grid} max={max} />
-        <HeatMarks grid={grid} selected={selected} pointed={pointed} />
+        <HeatMarks grid={grid} selected={selected} pointed={pointed}>
+          <KeyLines grid={grid} labels={labels} max={max} />
+        </HeatMarks>
         {cell && (
           <Tooltip
             x={(cell.column + 0.5) / grid.columns.length}
@@ -104,6 +109,7 @@ export function HeatPlot({ grid, max, unit, height, selected, onSelect }: Props)
           />
         )}
       </div>
+      <KeyLabels labels={labels} />
       <div class="heat-times small muted" aria-hidden="true">
         {timeTicks(grid).map((millis) => (
           <span key={millis} style={{ left: percent(xOf(grid, millis)) }}>

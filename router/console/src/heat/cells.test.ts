@@ -18,6 +18,7 @@ const grid: HeatGrid = {
   sections: [section(1, 7), section(-2, 3)],
   columns: [[], [1, 90, 1, 1, 1, 1, 1, 1, 2, 1], Array<number>(10).fill(0), []],
   changes: [],
+  hottestKeys: [],
 };
 
 test('the pointer snaps to a much hotter row nearby, and only to that', () => {

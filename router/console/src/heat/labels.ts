@@ -1,7 +1,7 @@
 /** The heat map's texts, and the form of a selected range in the URL. */
 
 import { formatCompact, formatPercent, formatTime } from '../ui/format';
-import { POSITIONS, type Change, type HotKey, type KeyRange, type RangeLoad } from './types';
+import { POSITIONS, type Change, type KeyAttribute, type KeyRange, type RangeLoad } from './types';
 
 /** `Orders`, `Orders / byStatus` or `Other tables` */
 export function sectionName({ table, index }: { table: string | null; index: string | null }): string {
@@ -35,7 +35,8 @@ export function describeChange({ split, leftId, rightId }: Change): string {
 }
 
 /** `pk = "a", sk = 5` */
-export function describeKey({ attributes }: HotKey): string {
+export function describeKey({ attributes }: { attributes: KeyAttribute[] | null }): string {
+  if (attributes === null) return 'Hidden key';
   return attributes
     .map(({ name, type, value }) => `${name} = ${type === 'N' ? value : JSON.stringify(value)}`)
     .join(', ');

@@ -50,6 +50,27 @@ export interface HeatGrid {
   columns: number[][];
   /** Oldest first. */
   changes: Change[];
+  /** Hottest first. */
+  hottestKeys: PeakKey[];
+}
+
+/** One attribute of a key. */
+export interface KeyAttribute {
+  name: string;
+  type: 'S' | 'N' | 'B';
+  value: string;
+}
+
+/** A partition key with its highest rate in the period: in load units, or in throttled requests. */
+export interface PeakKey {
+  /** The section, and the row within it. */
+  id: number;
+  row: number;
+  /** Null if the user may not view keys. */
+  attributes: KeyAttribute[] | null;
+  peak: number;
+  /** The share of a DynamoDB partition's limit at the cluster's scale; null for throttled requests. */
+  limitShare: number | null;
 }
 
 /** A range of positions during a period; the body of `history/range`. */
@@ -63,7 +84,7 @@ export interface KeyRange {
 
 /** A hot key. Its rate is in load units or, if throttled, in requests. */
 export interface HotKey {
-  attributes: { name: string; type: 'S' | 'N' | 'B'; value: string }[];
+  attributes: KeyAttribute[];
   partitionKeyOnly: boolean;
   throttled: boolean;
   perSecond: number;

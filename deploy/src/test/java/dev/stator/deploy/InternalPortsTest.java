@@ -302,6 +302,7 @@ class InternalPortsTest {
             "ReadUsage",
             "ReadHeatGrid",
             "ReadRangeLoad",
+            "ReadLoadPeriod",
             "ReadTableSeries",
             "ReadNodeSeries",
             "ReadEvents",

@@ -1,4 +1,7 @@
 package dev.stator.control.service;
+import dev.stator.proto.wire.LoadPeriodMessage;
+import dev.stator.proto.wire.LoadPeriodRequest;
+import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.control.placement.history.LoadHistory;
 import dev.stator.model.history.HeatGrid;
@@ -91,7 +94,14 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
   @Override
   public void readUsage(UsagePageRequest request, StreamObserver<UsagePageMessage> observer) {
     var after = request.hasAfter() ? UsageCodec.decode(request.getAfter()) : null;
-    responder.onLeader(observer, () -> UsageCodec.encode(history.usage(after, request.getLimit())));
+    var recent = request.hasRecent() ? UsageCodec.decode(request.getRecent()) : null;
+    responder.onLeader(observer, () -> UsageCodec.encode(history.usage(recent, after, request.getLimit())));
+  }
+
+  @Override
+  public void readLoadPeriod(LoadPeriodRequest request, StreamObserver<LoadPeriodMessage> observer) {
+    var query = new LoadPeriod.Query(request.getFromMillis(), request.getToMillis(), request.getTableId());
+    responder.onLeader(observer, () -> UsageCodec.encode(history.loadPeriod(query)));
   }
 
   @Override

@@ -37,6 +37,7 @@ final class InternalCalls {
           HistoryService/CopyHistory HistoryService/ReadHeatGrid HistoryService/ReadRangeLoad
           HistoryService/ReadSeries HistoryService/ReadThrottles HistoryService/ReadUsage
           HistoryService/ReadEvents HistoryService/ReadNodeSeries HistoryService/ReadTableSeries
+          HistoryService/ReadLoadPeriod
           KeyService/KeyStatus
           LinkService/GetState
           MemberRelayService/Ping MemberRelayService/Relay

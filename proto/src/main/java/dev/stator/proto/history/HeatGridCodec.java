@@ -26,6 +26,7 @@ public final class HeatGridCodec {
       message.addColumns(HeatGridMessage.Column.newBuilder().addAllValues(column));
     }
     grid.changes().forEach(change -> message.addChanges(encode(change)));
+ grid.keyPeaks().forEach(key -> message.addKeyPeaks(HeatCodec.encode(key)));
     return message.build();
   }
 
@@ -57,7 +58,7 @@ public final class HeatGridCodec {
             .map(section -> new HeatGrid.Section(section.getId(), section.getRows()))
             .toList(),
         message.getColumnsList().stream().map(HeatGridMessage.Column::getValuesList).toList(),
-        message.getChangesList().stream().map(HeatGridCodec::decode).toList());
+        message.getChangesList().stream().map(HeatGridCodec::decode).toList(), message.getKeyPeaksList().stream().map(HeatCodec::decode).toList());
   }
 
   public static RangeLoad decode(RangeLoadMessage message) {

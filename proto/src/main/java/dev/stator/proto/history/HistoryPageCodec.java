@@ -1,4 +1,6 @@
 package dev.stator.proto.history;
+import dev.stator.model.history.HistoryRecord.KeyPeakStep;
+import dev.stator.model.history.HistoryRecord.UsageStep;
 
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.history.HistoryPage;
@@ -89,6 +91,12 @@ public final class HistoryPageCodec {
           case BoundaryChange change -> message.setBoundaryChange(HeatGridCodec.encode(change));
           case UsagePeriod(var key, var start, var usage) ->
               message.setUsagePeriod(UsageCodec.encode(key, start, usage));
+          case UsageStep step -> message.setUsageStep(encode(step));
+          case KeyPeakStep(var start, var keys) ->
+              message.setKeyPeakStep(
+                  HistoryRecordMessage.KeyPeakStep.newBuilder()
+                      .setStartMillis(start)
+                      .addAllKeys(keys.stream().map(HeatCodec::encode).toList()));
           case IndexAdded(var key, var millis) ->
               message.setIndexAdded(
                   HistoryRecordMessage.IndexAdded.newBuilder()
@@ -107,6 +115,12 @@ public final class HistoryPageCodec {
           case Event(var event) -> message.setEvent(EventCodec.encode(event));
         };
     return filled.build();
+  }
+
+  private static HistoryRecordMessage.UsageStep.Builder encode(UsageStep step) {
+    var message = HistoryRecordMessage.UsageStep.newBuilder().setStartMillis(step.startMillis());
+    step.byKey().forEach((key, usage) -> message.addUsage(UsageCodec.encode(key, 0, usage)));
+    return message;
   }
 
   private static HistoryRecordMessage.TableStep.Builder encode(TableStep step) {
@@ -177,6 +191,8 @@ public final class HistoryPageCodec {
             period.getStartMillis(),
             UsageCodec.decode(period.getUsage()));
       }
+      case USAGE_STEP -> decode(message.getUsageStep());
+      case KEY_PEAK_STEP -> decode(message.getKeyPeakStep());
       case INDEX_ADDED -> {
         var added = message.getIndexAdded();
         yield new IndexAdded(UsageCodec.decode(added.getKey()), added.getMillis());
@@ -196,6 +212,14 @@ public final class HistoryPageCodec {
       }
       case KIND_NOT_SET -> null;
     };
+  }
+
+  private static UsageStep decode(HistoryRecordMessage.UsageStep step) {
+    return new UsageStep(step.getStartMillis(), UsageCodec.decode(step.getUsageList()));
+  }
+
+  private static KeyPeakStep decode(HistoryRecordMessage.KeyPeakStep step) {
+    return new KeyPeakStep(step.getStartMillis(), step.getKeysList().stream().map(HeatCodec::decode).toList());
   }
 
   private static TableStep decode(HistoryRecordMessage.TableStep step) {

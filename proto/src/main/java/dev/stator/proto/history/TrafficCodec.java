@@ -122,15 +122,10 @@ public final class TrafficCodec {
   }
 
   private static TrafficReport decode(TrafficBatchMessage.Report message) {
-    var usage = new HashMap<UsageKey, Usage>();
-    for (var each : message.getUsageList()) {
-      usage.put(UsageCodec.decode(each.getKey()), UsageCodec.decode(each.getUsage()));
-    }
     return new TrafficReport(
         message.getSequence(),
         message.getStartMillis(),
-        decode(message.getTraffic()),
-        usage,
+        decode(message.getTraffic()), UsageCodec.decode(message.getUsageList()),
         message.getUsageDropped(),
         new TableTraffic(decodeValues(message.getTablesMap()), message.getTablesComplete()));
   }

@@ -1,4 +1,11 @@
 package dev.stator.proto.history;
+import java.util.Map;
+import java.util.List;
+import dev.stator.proto.heat.HeatCodec;
+import dev.stator.proto.wire.TimeSpanMessage;
+import dev.stator.proto.wire.LoadPeriodMessage;
+import dev.stator.model.history.TimeSpan;
+import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.model.history.CacheLookups;
 import dev.stator.model.history.ClusterUsage;
@@ -24,7 +31,7 @@ public final class UsageCodec {
             .setSinceMillis(usage.sinceMillis())
             .setRecentSinceMillis(usage.recentSinceMillis())
             .setUntilMillis(usage.untilMillis())
-            .setDroppedMillis(usage.droppedMillis());
+            .setDroppedMillis(usage.droppedMillis()).setEstimated(usage.estimated());
     usage
         .byKey()
         .forEach((key, periods) ->
@@ -44,6 +51,21 @@ public final class UsageCodec {
         .forEach((key, throttles) ->
             message.addEntriesBuilder().setKey(encode(key)).setThrottles(encode(throttles)));
     return message.build();
+  }
+
+  public static LoadPeriodMessage encode(LoadPeriod period) {
+    return LoadPeriodMessage.newBuilder()
+        .setSpan(encode(period.span()))
+        .setKept(encode(period.kept()))
+        .setPendingMillis(period.pendingMillis())
+        .setOtherLoadShare(period.otherLoadShare())
+        .setRouterStopped(period.routerStopped())
+        .addAllKeyPeaks(period.keyPeaks().stream().map(HeatCodec::encode).toList())
+        .build();
+  }
+
+  public static TimeSpanMessage encode(TimeSpan span) {
+    return TimeSpanMessage.newBuilder().setStartMillis(span.startMillis()).setEndMillis(span.endMillis()).build();
   }
 
   public static UsageKeyMessage encode(UsageKey key) {
@@ -83,7 +105,7 @@ public final class UsageCodec {
         .setPeakWriteUnits(usage.peakWriteUnits())
         .setLargestItemBytes(usage.largestItemBytes())
         .setCacheHits(usage.cache().hits())
-        .setCacheMisses(usage.cache().misses())
+        .setCacheMisses(usage.cache().misses()).setActive(encode(usage.active()))
         .build();
   }
 
@@ -108,8 +130,28 @@ public final class UsageCodec {
         message.getSinceMillis(),
         message.getRecentSinceMillis(),
         message.getUntilMillis(),
-        message.getDroppedMillis(),
+        message.getDroppedMillis(), message.getEstimated(),
         byKey);
+  }
+
+  public static LoadPeriod decode(LoadPeriodMessage message) {
+    return new LoadPeriod(
+        decode(message.getSpan()),
+        decode(message.getKept()),
+        message.getPendingMillis(),
+        message.getOtherLoadShare(),
+        message.getRouterStopped(),
+        message.getKeyPeaksList().stream().map(HeatCodec::decode).toList());
+  }
+
+  public static TimeSpan decode(TimeSpanMessage message) {
+    return new TimeSpan(message.getStartMillis(), message.getEndMillis());
+  }
+
+  static Map<UsageKey, Usage> decode(List<UsagePeriodMessage> messages) {
+    var usage = new HashMap<UsageKey, Usage>();
+    messages.forEach(each -> usage.put(decode(each.getKey()), decode(each.getUsage())));
+    return usage;
   }
 
   public static UsageKey decode(UsageKeyMessage message) {
@@ -148,7 +190,7 @@ public final class UsageCodec {
         message.getPeakReadUnits(),
         message.getPeakWriteUnits(),
         message.getLargestItemBytes(),
-        CacheLookups.of(message.getCacheHits(), message.getCacheMisses()));
+        CacheLookups.of(message.getCacheHits(), message.getCacheMisses()), decode(message.getActive()));
   }
 
   private static Usage.Requests decode(UsageCountsMessage.Requests message) {

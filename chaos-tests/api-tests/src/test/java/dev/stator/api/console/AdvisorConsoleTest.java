@@ -123,7 +123,7 @@ class AdvisorConsoleTest {
     }
   }
 
-  /** 50 writes of 390 KB exceed 5% of a partition's limit, as a mean over up to five minutes. */
+  /** 50 writes of 390 KB exceed 5% of a partition's limit, even if they take minutes. */
   private static String hotTable(DynamoDbClient dynamo, Tables tables) {
     String table = tables.create("pk:S");
     var item = Map.of("pk", fromS(HOT_KEY), "text", fromS("x".repeat(390 * 1024)));

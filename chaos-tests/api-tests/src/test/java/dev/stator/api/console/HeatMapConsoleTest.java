@@ -1,4 +1,5 @@
 package dev.stator.api.console;
+import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,7 +46,7 @@ class HeatMapConsoleTest {
       long child = splits.split(table, 0.5);
       int[] writes = {0};
       var plot = page.getByRole(AriaRole.APPLICATION);
-      var hotKey = console.row("pk = \"" + HOT_KEY + "\"");
+      var hotKey = page.locator(".heat-details").getByText("pk = \"" + HOT_KEY + "\"");
       // A column can have load but no hot keys, as during a split, so the load continues.
       Await.until(
           "the brightest cell of a column shows the key",
@@ -84,6 +85,41 @@ class HeatMapConsoleTest {
                       .count()
                   == writes[0]);
     }
+  }
+
+  @Test
+  void theHottestKeyOfAnIndexIsLabelledAndListed(ConsolePage console, Tables tables, DynamoDbClient dynamo) {
+    String table =
+        tables.create(request ->
+            request
+                .attributeDefinitions(Tables.attribute("pk:S"), Tables.attribute("status:S"))
+                .keySchema(Tables.keySchema("pk"))
+                .globalSecondaryIndexes(index ->
+                    index
+                        .indexName("byStatus")
+                        .keySchema(Tables.keySchema("status"))
+                        .projection(projection -> projection.projectionType(ProjectionType.ALL))));
+    var page = console.open("#/heat?period=300&table=" + table);
+    String shown = "status = \"" + HOT_KEY + "\"";
+    var label = page.locator(".heat-key-label").getByText(shown);
+    int[] writes = {0};
+    Await.until(
+        "the key of the index is labelled",
+        () -> {
+          for (int i = 0; i < 20; i++) {
+            var item = Map.of("pk", fromS("order" + ++writes[0]), "status", fromS(HOT_KEY));
+            dynamo.putItem(put -> put.tableName(table).item(item));
+          }
+          return label.isVisible();
+        });
+
+    var row = console.role(AriaRole.TABLE, "Hottest keys").getByRole(AriaRole.ROW).filter(new Locator.FilterOptions().setHasText(shown));
+    assertThat(row).containsText(table + " / byStatus");
+    assertThat(row).containsText("%");
+    assertThat(page.locator(".heat-key-lines rect").first()).isAttached();
+    row.getByRole(AriaRole.BUTTON).click();
+    assertThat(page.locator(".heat-details dl")).containsText(table + " / byStatus");
+    console.screenshot("heat-map-index");
   }
 
   /** Returns false if the map shows no load yet. */

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.options.AriaRole;
 import dev.stator.api.harness.Splits;
 import dev.stator.api.harness.Tables;
 import dev.stator.rpc.control.HistoryClient;
@@ -79,8 +78,7 @@ class HeatMapScreenshotTest {
       console.open("#/heat?period=" + PERIOD_SECONDS);
       console.button("Pause").click();
       assertThat(page.locator(".heat-plot .heat-split")).hasCount(SPLITS.size());
-      page.getByRole(AriaRole.APPLICATION).press("Enter");
-      assertThat(page.locator(".heat-key").first()).isVisible();
+      assertThat(page.locator(".heat-key-label").getByText("flash-sale#4711")).isVisible();
       console.screenshot("heat-map-splits");
       page.screenshot(
           new Page.ScreenshotOptions()

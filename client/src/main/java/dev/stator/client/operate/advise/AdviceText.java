@@ -1,4 +1,5 @@
 package dev.stator.client.operate.advise;
+import java.math.BigDecimal;
 
 import dev.stator.admin.advisor.CostEstimate;
 import dev.stator.admin.advisor.Finding;
@@ -36,10 +37,17 @@ final class AdviceText {
     }
     var text = new AdviceText(measurements.image());
     text.lines.add(
-        "Usage of %s in the last %s."
+        "Usage of %s from %s to %s (%s)."
             .formatted(
                 Figures.count(cost.tableCount(), "table"),
-                Figures.duration(measurements.period())));
+                Measurements.time(measurements.span().startMillis()),
+ Measurements.time(measurements.span().endMillis()),
+ Figures.duration(measurements.period())));
+    if (measurements.scale() != 1) {
+      text.lines.add(
+          "Scale %s: rates and costs are multiplied by it, but counts of requests are not."
+              .formatted(BigDecimal.valueOf(measurements.scale()).stripTrailingZeros().toPlainString()));
+    }
     measurements.caveats().forEach(caveat -> text.wrap("Note: ", caveat));
     text.findings(findings);
     text.cost(cost);
@@ -68,7 +76,7 @@ final class AdviceText {
   private void finding(Finding finding) {
     lines.add("");
     lines.add(
-        "%-10s%s%s: %s (last %s)"
+        "%-10s%s%s: %s (over %s)"
             .formatted(
                 finding.severity(),
                 name(finding.table()),

@@ -1,4 +1,7 @@
 package dev.stator.client.operate.advise;
+import dev.stator.admin.advisor.AdviceScope;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 
 import dev.stator.admin.advisor.AdvisorJson;
 import dev.stator.admin.advisor.CostEstimate;
@@ -24,14 +27,16 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     description = {
       "Finds problems in how tables are used, and estimates their cost on DynamoDB.",
-      "It reports throttling, hot keys, items near the size limit, heavy scans and unused indexes,"
-          + " mostly from the last hour. Findings do not change the exit code."
+      "It reports throttling, peaks above capacity, hot keys, items near the size limit, heavy scans"
+          + " and unused indexes. By default it examines the latest load of the last hour. It waits"
+          + " up to 6 seconds for the latest measurements. Findings do not change the exit code."
     },
     footer = {
       "",
       "Examples:",
       "  stator advise",
       "  stator advise Music --json",
+      "  stator advise --from 10m --to 5m --scale 100",
       "  stator advise --print-prices > prices.conf",
       "  stator advise --prices prices.conf"
     })
@@ -43,6 +48,24 @@ public final class AdviseCommand implements Callable<Integer> {
       arity = "0..1",
       description = TableArgument.HELP + " Default: all tables.")
   private @Nullable String table;
+
+  @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      description = "Start of the period: " + TimeArgument.FORMS + " (default: the start of the latest load).")
+  private @Nullable String from;
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      description = "End of the period (default: the end of the latest load).")
+  private @Nullable String to;
+
+  @Option(
+      names = "--scale",
+      paramLabel = "N",
+      description = "Judge and price N times the measured load (default: the cluster setting capacity.scale).")
+  private @Nullable Double scale;
 
   @Option(
       names = "--prices",
@@ -82,15 +105,19 @@ public final class AdviseCommand implements Callable<Integer> {
     return 0;
   }
 
-  private int advise() {
+  private int advise() throws InterruptedException {
     if (limit < 1 || limit > LIMIT_MAX) {
       throw CommandFailure.usage(
           "--limit must be between 1 and " + LIMIT_MAX + ".", "See: stator advise --help");
     }
+    var now = ZonedDateTime.now(ZoneId.systemDefault());
+    var allTables = new AdviceScope(null, TimeArgument.parse("--from", from, now), TimeArgument.parse("--to", to, now), scale);
     var prices = PriceFile.read(priceFile);
     try (var admin = cluster.connect()) {
-      var only = table == null ? null : TableArgument.find(admin.image(), table);
-      var measurements = new MeasurementReader(admin).read(only);
+      var scope = allTables.withTable(table == null ? null : TableArgument.find(admin.image(), table));
+      var reader = new MeasurementReader(admin);
+      reader.awaitReports(scope);
+      var measurements = reader.read(scope);
       var findings = Findings.of(measurements, limit);
       var cost = CostEstimate.of(measurements, prices, limit);
       System.out.print(

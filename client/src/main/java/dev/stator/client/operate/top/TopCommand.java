@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "RCU and WCU are read and write capacity units. LOAD is RCU plus 3 times WCU.",
+      "RCU and WCU are read and write capacity units. Sorting by load uses RCU plus 3 times WCU.",
+      "PARTITION LIMIT is a key's share of a DynamoDB partition's 3,000 RCU or 1,000 WCU, multiplied by the cluster setting capacity.scale.",
       "APPLY is the share of time that the partition's apply thread is busy.",
       "The section THROTTLED BY covers the last 10 seconds. The other sections count only throttling by capacity limits.",
       "Key rates are estimated from samples.",

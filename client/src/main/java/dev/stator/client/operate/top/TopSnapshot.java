@@ -1,4 +1,5 @@
 package dev.stator.client.operate.top;
+import dev.stator.admin.heat.PartitionShare;
 
 import dev.stator.admin.advisor.ThrottledTable;
 import dev.stator.admin.heat.HeatView;
@@ -56,9 +57,10 @@ record TopSnapshot(
 
   /**
    * @param load read units plus three times the write units, per second
+   * @param limitShare the load as a share of a DynamoDB partition's limit, at the cluster's scale
    * @param throttled requests per second
    */
-  record KeyRow(NamedKey key, double load, double throttled) {}
+  record KeyRow(NamedKey key, double load, double limitShare, double throttled) {}
 
   /**
    * @param tableId restricts the partitions, tables and keys to one table and its indexes
@@ -113,7 +115,7 @@ record TopSnapshot(
         nodes(view),
         partitions,
         tables,
-        keys(hotKeys),
+        keys(hotKeys, PartitionShare.in(view.image())),
         throttled);
   }
 
@@ -163,18 +165,18 @@ record TopSnapshot(
   }
 
   /** Joins the rankings. Without a sort key, a key is in two rankings with the same rate. */
-  private static List<KeyRow> keys(List<NamedKey> hotKeys) {
+  private static List<KeyRow> keys(List<NamedKey> hotKeys, PartitionShare share) {
     var rows = new LinkedHashMap<List<?>, KeyRow>();
     for (var key : hotKeys) {
       rows.merge(
           Arrays.asList(key.table().schema().tableId(), key.index(), key.attributes()),
           key.kind().throttled()
-              ? new KeyRow(key, 0, key.perSecond())
-              : new KeyRow(key, key.perSecond(), 0),
+              ? new KeyRow(key, 0, 0, key.perSecond())
+              : new KeyRow(key, key.perSecond(), share.of(key.perSecond()), 0),
           (first, second) ->
               new KeyRow(
                   first.key(),
-                  Math.max(first.load(), second.load()),
+                  Math.max(first.load(), second.load()), Math.max(first.limitShare(), second.limitShare()),
                   Math.max(first.throttled(), second.throttled())));
     }
     return List.copyOf(rows.values());

@@ -68,7 +68,7 @@ final class TopText {
         TopText::node);
     text.section(
         "lrrl",
-        List.of("TABLE", "LOAD/s", "THROTTLED/s", "HOT KEY"),
+        List.of("TABLE", "PARTITION LIMIT", "THROTTLED/s", "HOT KEY"),
         snapshot.keys(),
         TopText::key);
     return text.lines;
@@ -167,7 +167,7 @@ final class TopText {
   private static List<String> key(KeyRow row) {
     return List.of(
         name(row.key().table(), row.key().index()),
-        Figures.rate(row.load()),
+        Figures.rate(100 * row.limitShare()) + "%",
         Figures.rate(row.throttled()),
         row.key().text());
   }

@@ -51,10 +51,10 @@ class TopOutputTest {
         n2    az-n2         3    -     -  no report
         n1    az-n1         3  50%   25%
 
-        TABLE  LOAD/s  THROTTLED/s  HOT KEY\
+        TABLE  PARTITION LIMIT  THROTTLED/s  HOT KEY\
         """,
         String.join("\n", lines.subList(0, lines.size() - 1)));
-    assertTrue(lines.getLast().startsWith("Music   3,000           40  pk=\"a"), lines.getLast());
+    assertTrue(lines.getLast().startsWith("Music             100%           40  pk=\"a"), lines.getLast());
     HeatSamples.assertSafeForTerminals(lines);
   }
 

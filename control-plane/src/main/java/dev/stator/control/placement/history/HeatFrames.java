@@ -57,6 +57,12 @@ final class HeatFrames {
     }
   }
 
+  /** Returns those of the last {@code count} fine frames that exist. */
+  List<KeyLoad> latest(int count, long nowMillis) {
+    long end = previous(nowMillis, FINE_MILLIS) + FINE_MILLIS;
+    return between(end - count * FINE_MILLIS, end, FINE_MILLIS);
+  }
+
   private static boolean repeatsPartitionKey(HotKey key, TableLookup tables) {
     var table = tables.table(key.id());
     return table != null

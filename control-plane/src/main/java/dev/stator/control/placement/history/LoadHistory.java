@@ -1,4 +1,10 @@
 package dev.stator.control.placement.history;
+import java.util.stream.Collectors;
+import java.util.function.IntPredicate;
+import dev.stator.model.history.HistoryRecord.KeyPeakStep;
+import dev.stator.model.history.HistoryRecord.UsageStep;
+import dev.stator.model.history.TimeSpan;
+import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.ClusterHeat;
@@ -42,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One member's copy of the last hour's load: traffic, usage by table and index, the nodes' load and
- * the heat map. It also has the timeline of events. It uses at most about a sixth of the heap.
+ * the heat map. It also has the timeline of events. It uses at most about a fifth of the heap.
  * Thread-safe.
  *
  * <p>Each router's position is a record like the others, so it is copied together with the counts
@@ -53,6 +59,8 @@ public final class LoadHistory {
 
   private static final long STEP_MILLIS = TrafficReport.STEP_MILLIS;
   private static final long USAGE_BYTES_MAX = 64 << 20;
+  private static final long USAGE_STEP_BYTES_MAX = 32 << 20;
+  private static final long KEY_PEAK_BYTES_MAX = 16 << 20;
   private static final long FRAME_BYTES_MAX = 48 << 20;
   private static final long TABLE_STEP_BYTES_MAX = 32 << 20;
   private static final long NODE_STEP_BYTES_MAX = 16 << 20;
@@ -61,6 +69,10 @@ public final class LoadHistory {
   private static final int USAGE_PAGE_SIZE_MAX = 10_000;
   private static final int RANGE_KEYS_PER_KIND_MAX = 10;
   private static final long RANGE_KEY_BYTES_MAX = 256 << 10;
+  private static final long ROUTER_SILENCE_MILLIS = 3 * STEP_MILLIS;
+
+  /** The frames of a key's peak end a second ago on average, so their middle is this old. */
+  private static final long KEY_PEAK_AGE_MILLIS = 4_000;
 
   private final Supplier<ClusterImage> map;
   private final InstantSource clock;
@@ -69,6 +81,8 @@ public final class LoadHistory {
   private final RecordLog log = new RecordLog();
   private final TrafficSteps traffic = new TrafficSteps(log);
   private final UsagePeriods usage;
+  private final UsageSteps usageSteps;
+  private final KeyPeaks keyPeaks;
   private final HeatFrames frames;
   private final TableSteps tableSteps;
   private final NodeSteps nodeSteps;
@@ -79,6 +93,8 @@ public final class LoadHistory {
     this.map = map;
     this.clock = clock;
     this.usage = new UsagePeriods(log, this::tables, Math.min(heapBytes / 16, USAGE_BYTES_MAX));
+    this.usageSteps = new UsageSteps(log, Math.min(heapBytes / 48, USAGE_STEP_BYTES_MAX));
+    this.keyPeaks = new KeyPeaks(log, Math.min(heapBytes / 48, KEY_PEAK_BYTES_MAX));
     this.frames = new HeatFrames(log, Math.min(heapBytes / 20, FRAME_BYTES_MAX));
     this.tableSteps = new TableSteps(log, traffic, Math.min(heapBytes / 32, TABLE_STEP_BYTES_MAX));
     this.nodeSteps = new NodeSteps(log, Math.min(heapBytes / 64, NODE_STEP_BYTES_MAX));
@@ -109,7 +125,9 @@ public final class LoadHistory {
         boolean inPeriod = start > now - PERIOD_MILLIS && start <= now;
         if (inPeriod) {
           traffic.add(start, report.traffic(), units);
-          usage.add(report, start, now);
+          var moved = report.movedTo(start);
+          usage.add(moved, start, now);
+          usageSteps.add(moved.usage(), start);
           tableSteps.add(report, start, now);
         }
         if (!inPeriod || report.sequence() > sequence + 1) {
@@ -130,6 +148,7 @@ public final class LoadHistory {
     var load = frames.isCurrent(now) ? null : current.get();
     if (load != null) {
       frames.add(load, tables(), now);
+ keyPeaks.add(frames.latest(KeyPeaks.FRAMES, now), now - KEY_PEAK_AGE_MILLIS);
       limit(now);
     }
   }
@@ -187,6 +206,8 @@ public final class LoadHistory {
     timeline.limit();
     log.limit(NodeStatus.class, SMALL_RECORD_BYTES_MAX);
     usage.limit(nowMillis);
+    usageSteps.limit();
+ keyPeaks.limit();
     frames.limit();
     log.limit(BoundaryChange.class, SMALL_RECORD_BYTES_MAX);
     log.limit(IndexAdded.class, SMALL_RECORD_BYTES_MAX);
@@ -206,6 +227,8 @@ public final class LoadHistory {
         TrafficStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
     log.removeIf(
         BoundaryChange.class, change -> change.millis() < oldest || change.millis() > newest);
+    log.removeIf(UsageStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
+    log.removeIf(KeyPeakStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
     log.removeIf(RouterCursor.class, cursor -> cursor.millis() < oldest);
     log.removeIf(
         NodeStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
@@ -300,11 +323,42 @@ public final class LoadHistory {
     return timeline.newestFirst(nodeId, tableId);
   }
 
-  /** Returns the usage of the first {@code limit} tables and indexes after a key. */
-  public synchronized ClusterUsage usage(@Nullable UsageKey after, int limit) {
+  /** Finds the period that a query selects. */
+  public synchronized LoadPeriod loadPeriod(LoadPeriod.Query query) {
     long now = clock.millis();
     usage.begin(now);
-    return usage.page(after, Math.clamp(limit, 1, USAGE_PAGE_SIZE_MAX), now);
+    long reported = (now - SeriesWindow.ARRIVAL_MILLIS) / STEP_MILLIS * STEP_MILLIS;
+    var kept = new TimeSpan(usage.keptSinceMillis(now), reported);
+    var tables = tables();
+    IntPredicate selected = tableId -> query.tableId() == 0 || query.tableId() == tableId;
+    var steps = usageSteps.loads(key -> selected.test(key.tableId()) && UsagePeriods.exists(tables, key), kept);
+    var span = PeriodFinder.find(query, steps, kept);
+    long wanted = query.toMillis() == 0 ? now : Math.min(query.toMillis(), now);
+    long complete = Math.ceilDiv(wanted, STEP_MILLIS) * STEP_MILLIS + SeriesWindow.ARRIVAL_MILLIS;
+    return new LoadPeriod(
+        span,
+        kept,
+        Math.max(0, complete - now),
+        PeriodFinder.shareOutside(steps, span),
+        log.all(RouterCursor.class)
+            .anyMatch(cursor ->
+                cursor.millis() < now - ROUTER_SILENCE_MILLIS
+                    && cursor.millis() > span.startMillis() - STEP_MILLIS
+                    && cursor.millis() < span.endMillis() + STEP_MILLIS),
+        keyPeaks.during(span, key -> selected.test(key.tableId()) && tables.table(key.id()) != null, PAGE_BYTES_MAX));
+  }
+
+  /**
+   * Returns the usage of the first {@code limit} tables and indexes after a key.
+   *
+   * @param recent the recent period, or null for the last hour
+   */
+  public synchronized ClusterUsage usage(@Nullable TimeSpan recent, @Nullable UsageKey after, int limit) {
+    long now = clock.millis();
+    usage.begin(now);
+    return usage.page(
+        recent == null ? usage.lastHour(now) : usageSteps.during(recent),
+        recent == null ? usage.keptSinceMillis(now) : recent.startMillis(), after, Math.clamp(limit, 1, USAGE_PAGE_SIZE_MAX), now);
   }
 
   /**
@@ -328,7 +382,16 @@ public final class LoadHistory {
         columns.stepMillis(),
         raster.sections(),
         columns.frames().stream().map(each -> raster.column(each, metric)).toList(),
-        changesSince(columns.startMillis()));
+        changesSince(columns.startMillis()), hottestKeys(columns, raster.sections(), metric));
+  }
+
+  private synchronized List<HotKey> hottestKeys(
+      HeatFrames.Columns columns, List<HeatGrid.Section> sections, HeatGrid.Metric metric) {
+    var kind = HotKey.Kind.of(metric == HeatGrid.Metric.THROTTLED, true);
+    var ids = sections.stream().map(HeatGrid.Section::id).collect(Collectors.toSet());
+    long end = columns.startMillis() + columns.frames().size() * columns.stepMillis();
+    return keyPeaks.during(
+        new TimeSpan(columns.startMillis(), end), key -> key.kind() == kind && ids.contains(key.id()), RANGE_KEY_BYTES_MAX);
   }
 
   /** Returns the load of a range of positions in a table or global index during a period. */

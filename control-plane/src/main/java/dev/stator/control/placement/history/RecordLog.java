@@ -1,4 +1,6 @@
 package dev.stator.control.placement.history;
+import dev.stator.model.history.HistoryRecord.KeyPeakStep;
+import dev.stator.model.history.HistoryRecord.UsageStep;
 
 import dev.stator.model.heat.HotKey;
 import dev.stator.model.heat.KeyBand;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * copied: each member applies the limits itself. Not thread-safe.
  */
 final class RecordLog {
-  private static final int ENTRY_BYTES = 144;
+  static final int ENTRY_BYTES = 144;
 
   private record Id(Class<?> type, Object subject, long number) {}
 
@@ -48,6 +50,8 @@ final class RecordLog {
       case HeatFrame frame -> new Id(type, frame.lengthMillis(), frame.startMillis());
       case BoundaryChange change -> new Id(type, change.split(), change.rightId());
       case UsagePeriod period -> new Id(type, period.key(), period.startMillis());
+      case UsageStep step -> new Id(type, "", step.startMillis());
+      case KeyPeakStep step -> new Id(type, "", step.startMillis());
       case IndexAdded added -> new Id(type, added.key(), 0);
       case RouterCursor cursor -> new Id(type, cursor.routerId(), 0);
       case TableStep step ->
@@ -68,6 +72,8 @@ final class RecordLog {
                   + load.hotKeys().stream().mapToLong(HotKey::heapBytes).sum();
           case BoundaryChange change -> 64 + change.key().length();
           case UsagePeriod period -> period.key().heapBytes() + period.usage().heapBytes();
+          case UsageStep step -> step.byKey().entrySet().stream().mapToLong(UsageSteps::heapBytes).sum();
+          case KeyPeakStep step -> step.keys().stream().mapToLong(HotKey::heapBytes).sum();
           case IndexAdded added -> added.key().heapBytes();
           case RouterCursor cursor -> 48 + cursor.routerId().length();
           case TableStep step -> step.key().heapBytes() + step.traffic().heapBytes();
@@ -114,6 +120,14 @@ final class RecordLog {
 
   @Nullable UsagePeriod usage(UsageKey key, long startMillis) {
     return get(UsagePeriod.class, key, startMillis);
+  }
+
+  @Nullable UsageStep usageStep(long startMillis) {
+    return get(UsageStep.class, "", startMillis);
+  }
+
+  @Nullable KeyPeakStep keyPeakStep(long startMillis) {
+    return get(KeyPeakStep.class, "", startMillis);
   }
 
   @Nullable RouterCursor cursor(String routerId) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The consecutive steps of a time series, which end with the latest complete one. */
 record SeriesWindow(long startMillis, long endMillis, long stepMillis) {
   /** The normal delay between the end of a step and its last report. */
-  private static final long ARRIVAL_MILLIS = 1_000;
+  static final long ARRIVAL_MILLIS = 1_000;
 
   private static final int POINTS_MAX = 180;
 

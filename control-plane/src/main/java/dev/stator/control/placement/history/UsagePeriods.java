@@ -1,4 +1,6 @@
 package dev.stator.control.placement.history;
+import dev.stator.model.history.HistoryRecord.UsageStep;
+import dev.stator.model.history.TimeSpan;
 
 import dev.stator.model.heat.TableLookup;
 import dev.stator.model.history.ClusterUsage;
@@ -51,6 +53,23 @@ final class UsagePeriods {
     this.bytesMax = bytesMax;
   }
 
+  /** Returns the start of the period that includes a time. */
+  static long startOf(long millis) {
+    return millis / PERIOD_MILLIS * PERIOD_MILLIS;
+  }
+
+  /** Returns a period's usage with its times, which a leader of an earlier release omits. */
+  static Usage timed(UsagePeriod period) {
+    var whole = new TimeSpan(period.startMillis(), period.startMillis() + PERIOD_MILLIS);
+    return period.usage().active().isEmpty() ? period.usage().withActive(whole) : period.usage();
+  }
+
+  /** Returns the start of the oldest step that the periods include. */
+  long keptSinceMillis(long nowMillis) {
+    long firstStep = sinceMillis / TrafficReport.STEP_MILLIS * TrafficReport.STEP_MILLIS;
+    return Math.max(firstStep, recentStart(nowMillis));
+  }
+
   long sinceMillis() {
     return sinceMillis;
   }
@@ -68,6 +87,7 @@ final class UsagePeriods {
   void follow(HistoryPage page) {
     if (page.sinceMillis() != sinceMillis) {
       log.removeIf(UsagePeriod.class, _ -> true);
+      log.removeIf(UsageStep.class, _ -> true);
       sinceMillis = page.sinceMillis();
       droppedMillis = 0;
     }
@@ -96,7 +116,7 @@ final class UsagePeriods {
           var all = startMillis == stepMillis ? stepUnits.merge(key, own, Units::plus) : own;
           var withPeaks = usage.withPeaks(all.read / STEP_SECONDS, all.write / STEP_SECONDS);
           add(key, UsagePeriod.TOTAL, withPeaks);
-          add(key, startMillis / PERIOD_MILLIS * PERIOD_MILLIS, withPeaks);
+          add(key, startOf(startMillis), withPeaks);
           limit(nowMillis);
         });
   }
@@ -153,7 +173,7 @@ final class UsagePeriods {
     log.removeIf(IndexAdded.class, added -> !exists(lookup, added.key()));
   }
 
-  private static boolean exists(TableLookup lookup, UsageKey key) {
+  static boolean exists(TableLookup lookup, UsageKey key) {
     var table = lookup.table(key.tableId());
     return table != null
         && (key.index().isEmpty()
@@ -165,9 +185,17 @@ final class UsagePeriods {
     return (nowMillis / PERIOD_MILLIS - (RECENT_PERIODS - 1)) * PERIOD_MILLIS;
   }
 
+  /** Returns the sums of the periods of the last hour. */
+  UsageSteps.Sums lastHour(long nowMillis) {
+    return new UsageSteps.Sums(
+        log.all(UsagePeriod.class)
+            .filter(period -> period.startMillis() >= recentStart(nowMillis))
+            .collect(Collectors.toMap(UsagePeriod::key, UsagePeriod::usage, Usage::plus)),
+        false);
+  }
+
   /** Returns the first {@code limit} tables and indexes after a key, or from the start. */
-  ClusterUsage page(@Nullable UsageKey after, int limit, long nowMillis) {
-    long recentStart = recentStart(nowMillis);
+  ClusterUsage page(UsageSteps.Sums recent, long recentStart, @Nullable UsageKey after, int limit, long nowMillis) {
     var all = new TreeMap<UsageKey, Periods>();
     log.all(IndexAdded.class)
         .forEach(
@@ -175,12 +203,9 @@ final class UsagePeriods {
     log.all(UsagePeriod.class)
         .forEach(period -> {
           var known = all.getOrDefault(period.key(), Periods.NONE);
-          var recent =
-              period.startMillis() >= recentStart
-                  ? known.recent().plus(period.usage())
-                  : known.recent();
+          
           var total = period.startMillis() == UsagePeriod.TOTAL ? period.usage() : known.total();
-          all.put(period.key(), new Periods(recent, total, known.addedMillis()));
+          all.put(period.key(), new Periods(recent.byKey().getOrDefault(period.key(), Usage.NONE), total, known.addedMillis()));
         });
     var page =
         (after == null ? all : all.tailMap(after, /* inclusive= */ false))
@@ -188,6 +213,6 @@ final class UsagePeriods {
                 .limit(limit)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     return new ClusterUsage(
-        sinceMillis, Math.max(sinceMillis, recentStart), nowMillis, droppedMillis, page);
+        sinceMillis, Math.max(sinceMillis, recentStart), nowMillis, droppedMillis, recent.estimated(), page);
   }
 }

@@ -58,7 +58,7 @@ class LoadHistoryTest {
     assertEquals(100, usage(leader).of(TABLE, "").recent().reads());
     assertEquals(
         Set.of(new UsageKey(TABLE + 1, "")),
-        leader.usage(new UsageKey(TABLE, ""), 5).byKey().keySet());
+        leader.usage(null, new UsageKey(TABLE, ""), 5).byKey().keySet());
 
     test.addIndex("new");
     test.pass(2);
@@ -144,7 +144,7 @@ class LoadHistoryTest {
     }
 
     assertTrue(leader.heapBytes() < TestHistory.HEAP_BYTES / 10, leader.heapBytes() + " bytes");
-    var usage = leader.usage(null, 10_000);
+    var usage = leader.usage(null, null, 10_000);
     assertEquals(2_000, usage.of(TABLE + 5_000, "").total().reads());
     assertEquals(test.now, usage.droppedMillis());
   }

@@ -178,6 +178,6 @@ final class TestHistory {
   }
 
   static ClusterUsage usage(LoadHistory member) {
-    return UsageCodec.decode(UsageCodec.encode(member.usage(null, 10_000)));
+    return UsageCodec.decode(UsageCodec.encode(member.usage(null, null, 10_000)));
   }
 }

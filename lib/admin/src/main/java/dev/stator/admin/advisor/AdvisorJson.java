@@ -30,6 +30,9 @@ public final class AdvisorJson {
       json.setHighestNonEscapedChar(ASCII_MAX);
       json.writeStartObject();
       json.writeNumberField("timeMillis", measurements.usage().untilMillis());
+      json.writeNumberField("fromMillis", measurements.span().startMillis());
+      json.writeNumberField("toMillis", measurements.span().endMillis());
+      json.writeNumberField("scale", measurements.scale());
       json.writeNumberField("periodSeconds", measurements.period().toSeconds());
       writeTexts(json, "caveats", measurements.caveats());
       json.writeObjectFieldStart("findingCounts");

@@ -61,11 +61,11 @@ public record CostEstimate(
     var total = tables.stream().map(TableCost::cost).reduce(MonthlyCost.ZERO, MonthlyCost::plus);
     var assumptions = new ArrayList<>(model.assumptions());
     assumptions.add(
-        "A table's figures include its indexes. Rates are means over the measured period or the"
-            + " table's lifetime, but at least a minute. A peak is a mean over 5 seconds.");
+        "A table's figures include its indexes. Rates are means over the period, multiplied by the"
+            + " scale. A peak is a mean over 5 seconds. Sizes are not scaled.");
     var rest = measurements.sizes().unattributed();
     if (rest.bytes() > 0) {
-      boolean included = measurements.only() == null;
+      boolean included = measurements.scope().only() == null;
       total = included ? total.plus(model.storage(rest.bytes(), rest.rows())) : total;
       assumptions.add(
           "Small idle tables and indexes that share a partition report no size of their own."
@@ -98,11 +98,10 @@ public record CostEstimate(
   }
 
   private static Workload workload(Subject subject, boolean infrequentAccess, boolean pitr) {
-    var usage = subject.recent();
     var size = Objects.requireNonNullElse(subject.size(), Size.ZERO);
     return new Workload(
-        new Workload.Units(subject.perSecond(usage.readUnits()), usage.peakReadUnits()),
-        new Workload.Units(subject.perSecond(usage.writeUnits()), usage.peakWriteUnits()),
+        subject.reads(),
+        subject.writes(),
         size.bytes(),
         size.rows(),
         infrequentAccess,

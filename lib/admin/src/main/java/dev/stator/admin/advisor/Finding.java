@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param weight orders findings of the same kind and severity, heaviest first
  * @param index the name of a local or global index, or null for the table
- * @param period how far back the evidence reaches
+ * @param period the length of time that the evidence covers
  * @param keys the only part that contains values from items
  */
 public record Finding(
@@ -27,6 +27,7 @@ public record Finding(
   /** In the order of the report. */
   public enum Kind {
     THROTTLING,
+    OVER_CAPACITY,
     HOT_KEY,
     LARGE_ITEM,
     SCAN_HEAVY,

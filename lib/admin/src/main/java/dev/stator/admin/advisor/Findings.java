@@ -53,6 +53,7 @@ public record Findings(List<Finding> listed, Map<Finding.Severity, Integer> coun
 
   private static List<Finding> check(Subject subject) {
     var findings = new ArrayList<>(ThrottlingRule.check(subject));
+    CapacityRule.check(subject).ifPresent(findings::add);
     HotKeyRule.check(subject).ifPresent(findings::add);
     LargeItemRule.check(subject).ifPresent(findings::add);
     ScanRule.check(subject).ifPresent(findings::add);

@@ -9,9 +9,6 @@ import java.util.Optional;
 
 /** Finds partition keys that use a large share of one DynamoDB partition's throughput. */
 final class HotKeyRule {
-  /** A DynamoDB partition serves 3,000 read units or 1,000 write units, which is the same load. */
-  private static final double PARTITION_LOAD = 3_000;
-
   private static final double SHARE_MIN = 0.05;
   private static final double SHARE_WARNING = 0.5;
 
@@ -23,13 +20,12 @@ final class HotKeyRule {
   private HotKeyRule() {}
 
   static Optional<Finding> check(Subject subject) {
-    var sample = subject.keys();
     var hot =
-        sample.keys().stream()
+        subject.keys().stream()
             .filter(key -> key.kind() == HotKey.Kind.ACCESSED_PARTITION_KEY)
-            .filter(key -> share(key) >= SHARE_MIN)
+            .filter(key -> subject.share(key) >= SHARE_MIN)
             .limit(KEYS_MAX)
-            .map(key -> dominantItem(key, sample.keys()).orElse(key))
+            .map(key -> dominantItem(key, subject.keys()).orElse(key))
             .toList();
     if (hot.isEmpty()) {
       return Optional.empty();
@@ -39,17 +35,17 @@ final class HotKeyRule {
     var text =
         new Finding.Text(
             item ? "Hot item" : "Hot partition key",
-            "On average, one %s used %s of a DynamoDB partition's limit of 3,000 read units or 1,000 write units a second."
-                .formatted(item ? "item" : "partition key", Figures.share(share(hottest))),
+            "At its peak, one %s used %s of a DynamoDB partition's limit of 3,000 read units or 1,000 write units a second."
+                .formatted(item ? "item" : "partition key", Figures.share(subject.share(hottest))),
             advice(subject, item));
     return Optional.of(
         subject.finding(
             Finding.Kind.HOT_KEY,
-            severity(share(hottest), item || isCollectionKeptWhole(subject)),
+            severity(subject.share(hottest), item || isCollectionKeptWhole(subject)),
             hottest.perSecond(),
-            sample.period(),
+            subject.recentPeriod(),
             text,
-            hot.stream().map(HotKeyRule::measured).toList()));
+            hot.stream().map(key -> measured(subject, key)).toList()));
   }
 
   private static Optional<NamedKey> dominantItem(NamedKey partitionKey, List<NamedKey> keys) {
@@ -89,11 +85,7 @@ final class HotKeyRule {
         + "Choose a partition key with more distinct values, or add a suffix to it.";
   }
 
-  private static Finding.Key measured(NamedKey key) {
-    return new Finding.Key(key, Figures.share(share(key)) + " of the limit");
-  }
-
-  private static double share(NamedKey key) {
-    return key.perSecond() / PARTITION_LOAD;
+  private static Finding.Key measured(Subject subject, NamedKey key) {
+    return new Finding.Key(key, Figures.share(subject.share(key)) + " of the limit");
   }
 }

@@ -2,118 +2,105 @@ package dev.stator.admin.advisor;
 
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
-import dev.stator.admin.advisor.Measurements.KeySample;
 import dev.stator.admin.heat.HeatReader;
+import dev.stator.admin.heat.HeatView;
 import dev.stator.admin.heat.NamedKey;
-import dev.stator.model.cluster.TableRecord;
-import dev.stator.model.heat.HeatRates;
-import dev.stator.model.heat.HotKey;
 import dev.stator.model.history.ClusterUsage;
-import dev.stator.model.history.Usage;
+import dev.stator.model.history.LoadPeriod;
 import dev.stator.model.history.UsageKey;
-import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.control.RefusedException;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Collects measurements from the control plane, with a bounded number of calls. */
 public final class MeasurementReader {
-  /** Hot keys are read for this many tables and global indexes in each of three rankings. */
-  private static final int KEY_SUBJECTS_MAX = 15;
-
-  private static final Duration KEY_PERIOD_SHORT = Duration.ofMinutes(1);
-  private static final Duration KEY_PERIOD_LONG = Duration.ofMinutes(5);
 
   private final AdminClient admin;
-  private final HeatReader heat;
 
   public MeasurementReader(AdminClient admin) {
     this.admin = admin;
-    this.heat = new HeatReader(admin);
+  }
+
+  /** Waits up to six seconds, until the routers have reported the requests that they have served. */
+  public void awaitReports(AdviceScope scope) throws InterruptedException {
+    var period = period(scope);
+    if (period != null) {
+      Thread.sleep(period.pendingMillis());
+    }
   }
 
   /**
-   * @param only the table to advise on, or null for all tables
-   * @throws AdminException if the control plane has no leader, or is too old to measure usage
+   * @throws AdminException if the control plane has no leader, is too old to measure usage, or does
+   *     not keep the period
    */
-  public Measurements read(@Nullable TableRecord only) {
-    var usage = admin.ask(MeasurementReader::usage);
-    var view = heat.overview(Integer.MAX_VALUE);
-    var withoutKeys = new Measurements(view.image(), only, usage, StoredSizes.of(view), Map.of());
-
-    var currentLoad = new HashMap<UsageKey, Double>();
-    for (var load : view.tables()) {
-      var key =
-          new UsageKey(load.table().schema().tableId(), load.index() == null ? "" : load.index());
-      currentLoad.put(key, load.rates().load());
+  public Measurements read(AdviceScope scope) {
+    var period = period(scope);
+    if (period != null && period.span().isEmpty() && !scope.hasDefaultPeriod()) {
+      throw AdminException.invalidInput(
+          "Nothing was measured in this period.",
+          "Choose a period within the load history, which reaches from %s to %s."
+              .formatted(
+                  Measurements.time(period.kept().startMillis()),
+                  Measurements.time(period.kept().endMillis())));
     }
-    var subjects =
-        withoutKeys.tables().stream()
-            .flatMap(table -> withoutKeys.subjects(table).stream())
-            .filter(subject -> !subject.isLocalIndex())
-            .toList();
-    var keys = new HashMap<UsageKey, KeySample>();
-    Stream.of(
-            highest(subjects, subject -> currentLoad.getOrDefault(subject.key(), 0.0)),
-            highest(subjects, subject -> peakLoad(subject.recent())),
-            highest(subjects, subject -> throttled(subject.recent())))
-        .flatMap(List::stream)
-        .forEach(subject -> keys.computeIfAbsent(subject.key(), _ -> keysOf(subject)));
-    return new Measurements(view.image(), only, usage, withoutKeys.sizes(), keys);
+    var usage = usage(period);
+    var view = new HeatReader(admin).overview(Integer.MAX_VALUE);
+    return new Measurements(
+        view.image(),
+        scope,
+        period,
+        usage,
+        StoredSizes.of(view),
+        period == null ? Map.of() : keys(period, view));
   }
 
-  private static ClusterUsage usage(ControlPlaneClient controlPlane) {
-    try {
-      return new HistoryClient(controlPlane).usage();
-    } catch (RefusedException e) {
-      throw new AdminException(
-          "The control plane did not report usage (" + e.getMessage() + ").",
-          "If it runs an earlier release, upgrade it.");
+  /** Returns null if the control plane runs a release that has only the sums of the last hour. */
+  private @Nullable LoadPeriod period(AdviceScope scope) {
+    return admin.<Optional<LoadPeriod>>ask(client -> {
+      try {
+        return Optional.of(new HistoryClient(client).loadPeriod(scope.query()));
+      } catch (RefusedException e) {
+        if (scope.hasDefaultPeriod()) {
+          return Optional.empty();
+        }
+        throw refused("a period", e);
+      }
+    }).orElse(null);
+  }
+
+  private ClusterUsage usage(@Nullable LoadPeriod period) {
+    return admin.ask(client -> {
+      try {
+        var history = new HistoryClient(client);
+        return period == null ? history.usage() : history.usage(period.span());
+      } catch (RefusedException e) {
+        throw refused("usage", e);
+      }
+    });
+  }
+
+  private static AdminException refused(String subject, RefusedException cause) {
+    return new AdminException(
+        "The control plane did not report " + subject + " (" + cause.getMessage() + ").",
+        "If it runs an earlier release, upgrade it.");
+  }
+
+  private static Map<UsageKey, List<NamedKey>> keys(LoadPeriod period, HeatView view) {
+    var keys = new HashMap<UsageKey, List<NamedKey>>();
+    for (var key : period.keyPeaks()) {
+      var table = view.names().table(key.id());
+      if (table != null) {
+        var named = HeatReader.named(table, key);
+        var subject = new UsageKey(key.tableId(), Objects.requireNonNullElse(named.index(), ""));
+        keys.computeIfAbsent(subject, _ -> new ArrayList<>()).add(named);
+      }
     }
-  }
-
-  private static List<Subject> highest(List<Subject> subjects, ToDoubleFunction<Subject> measure) {
-    return subjects.stream()
-        .filter(subject -> measure.applyAsDouble(subject) > 0)
-        .sorted(Comparator.comparingDouble(measure).reversed())
-        .limit(KEY_SUBJECTS_MAX)
-        .toList();
-  }
-
-  private static double peakLoad(Usage usage) {
-    return new HeatRates(usage.peakReadUnits(), usage.peakWriteUnits(), 0, 0).load();
-  }
-
-  private static double throttled(Usage usage) {
-    return (double) (usage.throttledReads().total() + usage.throttledWrites().total());
-  }
-
-  /** The short period shows a key that has just become hot, and the long one a key that was hot. */
-  private KeySample keysOf(Subject subject) {
-    var shorter = sample(subject, KEY_PERIOD_SHORT);
-    var longer = sample(subject, KEY_PERIOD_LONG);
-    return hottest(shorter) > hottest(longer) ? shorter : longer;
-  }
-
-  private KeySample sample(Subject subject, Duration period) {
-    return new KeySample(
-        Collections.min(List.of(period, subject.all().period())),
-        heat.hotKeys(subject.table(), subject.indexName(), period));
-  }
-
-  private static double hottest(KeySample sample) {
-    return sample.keys().stream()
-        .filter(key -> key.kind() == HotKey.Kind.ACCESSED_PARTITION_KEY)
-        .mapToDouble(NamedKey::perSecond)
-        .max()
-        .orElse(0);
+    return keys;
   }
 }

@@ -1,6 +1,11 @@
 package dev.stator.admin.advisor;
+import dev.stator.proto.definition.TableDefinitionCodec;
+import dev.stator.model.definition.Throughput;
+import dev.stator.admin.advisor.cost.Workload;
+import dev.stator.admin.heat.PartitionShare;
+import dev.stator.admin.heat.NamedKey;
+import dev.stator.model.history.TrafficReport;
 
-import dev.stator.admin.advisor.Measurements.KeySample;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.history.ClusterUsage;
 import dev.stator.model.history.Usage;
@@ -16,11 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param index null for the table
  */
 record Subject(Measurements all, TableRecord table, @Nullable IndexSchema index) {
-  /**
-   * Rates are means over at least this long, so that a new table's first requests do not inflate
-   * them.
-   */
-  private static final double RATE_SECONDS_MIN = 60;
+  private static final double PEAK_SECONDS = TrafficReport.STEP_MILLIS / 1e3;
 
   boolean isLocalIndex() {
     return index != null && index.local();
@@ -57,7 +58,7 @@ record Subject(Measurements all, TableRecord table, @Nullable IndexSchema index)
   }
 
   Duration recentPeriod() {
-    return periodSince(all.usage().recentSinceMillis());
+    return all.period();
   }
 
   Duration totalPeriod() {
@@ -70,13 +71,39 @@ record Subject(Measurements all, TableRecord table, @Nullable IndexSchema index)
         Math.max(startMillis, Math.max(table.createdMillis(), periods().addedMillis())));
   }
 
-  /** Converts an amount of the recent period to a mean rate. */
-  double perSecond(double amount) {
-    return amount / Math.max(RATE_SECONDS_MIN, recentPeriod().toMillis() / 1e3);
+  /** Returns the mean and the peak of the period, multiplied by the scale. */
+  Workload.Units reads() {
+    return rates(recent().readUnits(), recent().peakReadUnits());
   }
 
-  KeySample keys() {
-    return all.keys().getOrDefault(key(), KeySample.NONE);
+  /** See {@link #reads}. */
+  Workload.Units writes() {
+    return rates(recent().writeUnits(), recent().peakWriteUnits());
+  }
+
+  /** A short period can lack a whole step, and then its mean is above that of each step. */
+  private Workload.Units rates(double units, double peak) {
+    double seconds = all.period().toMillis() / 1e3;
+    return new Workload.Units(
+        all.scale() * units / seconds,
+        all.scale() * Math.max(peak, units / Math.max(PEAK_SECONDS, seconds)));
+  }
+
+  /** Returns the hottest keys with their measured peaks, hottest first. */
+  List<NamedKey> keys() {
+    return all.keys().getOrDefault(key(), List.of());
+  }
+
+  /** Returns the share of a partition's limit that a key used at its peak. */
+  double share(NamedKey key) {
+    return new PartitionShare(all.scale()).of(key.perSecond());
+  }
+
+  /** Returns the current settings of this global index, or else of the table. */
+  Throughput throughput() {
+    var definition = TableDefinitionCodec.current(table);
+    var global = index == null ? null : definition.globalIndex(index.name());
+    return global == null ? definition.throughput() : global.ownThroughput();
   }
 
   /** Returns null if the size is unknown. A local index counts as part of its table. */

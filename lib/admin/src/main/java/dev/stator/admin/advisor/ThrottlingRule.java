@@ -69,17 +69,14 @@ final class ThrottlingRule {
 
   /** Returns a sentence about the configured limit, which may have been raised since. */
   private static String limit(Subject subject, ThrottleCause cause) {
-    var definition = TableDefinitionCodec.current(subject.table());
-    var name = subject.indexName();
-    var index = name == null ? null : definition.globalIndex(name);
-    var throughput = index == null ? definition.throughput() : index.ownThroughput();
+    var throughput = subject.throughput();
     var units = cause == ThrottleCause.PROVISIONED ? throughput.provisioned() : throughput.caps();
     if (cause == ThrottleCause.KEY_RANGE || units.equals(ReadWriteUnits.NONE)) {
       return "";
     }
     return " The %s's limit is now %s and %s a second."
         .formatted(
-            index == null ? "table" : "index",
+            subject.isLocalIndex() ? "table" : subject.noun(),
             units(units.read(), "read unit"),
             units(units.write(), "write unit"));
   }
@@ -89,21 +86,18 @@ final class ThrottlingRule {
   }
 
   private static String peak(Subject subject) {
-    var usage = subject.recent();
     return " Peak consumption was %s read units and %s write units a second."
-        .formatted(Figures.amount(usage.peakReadUnits()), Figures.amount(usage.peakWriteUnits()));
+        .formatted(Figures.amount(subject.reads().peak()), Figures.amount(subject.writes().peak()));
   }
 
   private static List<Finding.Key> throttledKeys(Subject subject) {
-    var sample = subject.keys();
-    return sample.keys().stream()
+    return subject.keys().stream()
         .filter(key -> key.kind() == HotKey.Kind.THROTTLED_PARTITION_KEY)
         .limit(KEYS_MAX)
         .map(key ->
             new Finding.Key(
                 key,
-                "%s throttled requests a second in the last %s"
-                    .formatted(Figures.amount(key.perSecond()), Figures.duration(sample.period()))))
+                "up to " + Figures.amount(key.perSecond()) + " throttled requests a second"))
         .toList();
   }
 }

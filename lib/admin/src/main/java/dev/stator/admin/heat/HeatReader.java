@@ -72,7 +72,8 @@ public final class HeatReader {
         .id();
   }
 
-  private static NamedKey named(TableRecord table, HotKey key) {
+  /** Decodes a key of a table or of one of its global indexes. */
+  public static NamedKey named(TableRecord table, HotKey key) {
     return new NamedKey(
         table,
         indexName(table, key.indexId()),

@@ -63,12 +63,32 @@ class CostEstimateTest {
   }
 
   @Test
-  void youngTableIsAveragedOverItsLifetimeAtThePricesOfItsClass() {
-    cluster.tableAge = Duration.ofMinutes(10);
+  void unitsAreAveragedOverThePeriodAtThePricesOfTheTablesClass() {
+    cluster.period = Duration.ofSeconds(15);
     cluster.definition.tableClass = "STANDARD_INFREQUENT_ACCESS";
-    cluster.recent(cluster.table("Archive"), "", gets(600));
+    cluster.recent(cluster.table("Archive"), "", gets(15));
 
     assertEquals(2.628 * 2, total().onDemand(), EXACT);
+  }
+
+  @Test
+  void scaleMultipliesRatesAndPeaksButNotStorage() {
+    cluster.scale = 100.0;
+    var table = cluster.table("Orders");
+    cluster.recent(table, "", gets(3_600).withPeaks(3, 0));
+    cluster.sizes.put(table.schema().tableId(), new Size(GB, 0));
+
+    assertEquals(2.628 * 100, total().onDemand(), EXACT);
+    assertEquals(730 * (0.3 + 0.01), total().provisionedForPeak(), EXACT);
+    assertEquals(3, total().storage(), EXACT);
+  }
+
+  @Test
+  void singleRequestCountsAsOneASecond() {
+    cluster.period = Duration.ofMillis(1);
+    cluster.recent(cluster.table("Orders"), "", gets(1));
+
+    assertEquals(2.628, total().onDemand(), EXACT);
   }
 
   @Test

@@ -37,7 +37,7 @@ class FindingsTest {
 
     var finding = only(CRITICAL, "Hot item", "one item used 110% of a DynamoDB partition's limit");
     assertEquals(List.of("pk=\"a\", sk=\"likes\""), keys(finding));
-    assertEquals(Duration.ofMinutes(5), finding.period());
+    assertEquals(Duration.ofHours(1), finding.period());
   }
 
   @Test
@@ -55,6 +55,59 @@ class FindingsTest {
     cluster.hotKey(cluster.table("Posts"), ACCESSED_PARTITION_KEY, 149, "a");
 
     assertEquals(List.of(), cluster.findings());
+  }
+
+  @Test
+  void scaleMultipliesTheLoadOfKeys() {
+    cluster.scale = 100.0;
+    cluster.hotKey(cluster.table("Posts"), ACCESSED_PARTITION_KEY, 21, "a");
+
+    only(WARNING, "Hot partition key", "70%");
+  }
+
+  @Test
+  void peakAboveTheProvisionedCapacityIsCriticalOnceItExceedsTheBurstCapacity() {
+    cluster.period = Duration.ofSeconds(15);
+    cluster.definition.billing = BillingMode.PROVISIONED;
+    cluster.definition.throughput = Throughput.of(BillingMode.PROVISIONED, new ReadWriteUnits(50, 5));
+    var table = cluster.table("Orders");
+
+    cluster.recent(table, "", writes(75).withPeaks(50, 5));
+    assertEquals(List.of(), cluster.findings());
+    cluster.recent(table, "", writes(75).withPeaks(60, 5));
+    only(WARNING, "Above the provisioned capacity", "60 read units a second, which is 120%");
+    cluster.recent(table, "", writes(5 * 315));
+    only(WARNING, "Above the provisioned capacity", "once its burst capacity is used up");
+    cluster.recent(table, "", writes(15 * 375).withPeaks(9_000, 375));
+    only(CRITICAL, "Above the provisioned capacity", "375 write units a second, which is 7500%");
+  }
+
+  @Test
+  void scaledPeakOfAnOnDemandTableIsComparedWithItsWarmThroughputAndMaximum() {
+    cluster.scale = 100.0;
+    var onDemand = Throughput.of(BillingMode.PAY_PER_REQUEST, ReadWriteUnits.NONE);
+    cluster.definition.throughput = onDemand;
+    cluster.recent(cluster.table("Orders"), "", writes(1).withPeaks(120, 50));
+    only(WARNING, "Above the warm throughput", "5,000 write units a second, which is 125%");
+
+    cluster.definition.throughput = onDemand.withCaps(new ReadWriteUnits(10_000, 0));
+    cluster.recent(cluster.table("Orders"), "", writes(1).withPeaks(120, 50));
+    only(CRITICAL, "Above the on-demand maximum", "120% of its on-demand maximum of 10,000");
+  }
+
+  @Test
+  void caveatsSayWhatThePeriodLacks() {
+    assertEquals(List.of(), cluster.build().caveats());
+    cluster.otherLoadShare = 0.4;
+    cluster.routerStopped = true;
+    cluster.estimated = true;
+    String caveats = String.join(" ", cluster.build().caveats());
+    for (String part : List.of("40% of the load", "A router stopped", "estimated from sums")) {
+      assertTrue(caveats.contains(part), caveats);
+    }
+
+    cluster.fromMillis = 1;
+    assertTrue(cluster.build().caveats().getFirst().contains("earlier load is missing"));
   }
 
   @Test
@@ -166,7 +219,7 @@ class FindingsTest {
     cluster.definition.throughput =
         Throughput.of(BillingMode.PROVISIONED, new ReadWriteUnits(50, 1));
     var table = cluster.table("Orders");
-    var usage = gets(100_000).plus(writes(3)).withPeaks(40, 1.5);
+    var usage = gets(100_000).plus(writes(3)).withPeaks(40, 1.5); // The throttling finding covers this peak.
     cluster.recent(
         table, "", usage.plus(throttled(Throttles.NONE, Throttles.of(Limit.PROVISIONED))));
     cluster.hotKey(table, THROTTLED_PARTITION_KEY, 0.5, "a");
@@ -214,7 +267,7 @@ class FindingsTest {
   }
 
   @Test
-  void throttlingBeforeTheLastHourIsSilent() {
+  void throttlingBeforeThePeriodIsSilent() {
     var event = Throttles.of(Limit.PROVISIONED);
     cluster.earlier(cluster.table("Orders"), "", throttled(event, event));
 

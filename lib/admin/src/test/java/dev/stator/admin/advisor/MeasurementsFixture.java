@@ -1,6 +1,7 @@
 package dev.stator.admin.advisor;
+import dev.stator.model.history.LoadPeriod;
+import dev.stator.model.history.TimeSpan;
 
-import dev.stator.admin.advisor.Measurements.KeySample;
 import dev.stator.admin.advisor.StoredSizes.Size;
 import dev.stator.admin.heat.NamedKey;
 import dev.stator.model.cluster.ClusterImage;
@@ -42,6 +43,15 @@ final class MeasurementsFixture {
   Duration measured = Duration.ofHours(2);
   @Nullable Duration droppedAgo;
   @Nullable TableRecord only;
+  @Nullable Double scale;
+
+  /** The period is the last part of the measured time. */
+  Duration period = Duration.ofHours(1);
+
+  long fromMillis;
+  double otherLoadShare;
+  boolean routerStopped;
+  boolean estimated;
   ClusterProperties properties = ClusterProperties.EMPTY;
   Size unattributed = Size.ZERO;
   final Map<Integer, Size> sizes = new HashMap<>();
@@ -53,7 +63,7 @@ final class MeasurementsFixture {
 
   private final Map<String, TableRecord> tables = new HashMap<>();
   private final Map<UsageKey, ClusterUsage.Periods> usage = new HashMap<>();
-  private final Map<UsageKey, KeySample> keys = new HashMap<>();
+  private final Map<UsageKey, List<NamedKey>> keys = new HashMap<>();
 
   TableRecord table(String name, IndexSchema... indexes) {
     var schema =
@@ -71,12 +81,12 @@ final class MeasurementsFixture {
     return table;
   }
 
-  /** Sets the usage of the last hour, which is also the total. An empty index means the table. */
+  /** Sets the usage of the period, which is also the total. An empty index means the table. */
   void recent(TableRecord table, String index, Usage recent) {
     usage.put(key(table, index), new ClusterUsage.Periods(recent, recent));
   }
 
-  /** Sets usage from before the last hour. */
+  /** Sets usage from before the period. */
   void earlier(TableRecord table, String index, Usage total) {
     usage.put(key(table, index), new ClusterUsage.Periods(Usage.NONE, total));
   }
@@ -92,21 +102,23 @@ final class MeasurementsFixture {
     for (String value : values) {
       attributes.add(new KeyText.Attribute(attributes.isEmpty() ? "pk" : "sk", KeyType.S, value));
     }
-    var all = new ArrayList<>(keys.getOrDefault(key(table, ""), KeySample.NONE).keys());
+    var all = new ArrayList<>(keys.getOrDefault(key(table, ""), List.of()));
     all.add(new NamedKey(table, null, kind, attributes, perSecond));
-    keys.put(key(table, ""), new KeySample(Duration.ofMinutes(5), all));
+    keys.put(key(table, ""), all);
   }
 
   Measurements build() {
     long since = NOW - measured.toMillis();
+    var kept = new TimeSpan(Math.max(since, NOW - Duration.ofHours(1).toMillis()), NOW);
+    var span = kept.intersection(new TimeSpan(NOW - period.toMillis(), NOW));
     return new Measurements(
         new ClusterImage("test", 1, Map.of(), new TreeMap<>(), tables).withProperties(properties),
-        only,
+        new AdviceScope(only, fromMillis, 0, scale),
+        new LoadPeriod(span, kept, 0, otherLoadShare, routerStopped, List.of()),
         new ClusterUsage(
             since,
-            Math.max(since, NOW - Duration.ofHours(1).toMillis()),
-            NOW,
-            droppedAgo == null ? 0 : NOW - droppedAgo.toMillis(),
+span.startMillis(), NOW,
+            droppedAgo == null ? 0 : NOW - droppedAgo.toMillis(), estimated,
             usage),
         new StoredSizes(sizes, unattributed, 0),
         keys);

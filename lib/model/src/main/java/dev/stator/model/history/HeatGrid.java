@@ -1,4 +1,5 @@
 package dev.stator.model.history;
+import dev.stator.model.heat.HotKey;
 
 import dev.stator.model.heat.KeyBand;
 import dev.stator.model.heat.KeyPositions;
@@ -9,13 +10,14 @@ import java.util.List;
  *
  * @param columns the rate per second in each row of all sections; empty if nothing was measured
  * @param changes the splits and merges since {@code startMillis}, oldest first
+ * @param keyPeaks the highest rates of the sections' hottest partition keys, hottest first
  */
 public record HeatGrid(
     long startMillis,
     long stepMillis,
     List<Section> sections,
     List<List<Float>> columns,
-    List<HistoryRecord.BoundaryChange> changes) {
+    List<HistoryRecord.BoundaryChange> changes, List<HotKey> keyPeaks) {
 
   /** The measure that a grid shows. */
   public enum Metric {
@@ -54,5 +56,6 @@ public record HeatGrid(
     sections = List.copyOf(sections);
     columns = List.copyOf(columns);
     changes = List.copyOf(changes);
+ keyPeaks = List.copyOf(keyPeaks);
   }
 }

@@ -1,4 +1,6 @@
 package dev.stator.model.history;
+import dev.stator.model.heat.HotKey;
+import java.util.List;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.heat.KeyLoad;
@@ -35,6 +37,22 @@ public sealed interface HistoryRecord {
   record UsagePeriod(UsageKey key, long startMillis, Usage usage) implements HistoryRecord {
     /** The period since measurement began. */
     public static final long TOTAL = 0;
+  }
+
+  /** The usage of the busiest tables and indexes during one step, without peaks. */
+  record UsageStep(long startMillis, Map<UsageKey, Usage> byKey) implements HistoryRecord {
+
+    public UsageStep {
+      byKey = Map.copyOf(byKey);
+    }
+  }
+
+  /** The highest rates of the hottest keys during one step. */
+  record KeyPeakStep(long startMillis, List<HotKey> keys) implements HistoryRecord {
+
+    public KeyPeakStep {
+      keys = List.copyOf(keys);
+    }
   }
 
   /** When a global index was added to an existing table. */

@@ -1,4 +1,5 @@
 package dev.stator.model.history;
+import java.util.HashMap;
 
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ public record TrafficReport(
     boolean usageDropped,
     TableTraffic tables) {
   public static final long STEP_MILLIS = 5_000;
+
+  /** A paused router reports older requests with a step. Still older times mean a clock change. */
+  private static final long DELAY_MILLIS_MAX = 60_000;
 
   /**
    * Reports of one router, oldest first.
@@ -53,6 +57,23 @@ public record TrafficReport(
         + usage.entrySet().stream()
             .mapToLong(each -> each.getKey().heapBytes() + each.getValue().heapBytes())
             .sum();
+  }
+
+  /**
+   * Moves the report to the step with a start time by another clock. Usage without times, from an
+   * earlier release, is taken to fill the step.
+   */
+  public TrafficReport movedTo(long stepMillis) {
+    long shift = stepMillis - startMillis;
+    var plausible = new TimeSpan(stepMillis - DELAY_MILLIS_MAX, stepMillis + 2 * STEP_MILLIS);
+    var moved = new HashMap<UsageKey, Usage>();
+    usage.forEach((key, each) -> {
+      var active =
+          new TimeSpan(each.active().startMillis() + shift, each.active().endMillis() + shift)
+              .intersection(plausible);
+      moved.put(key, each.withActive(active.isEmpty() ? new TimeSpan(stepMillis, stepMillis + STEP_MILLIS) : active));
+    });
+    return new TrafficReport(sequence, stepMillis, traffic, moved, usageDropped, tables);
   }
 
   public TrafficReport withoutUsage() {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param peakReadUnits the most units per second, as a mean over five seconds
  * @param largestItemBytes DynamoDB's size of the largest item that was written; 0 for an index
  * @param cache the cache lookups of a table, including those of its indexes
+ * @param active from the first request to the last; empty from earlier releases
  */
 public record Usage(
     Requests get,
@@ -24,7 +25,8 @@ public record Usage(
     double peakReadUnits,
     double peakWriteUnits,
     int largestItemBytes,
-    CacheLookups cache) {
+    CacheLookups cache,
+    TimeSpan active) {
   public static final Usage NONE =
       new Usage(
           Requests.NONE,
@@ -55,9 +57,17 @@ public record Usage(
               scanned + other.scanned,
               returned + other.returned);
     }
+
+    private Requests times(double share) {
+      return new Requests(
+          Math.round(share * count),
+          share * units,
+          Math.round(share * scanned),
+          Math.round(share * returned));
+    }
   }
 
-  /** Creates the usage of a table or index that is not cached. */
+  /** Creates usage without cache lookups and times. */
   public Usage(
       Requests get,
       Requests query,
@@ -78,7 +88,7 @@ public record Usage(
         peakReadUnits,
         peakWriteUnits,
         largestItemBytes,
-        CacheLookups.NONE);
+        CacheLookups.NONE, TimeSpan.NONE);
   }
 
   /** Returns the number of gets, queries and scans. */
@@ -94,6 +104,11 @@ public record Usage(
     return write.units;
   }
 
+  /** Returns the units plus one for each throttle event, as a measure of how busy this is. */
+  public double demand() {
+    return readUnits() + writeUnits() + (double) (throttledReads.total() + throttledWrites.total());
+  }
+
   /** Adds the counts, and keeps the larger peaks and item size. */
   public Usage plus(Usage other) {
     return new Usage(
@@ -106,12 +121,32 @@ public record Usage(
         Math.max(peakReadUnits, other.peakReadUnits),
         Math.max(peakWriteUnits, other.peakWriteUnits),
         Math.max(largestItemBytes, other.largestItemBytes),
-        cache.plus(other.cache));
+        cache.plus(other.cache), active.union(other.active));
+  }
+
+  /** Returns the part that lies in a span, assuming an even rate while {@link #active}. */
+  public Usage during(TimeSpan span) {
+    double share = active.shareIn(span);
+    if (share == 0 || share == 1) {
+      return share == 0 ? NONE : this;
+    }
+    return new Usage(
+        get.times(share),
+        query.times(share),
+        scan.times(share),
+        write.times(share),
+        throttledReads.times(share),
+        throttledWrites.times(share),
+        peakReadUnits,
+        peakWriteUnits,
+        largestItemBytes,
+        CacheLookups.of(Math.round(share * cache.hits()), Math.round(share * cache.misses())),
+        active.intersection(span));
   }
 
   /** Estimates the heap that this value retains. Unused parts share one object. */
   public long heapBytes() {
-    return 64
+    return 104
         + (cache.total() > 0 ? 32 : 0)
         + 48
             * Stream.of(get, query, scan, write).filter(part -> !part.equals(Requests.NONE)).count()
@@ -129,6 +164,10 @@ public record Usage(
         readUnits,
         writeUnits,
         largestItemBytes,
-        cache);
+        cache, active);
+  }
+
+  public Usage withActive(TimeSpan span) {
+    return new Usage(get, query, scan, write, throttledReads, throttledWrites, peakReadUnits, peakWriteUnits, largestItemBytes, cache, span);
   }
 }

@@ -1,4 +1,7 @@
 package dev.stator.rpc.control;
+import dev.stator.proto.wire.LoadPeriodRequest;
+import dev.stator.model.history.TimeSpan;
+import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.model.history.ClusterEvent;
 import dev.stator.model.history.ClusterUsage;
@@ -106,10 +109,30 @@ public final class HistoryClient {
     return EventCodec.decode(reply);
   }
 
-  /** Returns the usage of all tables and indexes. */
+  public LoadPeriod loadPeriod(LoadPeriod.Query query) {
+    var request =
+        LoadPeriodRequest.newBuilder()
+            .setFromMillis(query.fromMillis())
+            .setToMillis(query.toMillis())
+            .setTableId(query.tableId())
+            .build();
+    var reply = call(READ_TIMEOUT, stub -> stub.readLoadPeriod(request));
+    return UsageCodec.decode(reply);
+  }
+
+  /** Returns the usage of all tables and indexes, with the last hour as the recent period. */
   public ClusterUsage usage() {
+    return usage(UsagePageRequest.newBuilder());
+  }
+
+  /** Returns the usage of all tables and indexes, with a recent period from {@link #loadPeriod}. */
+  public ClusterUsage usage(TimeSpan recent) {
+    return usage(UsagePageRequest.newBuilder().setRecent(UsageCodec.encode(recent)));
+  }
+
+  private ClusterUsage usage(UsagePageRequest.Builder request) {
     var all = new HashMap<UsageKey, ClusterUsage.Periods>();
-    var request = UsagePageRequest.newBuilder().setLimit(USAGE_PAGE_SIZE);
+    request.setLimit(USAGE_PAGE_SIZE);
     while (true) {
       var reply = call(READ_TIMEOUT, stub -> stub.readUsage(request.build()));
       var page = UsageCodec.decode(reply);
@@ -119,7 +142,7 @@ public final class HistoryClient {
             page.sinceMillis(),
             page.recentSinceMillis(),
             page.untilMillis(),
-            page.droppedMillis(),
+            page.droppedMillis(), page.estimated(),
             all);
       }
       request.setAfter(UsageCodec.encode(Collections.max(page.byKey().keySet())));

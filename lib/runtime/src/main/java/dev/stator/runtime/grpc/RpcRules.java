@@ -65,6 +65,7 @@ public final class RpcRules {
         .allow("ReadUsage", ROUTER, ADMIN)
         .allow("ReadHeatGrid", ROUTER, ADMIN)
         .allow("ReadRangeLoad", ROUTER, ADMIN)
+        .allow("ReadLoadPeriod", ROUTER, ADMIN)
         .allow("ReadTableSeries", ROUTER, ADMIN)
         .allow("ReadThrottles", ADMIN)
         .allow("ReadNodeSeries", ROUTER, ADMIN)

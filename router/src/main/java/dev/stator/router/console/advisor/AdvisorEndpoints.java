@@ -1,4 +1,5 @@
 package dev.stator.router.console.advisor;
+import dev.stator.admin.advisor.AdviceScope;
 
 import dev.stator.admin.AdminException;
 import dev.stator.admin.advisor.AdvisorJson;
@@ -19,7 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code advisor/report}, which takes an optional {@code table}. */
+/** Serves {@code advisor/report}, which takes the optional {@code table}, {@code fromMillis}, {@code toMillis} and {@code scale}. */
 public final class AdvisorEndpoints {
   private static final int FINDINGS_MAX = 100;
   private static final int TABLES_MAX = 500;
@@ -64,9 +65,15 @@ public final class AdvisorEndpoints {
 
   /** Reads the price file for every call, so that an edit needs no restart. */
   private JsonOutput build(ConsoleCall call) {
-    var name = call.body().optionalText("table");
-    var measurements =
-        new MeasurementReader(services.admin()).read(name == null ? null : table(call, name));
+    var body = call.body();
+    var name = body.optionalText("table");
+    var scope =
+        new AdviceScope(
+            name == null ? null : table(call, name),
+            body.number("fromMillis", 0),
+            body.number("toMillis", 0),
+            body.has("scale") ? body.decimal("scale", 1) : null);
+    var measurements = new MeasurementReader(services.admin()).read(scope);
     CostEstimate cost = null;
     String priceError = null;
     try {

@@ -1,4 +1,9 @@
 package dev.stator.router.console.history;
+import dev.stator.admin.heat.PartitionShare;
+import dev.stator.model.heat.KeyText;
+import dev.stator.model.cluster.TableRecord;
+import java.util.function.Predicate;
+import java.util.Comparator;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.KeyPositions;
@@ -13,16 +18,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply of {@code history/heat}; heat/types.ts documents it. It has positions but no keys, so
- * it needs no permission to view keys.
+ * The reply of {@code history/heat}; heat/types.ts documents it.
  */
 record HeatMapView(
     long startMillis,
     long stepMillis,
     List<Section> sections,
     List<List<Double>> columns,
-    List<Change> changes) {
+    List<Change> changes, List<Key> hottestKeys) {
   private static final int CHANGES_MAX = 500;
+  private static final int KEYS_MAX = 10;
 
   record Section(
       int id,
@@ -36,7 +41,12 @@ record HeatMapView(
 
   record Place(int id, int position) {}
 
-  static HeatMapView of(HeatGrid grid, ClusterImage image) {
+  record Key(int id, int row, @Nullable List<KeyText.Attribute> attributes, double peak, @Nullable Double limitShare) {}
+
+  /**
+   * @param showKeys whether the reader may see a table's keys
+   */
+  static HeatMapView of(HeatGrid grid, ClusterImage image, Predicate<TableRecord> showKeys) {
     var tables = TableLookup.of(image);
     var layout = PartitionLayout.before(image, List.of());
     var sections = new ArrayList<Section>();
@@ -69,7 +79,38 @@ record HeatMapView(
         grid.changes().stream()
             .skip(Math.max(0, grid.changes().size() - CHANGES_MAX))
             .map(change -> change(change, shown))
-            .toList());
+            .toList(), hottestKeys(grid, tables, PartitionShare.in(image), showKeys));
+  }
+
+  /** Every section gets its hottest key before any gets its second. */
+  private static List<Key> hottestKeys(
+      HeatGrid grid, TableLookup tables, PartitionShare share, Predicate<TableRecord> showKeys) {
+    record Ranked(int rank, Key key) {}
+    var ranked = new ArrayList<Ranked>();
+    for (var section : grid.sections()) {
+      var table = tables.table(section.id());
+      if (table == null) {
+        continue;
+      }
+      boolean shown = showKeys.test(table);
+      var keys = grid.keyPeaks().stream().filter(key -> key.id() == section.id()).toList();
+      for (int rank = 0; rank < keys.size(); rank++) {
+        var key = keys.get(rank);
+        ranked.add(new Ranked(Math.min(rank, 1), new Key(
+            section.id(),
+            section.rowOf(KeyPositions.of(key.key())),
+            shown ? KeyText.attributes(table.schema(), key) : null,
+            key.perSecond(),
+            key.kind().throttled() ? null : share.of(key.perSecond()))));
+      }
+    }
+    var hottestFirst = Comparator.comparingDouble(Key::peak).reversed();
+    return ranked.stream()
+        .sorted(Comparator.comparingInt(Ranked::rank).thenComparing(Ranked::key, hottestFirst))
+        .limit(KEYS_MAX)
+        .map(Ranked::key)
+        .sorted(hottestFirst)
+        .toList();
   }
 
   /** Returns the order of a table, or of its global index with this ID. */

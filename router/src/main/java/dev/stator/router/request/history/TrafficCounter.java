@@ -36,6 +36,7 @@ final class TrafficCounter {
   private long cacheHits;
   private long cacheMisses;
   private long cacheLagMillis;
+  private long nowMillis;
 
   /** The free memory that all counters of one step share. */
   record Budget(AtomicLong usageBytes, AtomicLong tableBytes) {
@@ -48,19 +49,25 @@ final class TrafficCounter {
     this.budget = budget;
   }
 
+  /** Sets the time of the usage that is counted next. */
+  TrafficCounter at(long millis) {
+    nowMillis = millis;
+    return this;
+  }
+
   /** At the memory limit, returns a counter that is not kept. */
   private UsageCounter usageOf(int tableId, String index) {
     var key = new UsageKey(tableId, index);
     var counter = usage.get(key);
-    if (counter != null) {
-      return counter;
+    if (counter == null) {
+      counter = new UsageCounter();
+      if (budget.usageBytes.addAndGet(-(UsageCounter.HEAP_BYTES + key.heapBytes())) >= 0) {
+        usage.put(key, counter);
+      } else {
+        droppedUsage = true;
+      }
     }
-    counter = new UsageCounter();
-    if (budget.usageBytes.addAndGet(-(UsageCounter.HEAP_BYTES + key.heapBytes())) >= 0) {
-      usage.put(key, counter);
-    } else {
-      droppedUsage = true;
-    }
+    counter.usedAt(nowMillis);
     return counter;
   }
 

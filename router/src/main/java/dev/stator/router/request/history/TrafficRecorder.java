@@ -1,4 +1,5 @@
 package dev.stator.router.request.history;
+import java.time.InstantSource;
 
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
@@ -34,10 +35,16 @@ public final class TrafficRecorder {
     }
   }
 
+  private final InstantSource clock;
   private final long usageBytesMax;
   private final List<Stripe> stripes;
 
   public TrafficRecorder(long heapBytes) {
+ this(heapBytes, InstantSource.system());
+ }
+
+ TrafficRecorder(long heapBytes, InstantSource clock) {
+ this.clock = clock;
     this.usageBytesMax = Math.min(heapBytes / 32, USAGE_BYTES_MAX);
     var budget = new TrafficCounter.Budget(usageBytesMax);
     this.stripes =
@@ -94,9 +101,9 @@ public final class TrafficRecorder {
     var stripe = stripe();
     synchronized (stripe) {
       if (wrote) {
-        stripe.counter.wrote(plan, result);
+        stripe.counter.at(clock.millis()).wrote(plan, result);
       } else {
-        stripe.counter.read(plan, result);
+        stripe.counter.at(clock.millis()).read(plan, result);
       }
     }
   }
@@ -105,7 +112,7 @@ public final class TrafficRecorder {
   public void replicated(TableRecord table, int writes, ConsumedUnits units) {
     var stripe = stripe();
     synchronized (stripe) {
-      stripe.counter.replicated(table.schema().tableId(), writes, units);
+      stripe.counter.at(clock.millis()).replicated(table.schema().tableId(), writes, units);
     }
   }
 
@@ -119,7 +126,7 @@ public final class TrafficRecorder {
       @Nullable TableRecord table, String index, boolean write, Throttles events) {
     var stripe = stripe();
     synchronized (stripe) {
-      stripe.counter.throttled(table == null ? 0 : table.schema().tableId(), index, write, events);
+      stripe.counter.at(clock.millis()).throttled(table == null ? 0 : table.schema().tableId(), index, write, events);
     }
   }
 
@@ -127,7 +134,7 @@ public final class TrafficRecorder {
   public void cacheLookup(TableRecord table, boolean hit) {
     var stripe = stripe();
     synchronized (stripe) {
-      stripe.counter.cacheLookup(table.schema().tableId(), hit);
+      stripe.counter.at(clock.millis()).cacheLookup(table.schema().tableId(), hit);
     }
   }
 

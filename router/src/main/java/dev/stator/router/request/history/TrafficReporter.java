@@ -52,7 +52,7 @@ public final class TrafficReporter implements AutoCloseable {
   }
 
   /** Returns the delay until the end of the current step. */
-  Duration runRound() {
+  synchronized Duration runRound() {
     long current = clock.millis() / STEP_MILLIS;
     if (current != step) {
       step = current;
@@ -76,8 +76,19 @@ public final class TrafficReporter implements AutoCloseable {
     }
   }
 
+  /** Reports the unfinished step, so that a restart loses no usage. */
+  private synchronized void flush() {
+    var report = recorder.drain(sequence + 1, step * STEP_MILLIS);
+    if (!report.usage().isEmpty()) {
+      sequence++;
+      backlog.add(report);
+      send();
+    }
+  }
+
   @Override
   public void close() {
     loop.close();
+    flush();
   }
 }

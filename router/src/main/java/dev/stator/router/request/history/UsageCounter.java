@@ -1,4 +1,5 @@
 package dev.stator.router.request.history;
+import dev.stator.model.history.TimeSpan;
 
 import dev.stator.model.history.CacheLookups;
 import dev.stator.model.history.Throttles;
@@ -6,7 +7,7 @@ import dev.stator.model.history.Usage;
 
 /** The mutable form of one table's or index's {@link Usage}. Not thread-safe. */
 final class UsageCounter {
-  static final int HEAP_BYTES = 320;
+  static final int HEAP_BYTES = 336;
 
   /** The requests of one kind. */
   static final class Requests {
@@ -36,6 +37,13 @@ final class UsageCounter {
   private int largestItemBytes;
   private long cacheHits;
   private long cacheMisses;
+  private long firstMillis = Long.MAX_VALUE;
+  private long lastMillis;
+
+  void usedAt(long millis) {
+    firstMillis = Math.min(firstMillis, millis);
+    lastMillis = Math.max(lastMillis, millis);
+  }
 
   void cacheLookup(boolean hit) {
     if (hit) {
@@ -68,6 +76,6 @@ final class UsageCounter {
         0,
         0,
         largestItemBytes,
-        CacheLookups.of(cacheHits, cacheMisses));
+        CacheLookups.of(cacheHits, cacheMisses), new TimeSpan(firstMillis, lastMillis + 1));
   }
 }

@@ -1,4 +1,5 @@
 package dev.stator.router.request.history;
+import dev.stator.model.history.TimeSpan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -93,6 +94,26 @@ class TrafficReporterTest {
     assertEquals(
         List.of(5L, 0L, 1L), List.of(music.requests(), music.userErrors(), music.throttled()));
     assertEquals(traffic.writes().latency(), music.writes().latency());
+  }
+
+  @Test
+  void usageHasItsTimesAndAStoppingRouterReportsTheUnfinishedStep() {
+    var table = new TestRouter().withMusic().cluster.image().tables().values().iterator().next();
+    var recorder = new TrafficRecorder(64 << 20, () -> Instant.ofEpochMilli(now));
+    var reporter = reporter(recorder);
+    steps(reporter, 1);
+    for (int i = 0; i < 3; i++) {
+      now += 1_000;
+      recorder.cacheLookup(table, true);
+    }
+
+    reporter.close();
+
+    assertEquals(List.of(1L, 2L), received.stream().map(TrafficReport::sequence).toList());
+    assertEquals(5_000, received.getLast().startMillis());
+    assertEquals(
+        List.of(new TimeSpan(6_000, 8_001)),
+        received.getLast().usage().values().stream().map(Usage::active).toList());
   }
 
   @Test

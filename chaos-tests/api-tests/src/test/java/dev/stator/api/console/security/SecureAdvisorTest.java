@@ -51,22 +51,21 @@ class SecureAdvisorTest {
           file,
           prices.replaceFirst("standard.provisioned-read = .*", "standard.provisioned-read = 1"));
       writeLargeItem(server);
-      // The item's 390 write units also make the advisor ask for the table's hot keys.
       Await.until(
           "the item is reported",
           () ->
               page.waitForResponse("**/advisor/report", () -> console.button("Refresh").click())
                   .text()
-                  .contains("large-item"));
-      // One read unit for 730 hours, and a few write units
-      assertThat(console.row("Orders")).containsText("$73");
+                  .contains("\"writeUnitsPerSecond\" : 390"));
+      // One read unit for 730 hours, and 558 write units for 390 a second
+      assertThat(console.row("Orders")).containsText("$994");
 
       var command = TestProcess.stator("advise", "Orders", "--json", "--prices", file.toString());
       var result = TestProcess.run(server.asAdministrator(command));
       System.out.print(result.output());
       assertEquals(0, result.exitCode(), result.output());
       assertTrue(result.output().contains("\"kind\" : \"large-item\""), result.output());
-      assertTrue(result.output().contains("\"autoScaled\" : 73"), result.output());
+      assertTrue(result.output().contains("\"autoScaled\" : 994"), result.output());
     }
   }
 
