@@ -1,4 +1,5 @@
 package dev.stator.api.console;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -68,12 +69,11 @@ class AdvisorPeriodTest {
             .provisionedThroughput(units -> units.readCapacityUnits(1L).writeCapacityUnits(1L))
             .attributeDefinitions(Tables.attribute("pk:S"), Tables.attribute("status:S"))
             .keySchema(Tables.keySchema("pk"))
-            .globalSecondaryIndexes(index ->
-                index
+            .globalSecondaryIndexes(GlobalSecondaryIndex.builder()
                     .indexName("byStatus")
                     .keySchema(Tables.keySchema("status"))
                     .provisionedThroughput(units -> units.readCapacityUnits(1L).writeCapacityUnits(1L))
-                    .projection(projection -> projection.projectionType(ProjectionType.ALL))));
+                    .projection(projection -> projection.projectionType(ProjectionType.ALL)).build()));
   }
 
   /** Returns the write units that the responses report. */

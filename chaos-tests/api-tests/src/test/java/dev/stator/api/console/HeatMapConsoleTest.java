@@ -1,4 +1,5 @@
 package dev.stator.api.console;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
@@ -94,11 +95,10 @@ class HeatMapConsoleTest {
             request
                 .attributeDefinitions(Tables.attribute("pk:S"), Tables.attribute("status:S"))
                 .keySchema(Tables.keySchema("pk"))
-                .globalSecondaryIndexes(index ->
-                    index
+                .globalSecondaryIndexes(GlobalSecondaryIndex.builder()
                         .indexName("byStatus")
                         .keySchema(Tables.keySchema("status"))
-                        .projection(projection -> projection.projectionType(ProjectionType.ALL))));
+                        .projection(projection -> projection.projectionType(ProjectionType.ALL)).build()));
     var page = console.open("#/heat?period=300&table=" + table);
     String shown = "status = \"" + HOT_KEY + "\"";
     var label = page.locator(".heat-key-label").getByText(shown);

@@ -1,4 +1,5 @@
 package dev.stator.admin.heat;
+import dev.stator.model.settings.CapacitySettings;
 
 import dev.stator.model.cluster.ClusterImage;
 
@@ -14,7 +15,7 @@ public record PartitionShare(double scale) {
 
   /** Uses the cluster's scale. */
   public static PartitionShare in(ClusterImage image) {
-    return new PartitionShare(1);
+    return new PartitionShare(CapacitySettings.SCALE.get(image).doubleValue());
   }
 
   /**
