@@ -1,10 +1,8 @@
 package dev.stator.control.service;
-import dev.stator.proto.wire.LoadPeriodMessage;
-import dev.stator.proto.wire.LoadPeriodRequest;
-import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.control.placement.history.LoadHistory;
 import dev.stator.model.history.HeatGrid;
+import dev.stator.model.history.LoadPeriod;
 import dev.stator.proto.history.EventCodec;
 import dev.stator.proto.history.HeatGridCodec;
 import dev.stator.proto.history.HistoryPageCodec;
@@ -17,6 +15,8 @@ import dev.stator.proto.wire.HeatGridRequest;
 import dev.stator.proto.wire.HistoryCursorMessage;
 import dev.stator.proto.wire.HistoryPageMessage;
 import dev.stator.proto.wire.HistoryServiceGrpc;
+import dev.stator.proto.wire.LoadPeriodMessage;
+import dev.stator.proto.wire.LoadPeriodRequest;
 import dev.stator.proto.wire.NodeSeriesMessage;
 import dev.stator.proto.wire.NodeSeriesRequest;
 import dev.stator.proto.wire.RangeLoadMessage;
@@ -95,12 +95,15 @@ public final class HistoryEndpoint extends HistoryServiceGrpc.HistoryServiceImpl
   public void readUsage(UsagePageRequest request, StreamObserver<UsagePageMessage> observer) {
     var after = request.hasAfter() ? UsageCodec.decode(request.getAfter()) : null;
     var recent = request.hasRecent() ? UsageCodec.decode(request.getRecent()) : null;
-    responder.onLeader(observer, () -> UsageCodec.encode(history.usage(recent, after, request.getLimit())));
+    responder.onLeader(
+        observer, () -> UsageCodec.encode(history.usage(recent, after, request.getLimit())));
   }
 
   @Override
-  public void readLoadPeriod(LoadPeriodRequest request, StreamObserver<LoadPeriodMessage> observer) {
-    var query = new LoadPeriod.Query(request.getFromMillis(), request.getToMillis(), request.getTableId());
+  public void readLoadPeriod(
+      LoadPeriodRequest request, StreamObserver<LoadPeriodMessage> observer) {
+    var query =
+        new LoadPeriod.Query(request.getFromMillis(), request.getToMillis(), request.getTableId());
     responder.onLeader(observer, () -> UsageCodec.encode(history.loadPeriod(query)));
   }
 

@@ -26,7 +26,7 @@ public final class HeatGridCodec {
       message.addColumns(HeatGridMessage.Column.newBuilder().addAllValues(column));
     }
     grid.changes().forEach(change -> message.addChanges(encode(change)));
- grid.keyPeaks().forEach(key -> message.addKeyPeaks(HeatCodec.encode(key)));
+    grid.keyPeaks().forEach(key -> message.addKeyPeaks(HeatCodec.encode(key)));
     return message.build();
   }
 
@@ -58,7 +58,8 @@ public final class HeatGridCodec {
             .map(section -> new HeatGrid.Section(section.getId(), section.getRows()))
             .toList(),
         message.getColumnsList().stream().map(HeatGridMessage.Column::getValuesList).toList(),
-        message.getChangesList().stream().map(HeatGridCodec::decode).toList(), message.getKeyPeaksList().stream().map(HeatCodec::decode).toList());
+        message.getChangesList().stream().map(HeatGridCodec::decode).toList(),
+        message.getKeyPeaksList().stream().map(HeatCodec::decode).toList());
   }
 
   public static RangeLoad decode(RangeLoadMessage message) {

@@ -1,6 +1,4 @@
 package dev.stator.proto.history;
-import dev.stator.model.history.HistoryRecord.KeyPeakStep;
-import dev.stator.model.history.HistoryRecord.UsageStep;
 
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.history.HistoryPage;
@@ -9,6 +7,7 @@ import dev.stator.model.history.HistoryRecord.BoundaryChange;
 import dev.stator.model.history.HistoryRecord.Event;
 import dev.stator.model.history.HistoryRecord.HeatFrame;
 import dev.stator.model.history.HistoryRecord.IndexAdded;
+import dev.stator.model.history.HistoryRecord.KeyPeakStep;
 import dev.stator.model.history.HistoryRecord.NodeStatus;
 import dev.stator.model.history.HistoryRecord.NodeStep;
 import dev.stator.model.history.HistoryRecord.RouterCursor;
@@ -16,6 +15,7 @@ import dev.stator.model.history.HistoryRecord.TableStep;
 import dev.stator.model.history.HistoryRecord.TableStepsDropped;
 import dev.stator.model.history.HistoryRecord.TrafficStep;
 import dev.stator.model.history.HistoryRecord.UsagePeriod;
+import dev.stator.model.history.HistoryRecord.UsageStep;
 import dev.stator.proto.heat.HeatCodec;
 import dev.stator.proto.wire.HistoryCursorMessage;
 import dev.stator.proto.wire.HistoryPageMessage;
@@ -219,7 +219,8 @@ public final class HistoryPageCodec {
   }
 
   private static KeyPeakStep decode(HistoryRecordMessage.KeyPeakStep step) {
-    return new KeyPeakStep(step.getStartMillis(), step.getKeysList().stream().map(HeatCodec::decode).toList());
+    return new KeyPeakStep(
+        step.getStartMillis(), step.getKeysList().stream().map(HeatCodec::decode).toList());
   }
 
   private static TableStep decode(HistoryRecordMessage.TableStep step) {

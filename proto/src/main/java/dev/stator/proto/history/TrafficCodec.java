@@ -8,8 +8,6 @@ import dev.stator.model.history.TableTraffic;
 import dev.stator.model.history.TimeSeries;
 import dev.stator.model.history.Traffic;
 import dev.stator.model.history.TrafficReport;
-import dev.stator.model.history.Usage;
-import dev.stator.model.history.UsageKey;
 import dev.stator.proto.heat.HeatCodec;
 import dev.stator.proto.wire.NodeSeriesMessage;
 import dev.stator.proto.wire.TableSeriesMessage;
@@ -125,7 +123,8 @@ public final class TrafficCodec {
     return new TrafficReport(
         message.getSequence(),
         message.getStartMillis(),
-        decode(message.getTraffic()), UsageCodec.decode(message.getUsageList()),
+        decode(message.getTraffic()),
+        UsageCodec.decode(message.getUsageList()),
         message.getUsageDropped(),
         new TableTraffic(decodeValues(message.getTablesMap()), message.getTablesComplete()));
   }

@@ -1,25 +1,25 @@
 package dev.stator.proto.history;
-import java.util.Map;
-import java.util.List;
-import dev.stator.proto.heat.HeatCodec;
-import dev.stator.proto.wire.TimeSpanMessage;
-import dev.stator.proto.wire.LoadPeriodMessage;
-import dev.stator.model.history.TimeSpan;
-import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.model.history.CacheLookups;
 import dev.stator.model.history.ClusterUsage;
+import dev.stator.model.history.LoadPeriod;
 import dev.stator.model.history.RecentThrottles;
 import dev.stator.model.history.Throttles;
+import dev.stator.model.history.TimeSpan;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.UsageKey;
+import dev.stator.proto.heat.HeatCodec;
+import dev.stator.proto.wire.LoadPeriodMessage;
 import dev.stator.proto.wire.RecentThrottlesMessage;
 import dev.stator.proto.wire.ThrottlesMessage;
+import dev.stator.proto.wire.TimeSpanMessage;
 import dev.stator.proto.wire.UsageCountsMessage;
 import dev.stator.proto.wire.UsageKeyMessage;
 import dev.stator.proto.wire.UsagePageMessage;
 import dev.stator.proto.wire.UsagePeriodMessage;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Converts the usage of tables and indexes to and from messages. */
 public final class UsageCodec {
@@ -31,7 +31,8 @@ public final class UsageCodec {
             .setSinceMillis(usage.sinceMillis())
             .setRecentSinceMillis(usage.recentSinceMillis())
             .setUntilMillis(usage.untilMillis())
-            .setDroppedMillis(usage.droppedMillis()).setEstimated(usage.estimated());
+            .setDroppedMillis(usage.droppedMillis())
+            .setEstimated(usage.estimated());
     usage
         .byKey()
         .forEach((key, periods) ->
@@ -65,7 +66,10 @@ public final class UsageCodec {
   }
 
   public static TimeSpanMessage encode(TimeSpan span) {
-    return TimeSpanMessage.newBuilder().setStartMillis(span.startMillis()).setEndMillis(span.endMillis()).build();
+    return TimeSpanMessage.newBuilder()
+        .setStartMillis(span.startMillis())
+        .setEndMillis(span.endMillis())
+        .build();
   }
 
   public static UsageKeyMessage encode(UsageKey key) {
@@ -105,7 +109,8 @@ public final class UsageCodec {
         .setPeakWriteUnits(usage.peakWriteUnits())
         .setLargestItemBytes(usage.largestItemBytes())
         .setCacheHits(usage.cache().hits())
-        .setCacheMisses(usage.cache().misses()).setActive(encode(usage.active()))
+        .setCacheMisses(usage.cache().misses())
+        .setActive(encode(usage.active()))
         .build();
   }
 
@@ -130,7 +135,8 @@ public final class UsageCodec {
         message.getSinceMillis(),
         message.getRecentSinceMillis(),
         message.getUntilMillis(),
-        message.getDroppedMillis(), message.getEstimated(),
+        message.getDroppedMillis(),
+        message.getEstimated(),
         byKey);
   }
 
@@ -190,7 +196,8 @@ public final class UsageCodec {
         message.getPeakReadUnits(),
         message.getPeakWriteUnits(),
         message.getLargestItemBytes(),
-        CacheLookups.of(message.getCacheHits(), message.getCacheMisses()), decode(message.getActive()));
+        CacheLookups.of(message.getCacheHits(), message.getCacheMisses()),
+        decode(message.getActive()));
   }
 
   private static Usage.Requests decode(UsageCountsMessage.Requests message) {

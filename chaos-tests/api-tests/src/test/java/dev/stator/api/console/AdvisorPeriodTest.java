@@ -1,5 +1,4 @@
 package dev.stator.api.console;
-import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
 import software.amazon.awssdk.services.dynamodb.model.ReturnConsumedCapacity;
 
@@ -42,7 +42,13 @@ class AdvisorPeriodTest {
     long to = Math.max(from + 1_000, System.currentTimeMillis() + 1);
     awaitUsage(cluster, table);
 
-    var chosen = advise(cluster, table, "--scale=10", "--from=" + Instant.ofEpochMilli(from), "--to=" + Instant.ofEpochMilli(to));
+    var chosen =
+        advise(
+            cluster,
+            table,
+            "--scale=10",
+            "--from=" + Instant.ofEpochMilli(from),
+            "--to=" + Instant.ofEpochMilli(to));
     var latest = advise(cluster, table);
 
     assertCost(10 * units, to - from, chosen);
@@ -69,21 +75,29 @@ class AdvisorPeriodTest {
             .provisionedThroughput(units -> units.readCapacityUnits(1L).writeCapacityUnits(1L))
             .attributeDefinitions(Tables.attribute("pk:S"), Tables.attribute("status:S"))
             .keySchema(Tables.keySchema("pk"))
-            .globalSecondaryIndexes(GlobalSecondaryIndex.builder()
+            .globalSecondaryIndexes(
+                GlobalSecondaryIndex.builder()
                     .indexName("byStatus")
                     .keySchema(Tables.keySchema("status"))
-                    .provisionedThroughput(units -> units.readCapacityUnits(1L).writeCapacityUnits(1L))
-                    .projection(projection -> projection.projectionType(ProjectionType.ALL)).build()));
+                    .provisionedThroughput(
+                        units -> units.readCapacityUnits(1L).writeCapacityUnits(1L))
+                    .projection(projection -> projection.projectionType(ProjectionType.ALL))
+                    .build()));
   }
 
   /** Returns the write units that the responses report. */
   private static double write(DynamoDbClient dynamo, String table) {
     double units = 0;
     for (int i = 0; i < WRITES; i++) {
-      var item = Map.of("pk", fromS("order" + i), "status", fromS("open"), "text", fromS("x".repeat(9_000)));
+      var item =
+          Map.of(
+              "pk", fromS("order" + i), "status", fromS("open"), "text", fromS("x".repeat(9_000)));
       units +=
           dynamo
-              .putItem(put -> put.tableName(table).item(item).returnConsumedCapacity(ReturnConsumedCapacity.TOTAL))
+              .putItem(put ->
+                  put.tableName(table)
+                      .item(item)
+                      .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL))
               .consumedCapacity()
               .capacityUnits();
     }
@@ -96,21 +110,36 @@ class AdvisorPeriodTest {
       int id = splits.table(table).schema().tableId();
       Await.until(
           "the usage has every write",
-          () -> splits.admin().ask(client -> new HistoryClient(client).usage()).of(id, "").total().write().count() == WRITES);
+          () ->
+              splits
+                      .admin()
+                      .ask(client -> new HistoryClient(client).usage())
+                      .of(id, "")
+                      .total()
+                      .write()
+                      .count()
+                  == WRITES);
     }
   }
 
   private static JsonNode advise(ConsoleCluster cluster, String... arguments) throws IOException {
-    var result = cluster.stator(Stream.concat(Stream.of("advise", "--json"), Stream.of(arguments)).toArray(String[]::new));
+    var result =
+        cluster.stator(
+            Stream.concat(Stream.of("advise", "--json"), Stream.of(arguments))
+                .toArray(String[]::new));
     assertEquals(0, result.exitCode(), result.output());
     return new ObjectMapper().readTree(result.output());
   }
 
   private static void assertCost(double units, long millis, JsonNode advice) {
     double expected =
-        units / (millis / 1e3) * MILLION_SECONDS_PER_MONTH * PriceFile.read(null).standard().perMillionWriteUnits();
+        units
+            / (millis / 1e3)
+            * MILLION_SECONDS_PER_MONTH
+            * PriceFile.read(null).standard().perMillionWriteUnits();
     double estimate = advice.at("/cost/monthly/onDemand").asDouble();
-    System.out.printf("The consumed units cost %.2f, and the estimate is %.2f%n", expected, estimate);
+    System.out.printf(
+        "The consumed units cost %.2f, and the estimate is %.2f%n", expected, estimate);
     assertEquals(expected, estimate, 0.05 * expected, advice.toString());
   }
 }

@@ -1,6 +1,4 @@
 package dev.stator.api.console;
-import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
-import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
+import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
 
 /** Load travels from the storage nodes and the router through the control plane to the browser. */
 @InBrowser
@@ -89,16 +89,19 @@ class HeatMapConsoleTest {
   }
 
   @Test
-  void theHottestKeyOfAnIndexIsLabelledAndListed(ConsolePage console, Tables tables, DynamoDbClient dynamo) {
+  void theHottestKeyOfAnIndexIsLabelledAndListed(
+      ConsolePage console, Tables tables, DynamoDbClient dynamo) {
     String table =
         tables.create(request ->
             request
                 .attributeDefinitions(Tables.attribute("pk:S"), Tables.attribute("status:S"))
                 .keySchema(Tables.keySchema("pk"))
-                .globalSecondaryIndexes(GlobalSecondaryIndex.builder()
+                .globalSecondaryIndexes(
+                    GlobalSecondaryIndex.builder()
                         .indexName("byStatus")
                         .keySchema(Tables.keySchema("status"))
-                        .projection(projection -> projection.projectionType(ProjectionType.ALL)).build()));
+                        .projection(projection -> projection.projectionType(ProjectionType.ALL))
+                        .build()));
     var page = console.open("#/heat?period=300&table=" + table);
     String shown = "status = \"" + HOT_KEY + "\"";
     var label = page.locator(".heat-key-label").getByText(shown);
@@ -113,7 +116,11 @@ class HeatMapConsoleTest {
           return label.isVisible();
         });
 
-    var row = console.role(AriaRole.TABLE, "Hottest keys").getByRole(AriaRole.ROW).filter(new Locator.FilterOptions().setHasText(shown));
+    var row =
+        console
+            .role(AriaRole.TABLE, "Hottest keys")
+            .getByRole(AriaRole.ROW)
+            .filter(new Locator.FilterOptions().setHasText(shown));
     assertThat(row).containsText(table + " / byStatus");
     assertThat(row).containsText("%");
     assertThat(page.locator(".heat-key-lines rect").first()).isAttached();

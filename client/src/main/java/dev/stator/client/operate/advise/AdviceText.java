@@ -1,5 +1,4 @@
 package dev.stator.client.operate.advise;
-import java.math.BigDecimal;
 
 import dev.stator.admin.advisor.CostEstimate;
 import dev.stator.admin.advisor.Finding;
@@ -11,6 +10,7 @@ import dev.stator.client.Columns;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.runtime.text.Figures;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,12 +41,13 @@ final class AdviceText {
             .formatted(
                 Figures.count(cost.tableCount(), "table"),
                 Measurements.time(measurements.span().startMillis()),
- Measurements.time(measurements.span().endMillis()),
- Figures.duration(measurements.period())));
+                Measurements.time(measurements.span().endMillis()),
+                Figures.duration(measurements.period())));
     if (measurements.scale() != 1) {
       text.lines.add(
           "Scale %s: rates and costs are multiplied by it, but counts of requests are not."
-              .formatted(BigDecimal.valueOf(measurements.scale()).stripTrailingZeros().toPlainString()));
+              .formatted(
+                  BigDecimal.valueOf(measurements.scale()).stripTrailingZeros().toPlainString()));
     }
     measurements.caveats().forEach(caveat -> text.wrap("Note: ", caveat));
     text.findings(findings);

@@ -1,8 +1,6 @@
 package dev.stator.client.operate.advise;
-import dev.stator.admin.advisor.AdviceScope;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 
+import dev.stator.admin.advisor.AdviceScope;
 import dev.stator.admin.advisor.AdvisorJson;
 import dev.stator.admin.advisor.CostEstimate;
 import dev.stator.admin.advisor.Findings;
@@ -13,6 +11,8 @@ import dev.stator.client.Guarded;
 import dev.stator.client.TableArgument;
 import dev.stator.client.operate.admin.ClusterAddress;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,7 +52,10 @@ public final class AdviseCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "TIME",
-      description = "Start of the period: " + TimeArgument.FORMS + " (default: the start of the latest load).")
+      description =
+          "Start of the period: "
+              + TimeArgument.FORMS
+              + " (default: the start of the latest load).")
   private @Nullable String from;
 
   @Option(
@@ -64,7 +67,8 @@ public final class AdviseCommand implements Callable<Integer> {
   @Option(
       names = "--scale",
       paramLabel = "N",
-      description = "Judge and price N times the measured load (default: the cluster setting capacity.scale).")
+      description =
+          "Judge and price N times the measured load (default: the cluster setting capacity.scale).")
   private @Nullable Double scale;
 
   @Option(
@@ -111,10 +115,16 @@ public final class AdviseCommand implements Callable<Integer> {
           "--limit must be between 1 and " + LIMIT_MAX + ".", "See: stator advise --help");
     }
     var now = ZonedDateTime.now(ZoneId.systemDefault());
-    var allTables = new AdviceScope(null, TimeArgument.parse("--from", from, now), TimeArgument.parse("--to", to, now), scale);
+    var allTables =
+        new AdviceScope(
+            null,
+            TimeArgument.parse("--from", from, now),
+            TimeArgument.parse("--to", to, now),
+            scale);
     var prices = PriceFile.read(priceFile);
     try (var admin = cluster.connect()) {
-      var scope = allTables.withTable(table == null ? null : TableArgument.find(admin.image(), table));
+      var scope =
+          allTables.withTable(table == null ? null : TableArgument.find(admin.image(), table));
       var reader = new MeasurementReader(admin);
       reader.awaitReports(scope);
       var measurements = reader.read(scope);

@@ -1,9 +1,9 @@
 package dev.stator.client.operate.top;
-import dev.stator.admin.heat.PartitionShare;
 
 import dev.stator.admin.advisor.ThrottledTable;
 import dev.stator.admin.heat.HeatView;
 import dev.stator.admin.heat.NamedKey;
+import dev.stator.admin.heat.PartitionShare;
 import dev.stator.admin.heat.TableLoad;
 import dev.stator.model.heat.HeatRates;
 import dev.stator.model.heat.KeyText;
@@ -176,7 +176,8 @@ record TopSnapshot(
           (first, second) ->
               new KeyRow(
                   first.key(),
-                  Math.max(first.load(), second.load()), Math.max(first.limitShare(), second.limitShare()),
+                  Math.max(first.load(), second.load()),
+                  Math.max(first.limitShare(), second.limitShare()),
                   Math.max(first.throttled(), second.throttled())));
     }
     return List.copyOf(rows.values());

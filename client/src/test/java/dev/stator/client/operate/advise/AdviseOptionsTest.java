@@ -28,7 +28,8 @@ class AdviseOptionsTest {
   })
   void timesAreRelativeLocalOrIso(String text, String utc) {
     assertEquals(
-        Instant.parse("2026-03-01T" + utc + "Z").toEpochMilli(), TimeArgument.parse("--to", text, NOW));
+        Instant.parse("2026-03-01T" + utc + "Z").toEpochMilli(),
+        TimeArgument.parse("--to", text, NOW));
   }
 
   @ParameterizedTest

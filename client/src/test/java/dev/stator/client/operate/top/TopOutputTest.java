@@ -54,7 +54,8 @@ class TopOutputTest {
         TABLE  PARTITION LIMIT  THROTTLED/s  HOT KEY\
         """,
         String.join("\n", lines.subList(0, lines.size() - 1)));
-    assertTrue(lines.getLast().startsWith("Music             100%           40  pk=\"a"), lines.getLast());
+    assertTrue(
+        lines.getLast().startsWith("Music             100%           40  pk=\"a"), lines.getLast());
     HeatSamples.assertSafeForTerminals(lines);
   }
 

@@ -73,7 +73,8 @@ final class KeyPeaks {
     var keys =
         log.all(KeyPeakStep.class)
             .filter(step ->
-                span.shareIn(new TimeSpan(step.startMillis(), step.startMillis() + STEP_MILLIS)) > 0)
+                span.shareIn(new TimeSpan(step.startMillis(), step.startMillis() + STEP_MILLIS))
+                    > 0)
             .flatMap(step -> step.keys().stream())
             .filter(wanted);
     return HotKey.bounded(highest(keys), KEYS_PER_RANKING_MAX, replyBytesMax);

@@ -1,10 +1,4 @@
 package dev.stator.control.placement.history;
-import java.util.stream.Collectors;
-import java.util.function.IntPredicate;
-import dev.stator.model.history.HistoryRecord.KeyPeakStep;
-import dev.stator.model.history.HistoryRecord.UsageStep;
-import dev.stator.model.history.TimeSpan;
-import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.heat.ClusterHeat;
@@ -21,16 +15,20 @@ import dev.stator.model.history.HistoryRecord;
 import dev.stator.model.history.HistoryRecord.BoundaryChange;
 import dev.stator.model.history.HistoryRecord.Event;
 import dev.stator.model.history.HistoryRecord.IndexAdded;
+import dev.stator.model.history.HistoryRecord.KeyPeakStep;
 import dev.stator.model.history.HistoryRecord.NodeStatus;
 import dev.stator.model.history.HistoryRecord.NodeStep;
 import dev.stator.model.history.HistoryRecord.RouterCursor;
 import dev.stator.model.history.HistoryRecord.TableStepsDropped;
 import dev.stator.model.history.HistoryRecord.TrafficStep;
+import dev.stator.model.history.HistoryRecord.UsageStep;
+import dev.stator.model.history.LoadPeriod;
 import dev.stator.model.history.NodeSeries;
 import dev.stator.model.history.RangeLoad;
 import dev.stator.model.history.RecentThrottles;
 import dev.stator.model.history.TableSeries;
 import dev.stator.model.history.TimeSeries;
+import dev.stator.model.history.TimeSpan;
 import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.UsageKey;
 import dev.stator.model.table.IndexSchema;
@@ -42,7 +40,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,7 +148,7 @@ public final class LoadHistory {
     var load = frames.isCurrent(now) ? null : current.get();
     if (load != null) {
       frames.add(load, tables(), now);
- keyPeaks.add(frames.latest(KeyPeaks.FRAMES, now), now - KEY_PEAK_AGE_MILLIS);
+      keyPeaks.add(frames.latest(KeyPeaks.FRAMES, now), now - KEY_PEAK_AGE_MILLIS);
       limit(now);
     }
   }
@@ -207,7 +207,7 @@ public final class LoadHistory {
     log.limit(NodeStatus.class, SMALL_RECORD_BYTES_MAX);
     usage.limit(nowMillis);
     usageSteps.limit();
- keyPeaks.limit();
+    keyPeaks.limit();
     frames.limit();
     log.limit(BoundaryChange.class, SMALL_RECORD_BYTES_MAX);
     log.limit(IndexAdded.class, SMALL_RECORD_BYTES_MAX);
@@ -227,8 +227,10 @@ public final class LoadHistory {
         TrafficStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
     log.removeIf(
         BoundaryChange.class, change -> change.millis() < oldest || change.millis() > newest);
-    log.removeIf(UsageStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
-    log.removeIf(KeyPeakStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
+    log.removeIf(
+        UsageStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
+    log.removeIf(
+        KeyPeakStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
     log.removeIf(RouterCursor.class, cursor -> cursor.millis() < oldest);
     log.removeIf(
         NodeStep.class, step -> step.startMillis() < oldest || step.startMillis() > newest);
@@ -331,7 +333,9 @@ public final class LoadHistory {
     var kept = new TimeSpan(usage.keptSinceMillis(now), reported);
     var tables = tables();
     IntPredicate selected = tableId -> query.tableId() == 0 || query.tableId() == tableId;
-    var steps = usageSteps.loads(key -> selected.test(key.tableId()) && UsagePeriods.exists(tables, key), kept);
+    var steps =
+        usageSteps.loads(
+            key -> selected.test(key.tableId()) && UsagePeriods.exists(tables, key), kept);
     var span = PeriodFinder.find(query, steps, kept);
     long wanted = query.toMillis() == 0 ? now : Math.min(query.toMillis(), now);
     long complete = Math.ceilDiv(wanted, STEP_MILLIS) * STEP_MILLIS + SeriesWindow.ARRIVAL_MILLIS;
@@ -345,7 +349,10 @@ public final class LoadHistory {
                 cursor.millis() < now - ROUTER_SILENCE_MILLIS
                     && cursor.millis() > span.startMillis() - STEP_MILLIS
                     && cursor.millis() < span.endMillis() + STEP_MILLIS),
-        keyPeaks.during(span, key -> selected.test(key.tableId()) && tables.table(key.id()) != null, PAGE_BYTES_MAX));
+        keyPeaks.during(
+            span,
+            key -> selected.test(key.tableId()) && tables.table(key.id()) != null,
+            PAGE_BYTES_MAX));
   }
 
   /**
@@ -353,12 +360,16 @@ public final class LoadHistory {
    *
    * @param recent the recent period, or null for the last hour
    */
-  public synchronized ClusterUsage usage(@Nullable TimeSpan recent, @Nullable UsageKey after, int limit) {
+  public synchronized ClusterUsage usage(
+      @Nullable TimeSpan recent, @Nullable UsageKey after, int limit) {
     long now = clock.millis();
     usage.begin(now);
     return usage.page(
         recent == null ? usage.lastHour(now) : usageSteps.during(recent),
-        recent == null ? usage.keptSinceMillis(now) : recent.startMillis(), after, Math.clamp(limit, 1, USAGE_PAGE_SIZE_MAX), now);
+        recent == null ? usage.keptSinceMillis(now) : recent.startMillis(),
+        after,
+        Math.clamp(limit, 1, USAGE_PAGE_SIZE_MAX),
+        now);
   }
 
   /**
@@ -382,7 +393,8 @@ public final class LoadHistory {
         columns.stepMillis(),
         raster.sections(),
         columns.frames().stream().map(each -> raster.column(each, metric)).toList(),
-        changesSince(columns.startMillis()), hottestKeys(columns, raster.sections(), metric));
+        changesSince(columns.startMillis()),
+        hottestKeys(columns, raster.sections(), metric));
   }
 
   private synchronized List<HotKey> hottestKeys(
@@ -391,7 +403,9 @@ public final class LoadHistory {
     var ids = sections.stream().map(HeatGrid.Section::id).collect(Collectors.toSet());
     long end = columns.startMillis() + columns.frames().size() * columns.stepMillis();
     return keyPeaks.during(
-        new TimeSpan(columns.startMillis(), end), key -> key.kind() == kind && ids.contains(key.id()), RANGE_KEY_BYTES_MAX);
+        new TimeSpan(columns.startMillis(), end),
+        key -> key.kind() == kind && ids.contains(key.id()),
+        RANGE_KEY_BYTES_MAX);
   }
 
   /** Returns the load of a range of positions in a table or global index during a period. */

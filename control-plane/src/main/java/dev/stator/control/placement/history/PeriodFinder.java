@@ -59,7 +59,8 @@ final class PeriodFinder {
     var intervals = new ArrayList<Step>();
     for (var step : withoutBackground(steps)) {
       if (!intervals.isEmpty()
-          && step.active.startMillis() - intervals.getLast().active.endMillis() < PAUSE_MILLIS_MIN) {
+          && step.active.startMillis() - intervals.getLast().active.endMillis()
+              < PAUSE_MILLIS_MIN) {
         var last = intervals.removeLast();
         intervals.add(new Step(last.active.union(step.active), last.demand + step.demand));
       } else {

@@ -1,6 +1,4 @@
 package dev.stator.control.placement.history;
-import dev.stator.model.history.HistoryRecord.KeyPeakStep;
-import dev.stator.model.history.HistoryRecord.UsageStep;
 
 import dev.stator.model.heat.HotKey;
 import dev.stator.model.heat.KeyBand;
@@ -9,6 +7,7 @@ import dev.stator.model.history.HistoryRecord.BoundaryChange;
 import dev.stator.model.history.HistoryRecord.Event;
 import dev.stator.model.history.HistoryRecord.HeatFrame;
 import dev.stator.model.history.HistoryRecord.IndexAdded;
+import dev.stator.model.history.HistoryRecord.KeyPeakStep;
 import dev.stator.model.history.HistoryRecord.NodeStatus;
 import dev.stator.model.history.HistoryRecord.NodeStep;
 import dev.stator.model.history.HistoryRecord.RouterCursor;
@@ -16,6 +15,7 @@ import dev.stator.model.history.HistoryRecord.TableStep;
 import dev.stator.model.history.HistoryRecord.TableStepsDropped;
 import dev.stator.model.history.HistoryRecord.TrafficStep;
 import dev.stator.model.history.HistoryRecord.UsagePeriod;
+import dev.stator.model.history.HistoryRecord.UsageStep;
 import dev.stator.model.history.Traffic;
 import dev.stator.model.history.UsageKey;
 import java.util.HashMap;
@@ -72,7 +72,8 @@ final class RecordLog {
                   + load.hotKeys().stream().mapToLong(HotKey::heapBytes).sum();
           case BoundaryChange change -> 64 + change.key().length();
           case UsagePeriod period -> period.key().heapBytes() + period.usage().heapBytes();
-          case UsageStep step -> step.byKey().entrySet().stream().mapToLong(UsageSteps::heapBytes).sum();
+          case UsageStep step ->
+              step.byKey().entrySet().stream().mapToLong(UsageSteps::heapBytes).sum();
           case KeyPeakStep step -> step.keys().stream().mapToLong(HotKey::heapBytes).sum();
           case IndexAdded added -> added.key().heapBytes();
           case RouterCursor cursor -> 48 + cursor.routerId().length();

@@ -1,6 +1,4 @@
 package dev.stator.control.placement.history;
-import dev.stator.model.history.HistoryRecord.UsageStep;
-import dev.stator.model.history.TimeSpan;
 
 import dev.stator.model.heat.TableLookup;
 import dev.stator.model.history.ClusterUsage;
@@ -8,6 +6,8 @@ import dev.stator.model.history.ClusterUsage.Periods;
 import dev.stator.model.history.HistoryPage;
 import dev.stator.model.history.HistoryRecord.IndexAdded;
 import dev.stator.model.history.HistoryRecord.UsagePeriod;
+import dev.stator.model.history.HistoryRecord.UsageStep;
+import dev.stator.model.history.TimeSpan;
 import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.UsageKey;
@@ -195,7 +195,12 @@ final class UsagePeriods {
   }
 
   /** Returns the first {@code limit} tables and indexes after a key, or from the start. */
-  ClusterUsage page(UsageSteps.Sums recent, long recentStart, @Nullable UsageKey after, int limit, long nowMillis) {
+  ClusterUsage page(
+      UsageSteps.Sums recent,
+      long recentStart,
+      @Nullable UsageKey after,
+      int limit,
+      long nowMillis) {
     var all = new TreeMap<UsageKey, Periods>();
     log.all(IndexAdded.class)
         .forEach(
@@ -203,9 +208,14 @@ final class UsagePeriods {
     log.all(UsagePeriod.class)
         .forEach(period -> {
           var known = all.getOrDefault(period.key(), Periods.NONE);
-          
+
           var total = period.startMillis() == UsagePeriod.TOTAL ? period.usage() : known.total();
-          all.put(period.key(), new Periods(recent.byKey().getOrDefault(period.key(), Usage.NONE), total, known.addedMillis()));
+          all.put(
+              period.key(),
+              new Periods(
+                  recent.byKey().getOrDefault(period.key(), Usage.NONE),
+                  total,
+                  known.addedMillis()));
         });
     var page =
         (after == null ? all : all.tailMap(after, /* inclusive= */ false))
@@ -213,6 +223,11 @@ final class UsagePeriods {
                 .limit(limit)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     return new ClusterUsage(
-        sinceMillis, Math.max(sinceMillis, recentStart), nowMillis, droppedMillis, recent.estimated(), page);
+        sinceMillis,
+        Math.max(sinceMillis, recentStart),
+        nowMillis,
+        droppedMillis,
+        recent.estimated(),
+        page);
   }
 }

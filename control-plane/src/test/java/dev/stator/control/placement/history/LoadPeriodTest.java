@@ -1,6 +1,4 @@
 package dev.stator.control.placement.history;
-import dev.stator.proto.history.TrafficCodec;
-import dev.stator.model.history.HistoryPage;
 
 import static dev.stator.control.placement.history.TestHistory.TABLE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +12,7 @@ import dev.stator.model.heat.KeyBand;
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.history.ClusterUsage;
 import dev.stator.model.history.HeatGrid;
+import dev.stator.model.history.HistoryPage;
 import dev.stator.model.history.HistoryRecord;
 import dev.stator.model.history.LoadPeriod;
 import dev.stator.model.history.TimeSpan;
@@ -22,6 +21,7 @@ import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.UsageKey;
 import dev.stator.proto.history.HeatGridCodec;
+import dev.stator.proto.history.TrafficCodec;
 import dev.stator.proto.history.UsageCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -144,7 +144,8 @@ class LoadPeriodTest {
     assertEquals(new Answer(after, 3_000, 100, 100), answer(0, 0));
     assertEquals(9_200 / 12_200.0, period(0, 0).otherLoadShare(), 1e-9);
     assertEquals(new Answer(before, 9_000, 300, 300), answer(0, before.endMillis()));
-    assertEquals(new Answer(before.union(after), 12_000, 300, 300), answer(before.startMillis(), 0));
+    assertEquals(
+        new Answer(before.union(after), 12_000, 300, 300), answer(before.startMillis(), 0));
     var part = new TimeSpan(before.startMillis() + 3_000, before.startMillis() + 14_000);
     assertEquals(new Answer(part, 3_300, 300, 300), answer(part.startMillis(), part.endMillis()));
     assertEquals(period(0, 0).kept(), period(1, Long.MAX_VALUE).span());
@@ -234,7 +235,8 @@ class LoadPeriodTest {
 
     assertEquals(List.of(key(100)), HeatGridCodec.decode(HeatGridCodec.encode(grid)).keyPeaks());
     assertEquals(List.of(), leader.heatGrid(60_000, HeatGrid.Metric.THROTTLED, 0, 32).keyPeaks());
-    assertEquals(List.of(), leader.heatGrid(60_000, HeatGrid.Metric.LOAD, TABLE + 1, 32).keyPeaks());
+    assertEquals(
+        List.of(), leader.heatGrid(60_000, HeatGrid.Metric.LOAD, TABLE + 1, 32).keyPeaks());
     assertEquals(List.of(), leader.heatGrid(10_000, HeatGrid.Metric.LOAD, TABLE, 32).keyPeaks());
   }
 
@@ -277,12 +279,16 @@ class LoadPeriodTest {
   /** Sends the reports that the leader lacks, as a router does. */
   private void report(long stepMillis) {
     reports.add(
-        new TrafficReport(reports.size() + 1, stepMillis + routerSkewMillis, Traffic.NONE, unreported, false));
+        new TrafficReport(
+            reports.size() + 1, stepMillis + routerSkewMillis, Traffic.NONE, unreported, false));
     unreported.clear();
     while (delivered < reports.size()) {
       var batch =
           new TrafficReport.Batch(
-              router, delivered, test.now + routerSkewMillis, reports.subList((int) delivered, reports.size()));
+              router,
+              delivered,
+              test.now + routerSkewMillis,
+              reports.subList((int) delivered, reports.size()));
       delivered = leader.accept(TrafficCodec.decode(TrafficCodec.encode(batch)));
     }
   }

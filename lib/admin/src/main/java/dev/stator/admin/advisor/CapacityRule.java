@@ -55,7 +55,8 @@ final class CapacityRule {
     for (var demand :
         List.of(
             new Demand("read", subject.reads(), usage.throttledReads(), ReadWriteUnits::read),
-            new Demand("write", subject.writes(), usage.throttledWrites(), ReadWriteUnits::write))) {
+            new Demand(
+                "write", subject.writes(), usage.throttledWrites(), ReadWriteUnits::write))) {
       for (var limit : Limit.values()) {
         long units = demand.unitsOf.applyAsLong(units(subject, limit));
         if (units > 0 && demand.rates.peak() > units && limit.cause.count(demand.throttles) == 0) {
@@ -73,7 +74,9 @@ final class CapacityRule {
       case PROVISIONED -> throughput.provisioned();
       case ON_DEMAND_MAXIMUM -> throughput.caps();
       case WARM ->
-          throughput.provisioned().equals(ReadWriteUnits.NONE) ? throughput.warm() : ReadWriteUnits.NONE;
+          throughput.provisioned().equals(ReadWriteUnits.NONE)
+              ? throughput.warm()
+              : ReadWriteUnits.NONE;
     };
   }
 
@@ -84,7 +87,8 @@ final class CapacityRule {
             || (limit == Limit.PROVISIONED && excess > (double) BURST_SECONDS * units);
     String effect =
         limit == Limit.WARM
-            ? "DynamoDB throttles this load unless the %s has served half as much before.".formatted(subject.noun())
+            ? "DynamoDB throttles this load unless the %s has served half as much before."
+                .formatted(subject.noun())
             : throttles
                 ? "DynamoDB would throttle this load."
                 : "DynamoDB throttles this load once its burst capacity is used up.";

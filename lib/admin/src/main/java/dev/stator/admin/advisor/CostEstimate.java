@@ -100,11 +100,6 @@ public record CostEstimate(
   private static Workload workload(Subject subject, boolean infrequentAccess, boolean pitr) {
     var size = Objects.requireNonNullElse(subject.size(), Size.ZERO);
     return new Workload(
-        subject.reads(),
-        subject.writes(),
-        size.bytes(),
-        size.rows(),
-        infrequentAccess,
-        pitr);
+        subject.reads(), subject.writes(), size.bytes(), size.rows(), infrequentAccess, pitr);
   }
 }

@@ -27,7 +27,9 @@ public final class MeasurementReader {
     this.admin = admin;
   }
 
-  /** Waits up to six seconds, until the routers have reported the requests that they have served. */
+  /**
+   * Waits up to six seconds, until the routers have reported the requests that they have served.
+   */
   public void awaitReports(AdviceScope scope) throws InterruptedException {
     var period = period(scope);
     if (period != null) {
@@ -62,16 +64,18 @@ public final class MeasurementReader {
 
   /** Returns null if the control plane runs a release that has only the sums of the last hour. */
   private @Nullable LoadPeriod period(AdviceScope scope) {
-    return admin.<Optional<LoadPeriod>>ask(client -> {
-      try {
-        return Optional.of(new HistoryClient(client).loadPeriod(scope.query()));
-      } catch (RefusedException e) {
-        if (scope.hasDefaultPeriod()) {
-          return Optional.empty();
-        }
-        throw refused("a period", e);
-      }
-    }).orElse(null);
+    return admin
+        .<Optional<LoadPeriod>>ask(client -> {
+          try {
+            return Optional.of(new HistoryClient(client).loadPeriod(scope.query()));
+          } catch (RefusedException e) {
+            if (scope.hasDefaultPeriod()) {
+              return Optional.empty();
+            }
+            throw refused("a period", e);
+          }
+        })
+        .orElse(null);
   }
 
   private ClusterUsage usage(@Nullable LoadPeriod period) {

@@ -1,18 +1,18 @@
 package dev.stator.admin.advisor;
-import dev.stator.admin.heat.PartitionShare;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import dev.stator.model.history.TrafficReport;
-import dev.stator.model.history.TimeSpan;
-import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.admin.heat.NamedKey;
+import dev.stator.admin.heat.PartitionShare;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.history.ClusterUsage;
+import dev.stator.model.history.LoadPeriod;
+import dev.stator.model.history.TimeSpan;
+import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.UsageKey;
 import dev.stator.runtime.text.Figures;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,9 @@ public record Measurements(
 
   /** Returns the period to advise on. */
   public TimeSpan span() {
-    return load == null ? new TimeSpan(usage.recentSinceMillis(), usage.untilMillis()) : load.span();
+    return load == null
+        ? new TimeSpan(usage.recentSinceMillis(), usage.untilMillis())
+        : load.span();
   }
 
   /** Returns the length of the period, but at least a second. */
@@ -94,7 +96,8 @@ public record Measurements(
   public List<String> caveats() {
     var caveats = new ArrayList<String>();
     if (period().compareTo(SHORT_PERIOD) < 0) {
-      caveats.add("The period is only " + Figures.duration(period()) + ", so it may not be typical.");
+      caveats.add(
+          "The period is only " + Figures.duration(period()) + ", so it may not be typical.");
     }
     if (load == null) {
       caveats.add(
@@ -127,7 +130,8 @@ public record Measurements(
                 && period().compareTo(KEPT_MIN) < 0
             : scope.fromMillis() < keptSince;
     if (cut) {
-      caveats.add("The load history begins at " + time(keptSince) + ", so earlier load is missing.");
+      caveats.add(
+          "The load history begins at " + time(keptSince) + ", so earlier load is missing.");
     }
     if (scope.hasDefaultPeriod() && load.otherLoadShare() >= OTHER_LOAD_SHARE_MIN) {
       caveats.add(

@@ -1,16 +1,16 @@
 package dev.stator.admin.advisor;
-import dev.stator.proto.definition.TableDefinitionCodec;
-import dev.stator.model.definition.Throughput;
-import dev.stator.admin.advisor.cost.Workload;
-import dev.stator.admin.heat.PartitionShare;
-import dev.stator.admin.heat.NamedKey;
-import dev.stator.model.history.TrafficReport;
 
+import dev.stator.admin.advisor.cost.Workload;
+import dev.stator.admin.heat.NamedKey;
+import dev.stator.admin.heat.PartitionShare;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.definition.Throughput;
 import dev.stator.model.history.ClusterUsage;
+import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.UsageKey;
 import dev.stator.model.table.IndexSchema;
+import dev.stator.proto.definition.TableDefinitionCodec;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,6 @@ package dev.stator.admin.advisor;
 import dev.stator.admin.advisor.Finding.Severity;
 import dev.stator.model.definition.ReadWriteUnits;
 import dev.stator.model.heat.HotKey;
-import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.runtime.text.Figures;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -96,8 +95,7 @@ final class ThrottlingRule {
         .limit(KEYS_MAX)
         .map(key ->
             new Finding.Key(
-                key,
-                "up to " + Figures.amount(key.perSecond()) + " throttled requests a second"))
+                key, "up to " + Figures.amount(key.perSecond()) + " throttled requests a second"))
         .toList();
   }
 }

@@ -1,7 +1,7 @@
 package dev.stator.admin.heat;
-import dev.stator.model.settings.CapacitySettings;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.settings.CapacitySettings;
 
 /**
  * Relates a key's load to the limit of one DynamoDB partition.

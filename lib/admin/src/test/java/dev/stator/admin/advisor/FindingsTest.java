@@ -69,7 +69,8 @@ class FindingsTest {
   void peakAboveTheProvisionedCapacityIsCriticalOnceItExceedsTheBurstCapacity() {
     cluster.period = Duration.ofSeconds(15);
     cluster.definition.billing = BillingMode.PROVISIONED;
-    cluster.definition.throughput = Throughput.of(BillingMode.PROVISIONED, new ReadWriteUnits(50, 5));
+    cluster.definition.throughput =
+        Throughput.of(BillingMode.PROVISIONED, new ReadWriteUnits(50, 5));
     var table = cluster.table("Orders");
 
     cluster.recent(table, "", writes(75).withPeaks(50, 5));
@@ -219,7 +220,10 @@ class FindingsTest {
     cluster.definition.throughput =
         Throughput.of(BillingMode.PROVISIONED, new ReadWriteUnits(50, 1));
     var table = cluster.table("Orders");
-    var usage = gets(100_000).plus(writes(3)).withPeaks(40, 1.5); // The throttling finding covers this peak.
+    var usage =
+        gets(100_000)
+            .plus(writes(3))
+            .withPeaks(40, 1.5); // The throttling finding covers this peak.
     cluster.recent(
         table, "", usage.plus(throttled(Throttles.NONE, Throttles.of(Limit.PROVISIONED))));
     cluster.hotKey(table, THROTTLED_PARTITION_KEY, 0.5, "a");

@@ -1,6 +1,4 @@
 package dev.stator.admin.advisor;
-import dev.stator.model.history.LoadPeriod;
-import dev.stator.model.history.TimeSpan;
 
 import dev.stator.admin.advisor.StoredSizes.Size;
 import dev.stator.admin.heat.NamedKey;
@@ -11,7 +9,9 @@ import dev.stator.model.definition.TableDefinitionBuilder;
 import dev.stator.model.heat.HotKey;
 import dev.stator.model.heat.KeyText;
 import dev.stator.model.history.ClusterUsage;
+import dev.stator.model.history.LoadPeriod;
 import dev.stator.model.history.Throttles;
+import dev.stator.model.history.TimeSpan;
 import dev.stator.model.history.Usage;
 import dev.stator.model.history.Usage.Requests;
 import dev.stator.model.history.UsageKey;
@@ -117,8 +117,10 @@ final class MeasurementsFixture {
         new LoadPeriod(span, kept, 0, otherLoadShare, routerStopped, List.of()),
         new ClusterUsage(
             since,
-span.startMillis(), NOW,
-            droppedAgo == null ? 0 : NOW - droppedAgo.toMillis(), estimated,
+            span.startMillis(),
+            NOW,
+            droppedAgo == null ? 0 : NOW - droppedAgo.toMillis(),
+            estimated,
             usage),
         new StoredSizes(sizes, unattributed, 0),
         keys);

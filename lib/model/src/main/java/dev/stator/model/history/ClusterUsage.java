@@ -18,7 +18,8 @@ public record ClusterUsage(
     long sinceMillis,
     long recentSinceMillis,
     long untilMillis,
-    long droppedMillis, boolean estimated,
+    long droppedMillis,
+    boolean estimated,
     Map<UsageKey, Periods> byKey) {
 
   /**

@@ -1,6 +1,6 @@
 package dev.stator.model.history;
-import dev.stator.model.heat.HotKey;
 
+import dev.stator.model.heat.HotKey;
 import dev.stator.model.heat.KeyBand;
 import dev.stator.model.heat.KeyPositions;
 import java.util.List;
@@ -17,7 +17,8 @@ public record HeatGrid(
     long stepMillis,
     List<Section> sections,
     List<List<Float>> columns,
-    List<HistoryRecord.BoundaryChange> changes, List<HotKey> keyPeaks) {
+    List<HistoryRecord.BoundaryChange> changes,
+    List<HotKey> keyPeaks) {
 
   /** The measure that a grid shows. */
   public enum Metric {
@@ -56,6 +57,6 @@ public record HeatGrid(
     sections = List.copyOf(sections);
     columns = List.copyOf(columns);
     changes = List.copyOf(changes);
- keyPeaks = List.copyOf(keyPeaks);
+    keyPeaks = List.copyOf(keyPeaks);
   }
 }

@@ -1,10 +1,10 @@
 package dev.stator.model.history;
-import dev.stator.model.heat.HotKey;
-import java.util.List;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.heat.HotKey;
 import dev.stator.model.heat.KeyLoad;
 import dev.stator.model.heat.NodeProcess;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

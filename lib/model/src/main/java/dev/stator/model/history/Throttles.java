@@ -52,7 +52,15 @@ public record Throttles(
   }
 
   Throttles times(double share) {
-    return new Throttles(Math.round(share * provisioned), Math.round(share * onDemandMaximum), Math.round(share * keyRange), Math.round(share * nodeBusy), Math.round(share * indexLag), Math.round(share * diskFull), Math.round(share * routerMemory), Math.round(share * routerBusy));
+    return new Throttles(
+        Math.round(share * provisioned),
+        Math.round(share * onDemandMaximum),
+        Math.round(share * keyRange),
+        Math.round(share * nodeBusy),
+        Math.round(share * indexLag),
+        Math.round(share * diskFull),
+        Math.round(share * routerMemory),
+        Math.round(share * routerBusy));
   }
 
   public Throttles plus(Throttles other) {

@@ -1,6 +1,6 @@
 package dev.stator.model.history;
-import java.util.HashMap;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -71,7 +71,10 @@ public record TrafficReport(
       var active =
           new TimeSpan(each.active().startMillis() + shift, each.active().endMillis() + shift)
               .intersection(plausible);
-      moved.put(key, each.withActive(active.isEmpty() ? new TimeSpan(stepMillis, stepMillis + STEP_MILLIS) : active));
+      moved.put(
+          key,
+          each.withActive(
+              active.isEmpty() ? new TimeSpan(stepMillis, stepMillis + STEP_MILLIS) : active));
     });
     return new TrafficReport(sequence, stepMillis, traffic, moved, usageDropped, tables);
   }

@@ -88,7 +88,8 @@ public record Usage(
         peakReadUnits,
         peakWriteUnits,
         largestItemBytes,
-        CacheLookups.NONE, TimeSpan.NONE);
+        CacheLookups.NONE,
+        TimeSpan.NONE);
   }
 
   /** Returns the number of gets, queries and scans. */
@@ -121,7 +122,8 @@ public record Usage(
         Math.max(peakReadUnits, other.peakReadUnits),
         Math.max(peakWriteUnits, other.peakWriteUnits),
         Math.max(largestItemBytes, other.largestItemBytes),
-        cache.plus(other.cache), active.union(other.active));
+        cache.plus(other.cache),
+        active.union(other.active));
   }
 
   /** Returns the part that lies in a span, assuming an even rate while {@link #active}. */
@@ -164,10 +166,22 @@ public record Usage(
         readUnits,
         writeUnits,
         largestItemBytes,
-        cache, active);
+        cache,
+        active);
   }
 
   public Usage withActive(TimeSpan span) {
-    return new Usage(get, query, scan, write, throttledReads, throttledWrites, peakReadUnits, peakWriteUnits, largestItemBytes, cache, span);
+    return new Usage(
+        get,
+        query,
+        scan,
+        write,
+        throttledReads,
+        throttledWrites,
+        peakReadUnits,
+        peakWriteUnits,
+        largestItemBytes,
+        cache,
+        span);
   }
 }

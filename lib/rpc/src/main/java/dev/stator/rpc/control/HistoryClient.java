@@ -1,17 +1,16 @@
 package dev.stator.rpc.control;
-import dev.stator.proto.wire.LoadPeriodRequest;
-import dev.stator.model.history.TimeSpan;
-import dev.stator.model.history.LoadPeriod;
 
 import dev.stator.model.history.ClusterEvent;
 import dev.stator.model.history.ClusterUsage;
 import dev.stator.model.history.HeatGrid;
 import dev.stator.model.history.HistoryPage;
+import dev.stator.model.history.LoadPeriod;
 import dev.stator.model.history.NodeSeries;
 import dev.stator.model.history.RangeLoad;
 import dev.stator.model.history.RecentThrottles;
 import dev.stator.model.history.TableSeries;
 import dev.stator.model.history.TimeSeries;
+import dev.stator.model.history.TimeSpan;
 import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.UsageKey;
 import dev.stator.proto.history.EventCodec;
@@ -23,6 +22,7 @@ import dev.stator.proto.wire.EventsRequest;
 import dev.stator.proto.wire.HeatGridRequest;
 import dev.stator.proto.wire.HistoryServiceGrpc;
 import dev.stator.proto.wire.HistoryServiceGrpc.HistoryServiceBlockingStub;
+import dev.stator.proto.wire.LoadPeriodRequest;
 import dev.stator.proto.wire.NodeSeriesRequest;
 import dev.stator.proto.wire.RangeLoadRequest;
 import dev.stator.proto.wire.RecentThrottlesRequest;
@@ -142,7 +142,8 @@ public final class HistoryClient {
             page.sinceMillis(),
             page.recentSinceMillis(),
             page.untilMillis(),
-            page.droppedMillis(), page.estimated(),
+            page.droppedMillis(),
+            page.estimated(),
             all);
       }
       request.setAfter(UsageCodec.encode(Collections.max(page.byKey().keySet())));

@@ -1,7 +1,7 @@
 package dev.stator.router.console.advisor;
-import dev.stator.admin.advisor.AdviceScope;
 
 import dev.stator.admin.AdminException;
+import dev.stator.admin.advisor.AdviceScope;
 import dev.stator.admin.advisor.AdvisorJson;
 import dev.stator.admin.advisor.CostEstimate;
 import dev.stator.admin.advisor.Findings;
@@ -20,7 +20,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code advisor/report}, which takes the optional {@code table}, {@code fromMillis}, {@code toMillis} and {@code scale}. */
+/**
+ * Serves {@code advisor/report}, which takes the optional {@code table}, {@code fromMillis}, {@code
+ * toMillis} and {@code scale}.
+ */
 public final class AdvisorEndpoints {
   private static final int FINDINGS_MAX = 100;
   private static final int TABLES_MAX = 500;

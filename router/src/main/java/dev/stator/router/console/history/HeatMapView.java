@@ -1,12 +1,10 @@
 package dev.stator.router.console.history;
-import dev.stator.admin.heat.PartitionShare;
-import dev.stator.model.heat.KeyText;
-import dev.stator.model.cluster.TableRecord;
-import java.util.function.Predicate;
-import java.util.Comparator;
 
+import dev.stator.admin.heat.PartitionShare;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.heat.KeyPositions;
+import dev.stator.model.heat.KeyText;
 import dev.stator.model.heat.TableLookup;
 import dev.stator.model.history.HeatGrid;
 import dev.stator.model.history.HistoryRecord.BoundaryChange;
@@ -14,18 +12,19 @@ import dev.stator.model.key.ItemOrder;
 import dev.stator.model.table.Slices;
 import dev.stator.model.table.TableSchema;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The reply of {@code history/heat}; heat/types.ts documents it.
- */
+/** The reply of {@code history/heat}; heat/types.ts documents it. */
 record HeatMapView(
     long startMillis,
     long stepMillis,
     List<Section> sections,
     List<List<Double>> columns,
-    List<Change> changes, List<Key> hottestKeys) {
+    List<Change> changes,
+    List<Key> hottestKeys) {
   private static final int CHANGES_MAX = 500;
   private static final int KEYS_MAX = 10;
 
@@ -41,7 +40,12 @@ record HeatMapView(
 
   record Place(int id, int position) {}
 
-  record Key(int id, int row, @Nullable List<KeyText.Attribute> attributes, double peak, @Nullable Double limitShare) {}
+  record Key(
+      int id,
+      int row,
+      @Nullable List<KeyText.Attribute> attributes,
+      double peak,
+      @Nullable Double limitShare) {}
 
   /**
    * @param showKeys whether the reader may see a table's keys
@@ -79,7 +83,8 @@ record HeatMapView(
         grid.changes().stream()
             .skip(Math.max(0, grid.changes().size() - CHANGES_MAX))
             .map(change -> change(change, shown))
-            .toList(), hottestKeys(grid, tables, PartitionShare.in(image), showKeys));
+            .toList(),
+        hottestKeys(grid, tables, PartitionShare.in(image), showKeys));
   }
 
   /** Every section gets its hottest key before any gets its second. */
@@ -96,12 +101,15 @@ record HeatMapView(
       var keys = grid.keyPeaks().stream().filter(key -> key.id() == section.id()).toList();
       for (int rank = 0; rank < keys.size(); rank++) {
         var key = keys.get(rank);
-        ranked.add(new Ranked(Math.min(rank, 1), new Key(
-            section.id(),
-            section.rowOf(KeyPositions.of(key.key())),
-            shown ? KeyText.attributes(table.schema(), key) : null,
-            key.perSecond(),
-            key.kind().throttled() ? null : share.of(key.perSecond()))));
+        ranked.add(
+            new Ranked(
+                Math.min(rank, 1),
+                new Key(
+                    section.id(),
+                    section.rowOf(KeyPositions.of(key.key())),
+                    shown ? KeyText.attributes(table.schema(), key) : null,
+                    key.perSecond(),
+                    key.kind().throttled() ? null : share.of(key.perSecond()))));
       }
     }
     var hottestFirst = Comparator.comparingDouble(Key::peak).reversed();

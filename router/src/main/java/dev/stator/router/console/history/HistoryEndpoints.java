@@ -80,7 +80,8 @@ public final class HistoryEndpoints {
   private HeatMapView heatMap(ConsoleCall call) {
     int rows = call.body().integer("rows", 32, 512, 240);
     var grid = history.heatGrid(period(call), metric(call), tableId(call), rows);
-    return HeatMapView.of(grid, services.image(), table -> call.allows(ConsoleAction.VIEW_KEYS, table));
+    return HeatMapView.of(
+        grid, services.image(), table -> call.allows(ConsoleAction.VIEW_KEYS, table));
   }
 
   private static HeatGrid.Metric metric(ConsoleCall call) {

@@ -1,5 +1,4 @@
 package dev.stator.router.request.history;
-import java.time.InstantSource;
 
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
@@ -13,6 +12,7 @@ import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.plan.DataPlan;
 import dev.stator.router.request.plan.DataResult;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,11 +40,11 @@ public final class TrafficRecorder {
   private final List<Stripe> stripes;
 
   public TrafficRecorder(long heapBytes) {
- this(heapBytes, InstantSource.system());
- }
+    this(heapBytes, InstantSource.system());
+  }
 
- TrafficRecorder(long heapBytes, InstantSource clock) {
- this.clock = clock;
+  TrafficRecorder(long heapBytes, InstantSource clock) {
+    this.clock = clock;
     this.usageBytesMax = Math.min(heapBytes / 32, USAGE_BYTES_MAX);
     var budget = new TrafficCounter.Budget(usageBytesMax);
     this.stripes =
@@ -126,7 +126,10 @@ public final class TrafficRecorder {
       @Nullable TableRecord table, String index, boolean write, Throttles events) {
     var stripe = stripe();
     synchronized (stripe) {
-      stripe.counter.at(clock.millis()).throttled(table == null ? 0 : table.schema().tableId(), index, write, events);
+      stripe
+          .counter
+          .at(clock.millis())
+          .throttled(table == null ? 0 : table.schema().tableId(), index, write, events);
     }
   }
 

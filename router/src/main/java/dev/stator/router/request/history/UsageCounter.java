@@ -1,8 +1,8 @@
 package dev.stator.router.request.history;
-import dev.stator.model.history.TimeSpan;
 
 import dev.stator.model.history.CacheLookups;
 import dev.stator.model.history.Throttles;
+import dev.stator.model.history.TimeSpan;
 import dev.stator.model.history.Usage;
 
 /** The mutable form of one table's or index's {@link Usage}. Not thread-safe. */
@@ -76,6 +76,7 @@ final class UsageCounter {
         0,
         0,
         largestItemBytes,
-        CacheLookups.of(cacheHits, cacheMisses), new TimeSpan(firstMillis, lastMillis + 1));
+        CacheLookups.of(cacheHits, cacheMisses),
+        new TimeSpan(firstMillis, lastMillis + 1));
   }
 }

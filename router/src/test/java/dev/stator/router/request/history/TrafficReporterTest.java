@@ -1,5 +1,4 @@
 package dev.stator.router.request.history;
-import dev.stator.model.history.TimeSpan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.ThrottlingReason;
 import dev.stator.model.history.Throttles;
+import dev.stator.model.history.TimeSpan;
 import dev.stator.model.history.Traffic;
 import dev.stator.model.history.TrafficReport;
 import dev.stator.model.history.Usage;
