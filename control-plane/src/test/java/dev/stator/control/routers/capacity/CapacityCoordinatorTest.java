@@ -16,6 +16,7 @@ import dev.stator.model.definition.ReadWriteUnits;
 import dev.stator.model.definition.TableDefinition;
 import dev.stator.model.definition.Throughput;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.settings.CapacitySettings;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
 import dev.stator.model.table.TableSchema;
@@ -163,6 +164,16 @@ class CapacityCoordinatorTest {
     assertEquals(6_000, sustain(0, 60));
     assertEquals(6_000, sustain(6_000, 1_790));
     assertEquals(12_000, sustain(0, 60));
+  }
+
+  @Test
+  void aScaleFactorDividesTheLimitAndMultipliesPeaksAndUsage() throws InterruptedException {
+    define(BillingMode.PAY_PER_REQUEST, onDemand());
+    var scale = CapacitySettings.SCALE.set("100");
+    image = image.withProperties(image.propertySet().with(scale.key(), scale.value()));
+    assertEquals(40, sustain(30, 1_790));
+    assertEquals(3_000, usage.getLast());
+    assertEquals(60, sustain(0, 60));
   }
 
   @Test

@@ -21,6 +21,11 @@ public final class SharedLimit {
   private static final double HOLDER_TIMEOUT_SECONDS = 5;
   private static final double DEBT_SECONDS_MAX = 300;
 
+  /**
+   * Granted while other routers hold the unused balance, or a load that fits would be throttled.
+   */
+  private static final double ADVANCE_SECONDS = 0.25;
+
   private final Map<String, Holder> holders = new HashMap<>(4);
 
   /** The start of the time for which the balance has been credited. */
@@ -153,16 +158,21 @@ public final class SharedLimit {
     double[] demands = new double[holders.size() + 1];
     demands[0] = demand;
     double free = balance;
+    double unspent = balance;
     int next = 1;
     for (var other : holders.values()) {
       demands[next++] = other.demand;
       free -= other.mayHaveSpent(nowNanos);
+      unspent -= other.refillSinceReport(nowNanos);
     }
     holder.reportedNanos = nowNanos;
     holder.demand = demand;
     holder.rate = FairShares.of(limit, demands)[0];
     double part = holder.rate / limit;
     holder.tokens = free <= 0 ? free * part : Math.min(free, part * Math.max(limit, balance / 2));
+    if (unspent >= limit / 2) {
+      holder.tokens = Math.max(holder.tokens, holder.rate * ADVANCE_SECONDS);
+    }
     holders.put(router, holder);
     return new CapacityShare(limit, holder.rate, holder.tokens, free - holder.tokens >= limit / 2);
   }

@@ -184,6 +184,78 @@ class CapacityLimiterTest {
   }
 
   @Test
+  void aPartitionsThrottleCancelsOnlyTheActionsOnItsTable() {
+    create("Others", ON_DEMAND + ENFORCED);
+    create("Songs", provisioned(100) + ENFORCED);
+    int songs =
+        router.cluster.image().table("000000000000", "us-east-1", "Songs").schema().tableId();
+    router.cluster.script(call -> {
+      if (!(call instanceof StorageCall.Limited(StorageCall.Write(_, var command)))) {
+        return null;
+      }
+      return CommandCodec.decode(command).body() instanceof TransactionCommand.Decide
+          ? new StorageReply.Written(new Outcome.Decided(null))
+          : new StorageReply.Throttled(true, songs, 0);
+    });
+    var delete = "{'Delete':{'TableName':'%s','Key':{'p':{'S':'a'}}}}";
+    assertContains(
+        "[None, ProvisionedThroughputExceeded]",
+        router.call(
+            "TransactWriteItems",
+            "{'TransactItems':["
+                + delete.formatted("Others")
+                + ","
+                + delete.formatted("Songs")
+                + "]}"));
+  }
+
+  @Test
+  void aBatchThatFailsNamesEveryTable() {
+    create("Songs", provisioned(1) + ENFORCED);
+    create("Others", provisioned(1) + ENFORCED);
+    var both = "{'RequestItems':{'Songs':%1$s,'Others':%1$s}}";
+    Map.of(
+            "BatchWriteItem",
+            "[{'DeleteRequest':{'Key':{'p':{'S':'a'}}}}]",
+            "BatchGetItem",
+            "{'ConsistentRead':true,'Keys':[{'p':{'S':'a'}}]}")
+        .forEach((operation, items) -> {
+          router.call(operation, both.formatted(items));
+          var reply = router.call(operation, both.formatted(items));
+          assertContains("table/Songs'}", reply);
+          assertContains("table/Others'}", reply);
+        });
+  }
+
+  @Test
+  void theAccountsQuotaHasItsOwnError() {
+    create("Songs", ON_DEMAND + ENFORCED);
+    var quota = CapacitySettings.TABLE_QUOTA.set("4000");
+    router.cluster.setProperty(quota.key(), quota.value());
+    assertEquals(4_000, admitted(4_010, _ -> put("")));
+    assertContains(
+        "#RequestLimitExceeded','ThrottlingReasons':[{'reason':'TableWriteAccountLimitExceeded','resource':'"
+            + ARN
+            + "'}]",
+        put(""));
+  }
+
+  @Test
+  void theScaleFactorDividesATablesLimit() {
+    create("Songs", provisioned(500) + ENFORCED);
+    assertEquals("{}", get(0));
+    var scale = CapacitySettings.SCALE.set("100");
+    router.cluster.setProperty(scale.key(), scale.value());
+    IntFunction<String> tenPerSecond =
+        _ -> {
+          router.nowMillis += 100;
+          return put("");
+        };
+    admitted(100, tenPerSecond);
+    assertEquals(50, (double) admitted(100, tenPerSecond), 1);
+  }
+
+  @Test
   void aSelectOfManyKeysIsAdmittedOnceAndChargedInFull() {
     create("Songs", provisioned(1) + ENFORCED);
     var select =
