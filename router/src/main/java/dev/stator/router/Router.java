@@ -34,6 +34,7 @@ import dev.stator.rpc.map.MapFile;
 import dev.stator.rpc.map.MapFindings;
 import dev.stator.rpc.map.MapWatch;
 import dev.stator.rpc.map.VersionFile;
+import dev.stator.runtime.clock.ElapsedClock;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.health.Finding;
@@ -210,7 +211,7 @@ public final class Router implements AutoCloseable {
               services);
       var frontEnd = ConsoleWiring.addTo(apiFrontEnd, config, console);
       frontEnd.operations().blockWhile(health::clientsBlockedBecause);
-      var pauses = parts.add(new PauseMonitor(System::nanoTime));
+      var pauses = parts.add(new PauseMonitor(new ElapsedClock()));
       pauses.start();
       frontEnd.operations().watchPauses(pauses::followsLongPause);
       var api = new InProcessApi(config, frontEnd.operations(), controlPlane, map);

@@ -2,8 +2,8 @@ package dev.stator.replication.simulation;
 
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.lease.LeaseRule;
-import dev.stator.replication.lease.Moment;
 import dev.stator.replication.replica.ReplicaContext;
+import dev.stator.runtime.clock.Moment;
 
 /**
  * The production lease rule, plus events that only the simulation reports. The correct rule ignores

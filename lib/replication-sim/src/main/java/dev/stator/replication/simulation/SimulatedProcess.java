@@ -1,6 +1,6 @@
 package dev.stator.replication.simulation;
 
-import dev.stator.replication.lease.Moment;
+import dev.stator.runtime.clock.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

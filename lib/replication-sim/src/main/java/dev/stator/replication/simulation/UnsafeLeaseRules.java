@@ -3,8 +3,8 @@ package dev.stator.replication.simulation;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.lease.Lease;
 import dev.stator.replication.lease.LeaseStamp;
-import dev.stator.replication.lease.Moment;
 import dev.stator.replication.replica.ReplicaContext;
+import dev.stator.runtime.clock.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**

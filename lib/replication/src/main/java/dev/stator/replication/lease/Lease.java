@@ -1,5 +1,6 @@
 package dev.stator.replication.lease;
 
+import dev.stator.runtime.clock.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**

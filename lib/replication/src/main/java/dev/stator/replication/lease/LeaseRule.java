@@ -1,5 +1,6 @@
 package dev.stator.replication.lease;
 
+import dev.stator.runtime.clock.Moment;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.stator.replication.replica;
 
 import dev.stator.replication.lease.LeaseTimes;
-import dev.stator.replication.lease.Moment;
+import dev.stator.runtime.clock.Moment;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

@@ -9,7 +9,7 @@ import dev.stator.replication.ListState;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Reading;
 import dev.stator.replication.lease.LeaseTimes;
-import dev.stator.replication.lease.Moment;
+import dev.stator.runtime.clock.Moment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

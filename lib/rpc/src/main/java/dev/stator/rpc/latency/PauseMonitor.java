@@ -1,11 +1,12 @@
 package dev.stator.rpc.latency;
 
+import dev.stator.runtime.clock.Moment;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Detects long or repeated pauses of a router, which has no {@link LatencyMonitor}. Thread-safe.
@@ -23,16 +24,16 @@ public final class PauseMonitor implements AutoCloseable {
 
   private record Pause(long endNanos, long nanos) {}
 
-  private final LongSupplier nanoTime;
+  private final Supplier<Moment> clock;
   private final ArrayDeque<Pause> pauses = new ArrayDeque<>();
   private final BackgroundLoop loop = new BackgroundLoop("pause-monitor", this::sample);
-  private long dueNanos;
+  private Moment sampled;
   private long lateRequestsEndNanos;
 
-  public PauseMonitor(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    this.dueNanos = nanoTime.getAsLong();
-    this.lateRequestsEndNanos = dueNanos;
+  public PauseMonitor(Supplier<Moment> clock) {
+    this.clock = clock;
+    this.sampled = clock.get();
+    this.lateRequestsEndNanos = sampled.monotonic();
   }
 
   public void start() {
@@ -41,16 +42,18 @@ public final class PauseMonitor implements AutoCloseable {
 
   /** Takes its own lateness as a pause. Returns the delay until the next sample. */
   synchronized Duration sample() {
-    long now = nanoTime.getAsLong();
-    if (now - dueNanos >= INTERVAL.toNanos()) {
-      pauses.add(new Pause(now, now - dueNanos));
+    var moment = clock.get();
+    long now = moment.monotonic();
+    long late = lateNanos(moment);
+    if (late >= INTERVAL.toNanos()) {
+      pauses.add(new Pause(now, late));
     }
-    if (now - dueNanos >= LONG_PAUSE_NANOS) {
-      long end = now + LONG_PAUSE_NANOS + Math.min(now - dueNanos, RETRANSMISSION_NANOS_MAX);
+    if (late >= LONG_PAUSE_NANOS) {
+      long end = now + LONG_PAUSE_NANOS + Math.min(late, RETRANSMISSION_NANOS_MAX);
       lateRequestsEndNanos = end - lateRequestsEndNanos > 0 ? end : lateRequestsEndNanos;
     }
     pauses.removeIf(pause -> now - pause.endNanos() > WINDOW.toNanos());
-    dueNanos = now + INTERVAL.toNanos();
+    sampled = moment;
     return INTERVAL;
   }
 
@@ -60,8 +63,16 @@ public final class PauseMonitor implements AutoCloseable {
    * because requests resume at the same time as the sampling thread.
    */
   public synchronized boolean followsLongPause() {
-    long now = nanoTime.getAsLong();
-    return now - dueNanos >= LONG_PAUSE_NANOS || now - lateRequestsEndNanos < 0;
+    var now = clock.get();
+    return lateNanos(now) >= LONG_PAUSE_NANOS || now.monotonic() - lateRequestsEndNanos < 0;
+  }
+
+  /**
+   * Boot time includes a suspend of the machine, which stops the monotonic clock. The wall clock is
+   * not used, because a jump would make the router reject every write.
+   */
+  private long lateNanos(Moment now) {
+    return now.bootTime() - sampled.bootTime() - INTERVAL.toNanos();
   }
 
   public synchronized List<Finding> findings() {

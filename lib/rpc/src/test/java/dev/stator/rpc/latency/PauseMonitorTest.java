@@ -4,12 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.runtime.clock.Moment;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class PauseMonitorTest {
   private final AtomicLong nanos = new AtomicLong();
-  private final PauseMonitor monitor = new PauseMonitor(nanos::get);
+  private long bootTimeLead;
+  private long wallLead;
+  private final PauseMonitor monitor =
+      new PauseMonitor(
+          () -> new Moment(nanos.get(), nanos.get() + bootTimeLead, nanos.get() + wallLead));
 
   private int findingsAfter(int samples, long gapMillis) {
     for (int i = 0; i < samples; i++) {
@@ -31,6 +36,24 @@ class PauseMonitorTest {
     findingsAfter(39, 1_000);
     assertTrue(monitor.followsLongPause());
     findingsAfter(6, 1_000);
+    assertFalse(monitor.followsLongPause());
+  }
+
+  @Test
+  void aSuspendIsALongPauseAlthoughTheMonotonicClockStops() {
+    bootTimeLead += 45_000_000_000L;
+    assertTrue(monitor.followsLongPause());
+    findingsAfter(49, 1_000);
+    assertTrue(monitor.followsLongPause());
+    findingsAfter(4, 1_000);
+    assertFalse(monitor.followsLongPause());
+  }
+
+  @Test
+  void aJumpOfTheWallClockIsNoPause() {
+    wallLead += 45_000_000_000L;
+    assertFalse(monitor.followsLongPause());
+    findingsAfter(1, 200);
     assertFalse(monitor.followsLongPause());
   }
 

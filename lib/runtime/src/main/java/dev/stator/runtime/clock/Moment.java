@@ -1,4 +1,4 @@
-package dev.stator.replication.lease;
+package dev.stator.runtime.clock;
 
 /**
  * One reading of a process's three clocks, in nanoseconds since the process started counting.

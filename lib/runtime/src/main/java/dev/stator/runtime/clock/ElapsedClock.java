@@ -1,4 +1,4 @@
-package dev.stator.replication.lease;
+package dev.stator.runtime.clock;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
