@@ -1,5 +1,6 @@
 package dev.stator.client;
 
+import dev.stator.client.experiment.workload.command.WorkloadCommand;
 import dev.stator.client.data.files.ExportCommand;
 import dev.stator.client.data.files.ImportCommand;
 import dev.stator.client.data.migrate.MigrateCommand;
@@ -56,6 +57,7 @@ public final class ClientCommands {
         new FaultCommand(),
         new ExpireCommand(),
         new BenchCommand(),
+        new WorkloadCommand(),
         new ExperimentCommand(),
         new ResultsCommand(),
         new LoadCommand(),

@@ -33,7 +33,7 @@ final class CommandGroups {
               "advise",
               "access",
               "support-bundle"),
-          new Group("Test and measure", "demo", "bench", "experiment", "results"));
+          new Group("Test and measure", "demo", "bench", "workload", "experiment", "results"));
 
   private CommandGroups() {}
 

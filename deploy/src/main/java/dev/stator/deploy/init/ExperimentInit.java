@@ -1,8 +1,10 @@
 package dev.stator.deploy.init;
 
+import java.util.stream.Collectors;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.plan.Experiment;
-import dev.stator.client.experiment.run.InitReader;
+import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.support.http.DynamoClient;
 import dev.stator.client.support.http.DynamoReply;
@@ -20,49 +22,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Initializes the temporary cluster of {@code stator experiment} over HTTP. */
+/** Creates the tables of {@code stator experiment} and {@code stator workload} over HTTP. */
 public final class ExperimentInit implements InitReader {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
-  private record HttpApi(DynamoClient client, boolean enforcesCapacity) implements InitApi {
+  private record HttpApi(DynamoClient client, boolean enforcesCapacity, Consumer<JsonNode> created) implements InitApi {
     @Override
     public DynamoReply call(String operation, String body) {
-      return client.call(operation, body);
+      var reply = client.call(operation, body);
+      if (operation.equals("CreateTable") && reply.ok()) {
+        created.accept(reply.json().path("TableDescription"));
+      }
+      return reply;
     }
 
     @Override
     public void awaitCurrentMap(Duration timeout) {
-      // A new cluster has no tables.
+      // If a router does not know a table yet, CreateTable finds it.
     }
   }
 
   @Override
-  public InitialTables read(Path path, Experiment.Cluster cluster, Consumer<String> notes)
-      throws InterruptedException {
+  public InitialTables read(Source source, Consumer<String> notes) throws InterruptedException {
     // The experiment adds the replicas in a second region itself.
-    var deployment =
-        new Deployment(
-            RouterConfig.DEFAULT_ACCOUNT,
-            List.of(cluster.regions().getFirst()),
-            cluster.initParameters());
-    boolean enforcesCapacity =
-        Boolean.parseBoolean(cluster.settings().get(CapacitySettings.ENFORCE.name()));
+    var deployment = new Deployment(RouterConfig.DEFAULT_ACCOUNT, List.of(source.region()), source.parameters());
     try {
-      var plan = InitPlan.read(path, deployment, notes);
+      var plan = InitPlan.read(source.path(), deployment, notes);
       plan.checkItems(_ -> true, notes);
-      return routers -> create(plan, deployment, routers, enforcesCapacity);
+      return new InitialTables(
+          plan.tables().stream().collect(Collectors.toMap(InitPlan.Table::name, table -> table.spec().schema())),
+          (routers, mayThrottle, created) ->
+              create(plan, deployment, new HttpApi(routers.client(CALL_TIMEOUT, CALL_TIMEOUT), mayThrottle, created)));
     } catch (InitException e) {
       throw CommandFailure.usage(e.text(), "Nothing was started.");
     }
   }
 
   private static void create(
-      InitPlan plan, Deployment deployment, Routers routers, boolean enforcesCapacity)
+      InitPlan plan, Deployment deployment, InitApi api)
       throws IOException, InterruptedException {
     var regions = new LinkedHashMap<String, InitApi>();
     regions.put(
-        deployment.region(),
-        new HttpApi(routers.client(CALL_TIMEOUT, CALL_TIMEOUT), enforcesCapacity));
+        deployment.region(), api);
     Path records = Files.createTempDirectory("stator-init-");
     try {
       var record = InitRecord.read(Map.of(deployment.region(), records), deployment.account());

@@ -9,7 +9,7 @@ import dev.stator.client.experiment.traffic.TrafficLog;
 import java.util.List;
 
 /** Reports the operations of a workload to a {@link TrafficLog}. */
-record LoggedWork(Work work, String table, TrafficLog log) implements Work {
+public record LoggedWork(Work work, String table, TrafficLog log) implements Work {
   @Override
   public boolean next(int lane, LaneOperation operation) {
     return work.next(lane, operation);
@@ -22,6 +22,12 @@ record LoggedWork(Work work, String table, TrafficLog log) implements Work {
             operation.op.operation(),
             List.of(table),
             operation.op.isWrite() ? ApiCall.Access.WRITE : ApiCall.Access.READ);
+    log(log, call, operation, result, answer);
+    work.done(lane, operation, result, answer);
+  }
+
+  /** Reports an operation that has just ended. */
+  public static void log(TrafficLog log, ApiCall call, LaneOperation operation, Result result, Answer answer) {
     log.requestEnded(call, operation.intendedNanos, System.nanoTime());
     log.count(
         call,
@@ -31,6 +37,5 @@ record LoggedWork(Work work, String table, TrafficLog log) implements Work {
           case CONDITION_FAILED, CONFLICT, ERROR ->
               CallResult.ofError(answer.text(), CallResult.NO_RESPONSE.code());
         });
-    work.done(lane, operation, result, answer);
   }
 }

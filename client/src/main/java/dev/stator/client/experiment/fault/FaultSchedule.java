@@ -2,6 +2,15 @@ package dev.stator.client.experiment.fault;
 
 /** Faults that are injected at given times while a load runs. */
 public interface FaultSchedule {
+  FaultSchedule NONE =
+      new FaultSchedule() {
+        @Override
+        public void start(long originNanos) {}
+
+        @Override
+        public void finish() {}
+      };
+
   /**
    * Starts to inject the faults, and does not block.
    *

@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.plan;
 
+import dev.stator.client.experiment.workload.WorkloadPlan;
+import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.result.Expectations;
 import java.nio.file.Path;
@@ -41,6 +43,11 @@ public record Experiment(
       @Nullable Path init,
       Map<String, String> initParameters,
       boolean strict) {
+    /** Returns the files of {@code init}, or null. */
+    public InitReader.@Nullable Source initSource() {
+      return init == null ? null : new InitReader.Source(init, regions.getFirst(), initParameters);
+    }
+
     private Cluster withStrict() {
       return new Cluster(
           singleNode,
@@ -58,6 +65,9 @@ public record Experiment(
   /** The source of the requests. */
   public sealed interface Load {
     record Bench(BenchWorkload workload) implements Load {}
+
+    /** The access patterns of a workload file. */
+    record Patterns(WorkloadPlan plan) implements Load {}
 
     /**
      * @param script for {@code sh -c}

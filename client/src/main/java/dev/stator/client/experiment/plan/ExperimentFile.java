@@ -1,5 +1,10 @@
 package dev.stator.client.experiment.plan;
 
+import java.util.HashMap;
+import java.util.stream.Stream;
+import dev.stator.client.experiment.workload.WorkloadFile;
+import dev.stator.client.experiment.yaml.YamlSource;
+import dev.stator.client.experiment.yaml.YamlValue;
 import dev.stator.client.PathArgument;
 import dev.stator.client.experiment.application.ShellCommand;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -45,7 +50,7 @@ public final class ExperimentFile {
           "init-parameters",
           "strict",
           "settings");
-  private static final List<String> LOAD_KEYS = List.of("bench", "command", "timeout");
+  private static final List<String> LOAD_KEYS = List.of("bench", "workload", "command", "timeout");
   private static final List<String> WRITE_CHECKS = List.of("lost", "stale", "duplicated");
   private static final List<String> EXPECT_KEYS =
       List.of(
@@ -66,18 +71,12 @@ public final class ExperimentFile {
   private ExperimentFile() {}
 
   public static Experiment read(Path file) {
-    var directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), Path.of("/"));
-    return read(YamlSource.read(file), baseName(file), directory);
+    return read(YamlSource.read(YamlSource.Kind.EXPERIMENT, file), YamlSource.baseName(file), YamlSource.directoryOf(file));
   }
 
   /** Parses an experiment that is part of this program. */
   public static Experiment parse(String name, String yaml) {
-    return read(new YamlSource(name, yaml), name, Path.of("").toAbsolutePath());
-  }
-
-  /** Returns the file's name without its directory and extension. */
-  public static String baseName(Path file) {
-    return String.valueOf(file.getFileName()).replaceFirst("(?<=[^.])\\.[^.]*$", "");
+    return read(new YamlSource(YamlSource.Kind.EXPERIMENT, name, yaml), name, Path.of("").toAbsolutePath());
   }
 
   private static Experiment read(YamlSource source, String defaultName, Path directory) {
@@ -85,11 +84,11 @@ public final class ExperimentFile {
     var members = root.members(KEYS);
     var loadValue = members.get("load");
     if (loadValue == null) {
-      throw root.error("The file needs 'load', with 'bench' or 'command'.");
+      throw root.error("The file needs 'load', with 'bench', 'workload' or 'command'.");
     }
     var cluster = cluster(section(members, "cluster", CLUSTER_KEYS), directory);
     var loadMembers = loadValue.members(LOAD_KEYS);
-    var load = load(loadValue, loadMembers, cluster);
+    var load = load(loadValue, loadMembers, cluster, directory);
     var timeout = value(loadMembers, "timeout", YamlValue::positiveDuration, DEFAULT_TIMEOUT);
     var timeline = members.get("timeline");
     return new Experiment(
@@ -151,8 +150,8 @@ public final class ExperimentFile {
             regions.size() > 1 ? 1 : 2),
         regions,
         value(members, "settings", ExperimentFile::settings, Map.of()),
-        optional(members, "init", init -> initPath(init, directory)),
-        value(members, "init-parameters", ExperimentFile::initParameters, Map.of()),
+        optional(members, "init", init -> init.existingPath(directory)),
+        value(members, "init-parameters", YamlValue::texts, Map.of()),
         value(members, "strict", YamlValue::flag, false));
   }
 
@@ -192,30 +191,20 @@ public final class ExperimentFile {
     return settings;
   }
 
-  private static Map<String, String> initParameters(YamlValue value) {
-    var parameters = new TreeMap<String, String>();
-    value.members(_ -> {}).forEach((name, parameter) -> parameters.put(name, parameter.text()));
-    return parameters;
-  }
-
-  private static Path initPath(YamlValue value, Path directory) {
-    String text = value.text();
-    Path init = value.locate(() -> directory.resolve(PathArgument.parse(text)).normalize());
-    if (!Files.exists(init)) {
-      throw value.error(init + " does not exist. 'init' is relative to the experiment file.");
+  private static Load load(YamlValue value, Map<String, YamlValue> members, Cluster cluster, Path directory) {
+    if (Stream.of("bench", "workload", "command").filter(members::containsKey).count() != 1) {
+      throw value.error("'load' needs either 'bench', 'workload' or 'command'.");
     }
-    return init;
-  }
-
-  private static Load load(YamlValue value, Map<String, YamlValue> members, Cluster cluster) {
-    var bench = members.get("bench");
     var command = members.get("command");
-    if (command != null && bench == null) {
+    if (command != null) {
       return new Load.Program(script(command));
     }
-    if (bench == null || command != null) {
-      throw value.error("'load' needs either 'bench' or 'command'.");
+    var file = members.get("workload");
+    if (file != null) {
+      forbid(members, List.of("timeout"), "applies only to a command. A workload has 'stages'.");
+      return patterns(file, cluster, directory);
     }
+    var bench = value.require(members, "bench");
     forbid(members, List.of("timeout"), "applies only to a command. Give the workload --seconds.");
     var arguments = bench.words();
     var workload = bench.locate(() -> BenchWorkload.parse(arguments, cluster.settings()));
@@ -227,13 +216,22 @@ public final class ExperimentFile {
     return new Load.Bench(workload);
   }
 
+  private static Load patterns(YamlValue file, Cluster cluster, Path directory) {
+    if (cluster.regions().size() > 1) {
+      throw file.error("'workload' cannot be used with two regions.");
+    }
+    var plan = WorkloadFile.read(file.existingPath(directory), cluster.regions().getFirst());
+    var _ = file.locate(() -> plan.clusterSettings(cluster.settings()));
+    return new Load.Patterns(plan);
+  }
+
   private static String script(YamlValue value) {
     String script = value.text();
     return value.locate(() -> ShellCommand.checkSyntax(script));
   }
 
   private static Expected expected(Map<String, YamlValue> members, Load load, Duration timeout) {
-    if (!(load instanceof Load.Bench(var bench) && bench.isPaced())) {
+    if (load instanceof Load.Program || (load instanceof Load.Bench(var bench) && !bench.isPaced())) {
       forbid(members, List.of("sent"), "needs a load with a rate.");
     }
     switch (load) {
@@ -242,6 +240,13 @@ public final class ExperimentFile {
               members,
               WRITE_CHECKS,
               "cannot be measured for a command. Check its data with 'items' or 'check'.");
+      case Load.Patterns(var plan) -> {
+        forbid(members, List.of("exit-code"), "needs a load with 'command'.");
+        forbid(members, WRITE_CHECKS, "cannot be measured for a workload file. Check its data with 'items' or 'check'.");
+        if (plan.requests(Map.of()).writtenTables(/* withData= */ false).isEmpty()) {
+          forbid(members, List.of("longest-gap"), "cannot be measured, because the workload does not write.");
+        }
+      }
       case Load.Bench(var workload) -> {
         forbid(members, List.of("exit-code"), "needs a load with 'command'.");
         if (!workload.writes()) {
@@ -272,15 +277,21 @@ public final class ExperimentFile {
         value(members, "allowed-errors", ExperimentFile::errorCodes, Set.of()),
         optional(members, "longest-gap", YamlValue::positiveDuration),
         optional(members, "p99", YamlValue::positiveDuration),
-        limits(members),
+        limits(members, load),
         value(members, "exit-code", code -> (int) code.number(0, 255), 0),
         value(members, "items", ExperimentFile::items, Map.of()),
         optional(members, "check", ExperimentFile::script),
         timeout);
   }
 
-  private static Expectations limits(Map<String, YamlValue> members) {
+  /** The experiment's limits replace those of a workload file. */
+  private static Expectations limits(Map<String, YamlValue> members, Load load) {
     var limits = Expectations.DEFAULT;
+    if (load instanceof Load.Patterns(var plan)) {
+      var overall = new HashMap<>(plan.expectations().overall());
+      overall.keySet().removeAll(members.keySet());
+      limits = new Expectations(overall, plan.expectations().patterns());
+    }
     for (String key : List.of("sent", "p50", "throttled")) {
       var value = members.get(key);
       if (value != null) {

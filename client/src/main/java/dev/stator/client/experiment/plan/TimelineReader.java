@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.plan;
 
+import dev.stator.client.experiment.yaml.YamlValue;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.fault.IoFaultKind;
 import dev.stator.client.experiment.plan.Experiment.Load;
@@ -48,12 +49,24 @@ final class TimelineReader {
   private final Experiment.Cluster cluster;
   private final @Nullable BenchWorkload workload;
   private final Duration end;
+private final String endSetting;
   private final Map<String, Integer> addedNodes = new HashMap<>();
 
   TimelineReader(Experiment.Cluster cluster, Load load, Duration commandTimeout) {
     this.cluster = cluster;
     this.workload = load instanceof Load.Bench bench ? bench.workload() : null;
-    this.end = workload == null ? commandTimeout : workload.duration();
+    this.end =
+        switch (load) {
+          case Load.Bench(var built) -> built.duration();
+          case Load.Patterns(var plan) -> plan.stages().duration();
+          case Load.Program _ -> commandTimeout;
+        };
+    this.endSetting =
+        switch (load) {
+          case Load.Bench _ -> "--seconds";
+          case Load.Patterns _ -> "the workload's 'stages'";
+          case Load.Program _ -> "'timeout'";
+        };
   }
 
   /** Returns the steps by time. Steps with the same time keep their order. */
@@ -100,7 +113,7 @@ final class TimelineReader {
           "The load ends after %s, before this step. Increase %s."
               .formatted(
                   Quantity.formatMillis(end.toMillis()),
-                  workload == null ? "'timeout'" : "--seconds"));
+                  endSetting));
     }
     return at.duration();
   }
@@ -294,7 +307,7 @@ final class TimelineReader {
     }
     if (workload == null) {
       throw value.error(
-          "Name the table that the command uses, such as '" + value.text() + " Orders'.");
+          "Name the table that the load uses, such as '" + value.text() + " Orders'.");
     }
     return workload.table();
   }

@@ -1,5 +1,10 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.workload.run.CreatedTables;
+import java.util.Map;
+import java.util.Objects;
+import dev.stator.client.experiment.workload.run.WorkloadRun;
+import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -36,6 +41,7 @@ public final class ExperimentRun implements AutoCloseable {
   private final TrafficLog traffic;
   private final List<Check> checks = new ArrayList<>();
   private final List<String> details = new ArrayList<>();
+private @Nullable WorkloadRun patterns;
 
   /**
    * @param progress receives lines from several threads
@@ -63,17 +69,44 @@ public final class ExperimentRun implements AutoCloseable {
 
   /** Starts the servers and creates the tables. Returns the routers of the first region. */
   public Routers prepare() throws IOException, InterruptedException {
-    var workload = experiment.load() instanceof Load.Bench bench ? bench.workload() : null;
-    var initialTables = InitReader.of(experiment.cluster(), progress);
-    deployment.start(
-        workload == null ? experiment.cluster().settings() : workload.clusterSettings());
+    var tables = readTables(experiment, progress);
+    deployment.start(clusterSettings());
     var routers = deployment.regions().getFirst().routers();
-    initialTables.create(routers);
-    if (workload != null) {
+    var created = new CreatedTables(routers, progress);
+    for (var each : tables) {
+      each.creator().create(routers, /* mayThrottle= */ true, created::add);
+    }
+    if (experiment.load() instanceof Load.Bench(var workload)) {
       workload.createTable(routers);
+    } else if (experiment.load() instanceof Load.Patterns(var plan)) {
+      patterns = WorkloadRun.check(plan, routers, WorkloadRun.Generator.DEFAULT, progress);
+      patterns.loadData(created);
     }
     new Tables(deployment.regions(), progress).replicateAll();
     return routers;
+  }
+
+  /** Reads the tables of the cluster and of a workload file, and checks its requests. */
+  static List<InitReader.InitialTables> readTables(Experiment experiment, Consumer<String> notes)
+      throws InterruptedException {
+    var ofCluster = InitReader.of(experiment.cluster().initSource(), notes);
+    if (!(experiment.load() instanceof Load.Patterns(var plan))) {
+      return List.of(ofCluster);
+    }
+    plan.notes().forEach(notes);
+    var ofWorkload = InitReader.of(plan.tables(), notes);
+    var schemas = new HashMap<>(ofWorkload.schemas());
+    schemas.putAll(ofCluster.schemas());
+    plan.checkAgainstOnly(schemas);
+    return List.of(ofCluster, ofWorkload);
+  }
+
+  private Map<String, String> clusterSettings() {
+    return switch (experiment.load()) {
+      case Load.Bench(var workload) -> workload.clusterSettings();
+      case Load.Patterns(var plan) -> plan.clusterSettings(experiment.cluster().settings());
+      case Load.Program _ -> experiment.cluster().settings();
+    };
   }
 
   /** Runs the experiment, after {@link #prepare}. */
@@ -82,7 +115,8 @@ public final class ExperimentRun implements AutoCloseable {
     var measurement =
         switch (experiment.load()) {
           case Load.Bench(var workload) -> runWorkload(workload, last);
-          case Load.Program(String script) -> runCommand(script, last);
+          case Load.Patterns _ -> runPatterns(last);
+case Load.Program(String script) -> runCommand(script, last);
         };
     last.countItems();
     last.runCommand(application());
@@ -102,16 +136,18 @@ public final class ExperimentRun implements AutoCloseable {
 
   private RunInfo info() {
     var cluster = experiment.cluster();
-    var settings = new HashMap<>(cluster.settings());
+    var settings = new HashMap<>(clusterSettings());
     settings.put(
         "cluster",
         cluster.singleNode() ? "single node" : Figures.count(cluster.nodes(), "storage node"));
     settings.put("regions", String.join(", ", cluster.regions()));
     switch (experiment.load()) {
       case Load.Bench(var workload) -> settings.putAll(workload.describe());
-      case Load.Program(String script) -> settings.put("command", script);
+      case Load.Patterns(var plan) -> settings.putAll(plan.describe());
+case Load.Program(String script) -> settings.put("command", script);
     }
-    return RunInfo.of(experiment.name(), recorder.elapsedNanos() / 1e9, 1, settings);
+    int scale = experiment.load() instanceof Load.Patterns(var plan) ? plan.scale() : 1;
+return RunInfo.of(experiment.name(), recorder.elapsedNanos() / 1e9, scale, settings);
   }
 
   private LoadMeasurement runWorkload(BenchWorkload workload, FinalChecks last)
@@ -123,6 +159,14 @@ public final class ExperimentRun implements AutoCloseable {
       last.readBack(workload, writes);
     }
     return run.measurement();
+  }
+
+  private LoadMeasurement runPatterns(FinalChecks last) throws InterruptedException {
+    timeline.runInitialSteps();
+    var outcome = Objects.requireNonNull(patterns).send(timeline, recorder, traffic);
+    details.addAll(outcome.warnings());
+    recover(last);
+    return outcome.measurement();
   }
 
   private LoadMeasurement runCommand(String script, FinalChecks last)

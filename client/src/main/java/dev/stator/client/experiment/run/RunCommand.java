@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.yaml.YamlSource;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.plan.Experiment;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "",
       "A small experiment file:",
       "  load:",
-      "    bench: put --rate 200 --seconds 20     # or command: python3 app.py",
+      "    bench: put --rate 200 --seconds 20     # or workload: FILE, or command: python3 app.py",
       "  timeline:",
       "    - {at: 5s, kill: leader, for: 5s}",
       "    - {at: 12s, fault: throttle, probability: 0.2, for: 4s}",
@@ -89,7 +90,7 @@ final class RunCommand implements Callable<Integer> {
   /** Deletes the reports of an earlier run, so that they cannot be taken for those of this one. */
   private Path prepareOutput() {
     Path directory =
-        output != null ? output : Path.of("experiment-results", ExperimentFile.baseName(file));
+        output != null ? output : Path.of("experiment-results", YamlSource.baseName(file));
     try {
       Files.createDirectories(directory);
       for (String name : List.of(HTML, JSON, RESULTS)) {

@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.Columns;
 import dev.stator.client.Guarded;
 import dev.stator.client.TerminalText;
@@ -32,7 +33,7 @@ final class ValidateCommand implements Callable<Integer> {
   public Integer call() {
     return Guarded.run(() -> {
       var experiment = ExperimentFile.read(file);
-      InitReader.of(experiment.cluster(), System.err::println);
+      ExperimentRun.readTables(experiment, System.err::println);
       System.out.println(TerminalText.escape(experiment.name()) + " is valid.");
       Columns.table("r", experiment.timeline().stream().map(ValidateCommand::row).toList())
           .forEach(System.out::println);

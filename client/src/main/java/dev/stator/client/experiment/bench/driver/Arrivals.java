@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.bench.driver;
 
+import java.time.Duration;
 /**
  * Schedules an open loop whose rate changes from second to second. Unlike with a {@link Pacer}, the
  * lanes are a connection pool: an operation takes a lane only when it is due, and is skipped if it
@@ -12,15 +13,33 @@ public final class Arrivals {
 
   private final long startNanos;
   private final long[] perSecond;
-  private int second;
+  private final long waitNanosMax;
+private final boolean testsOverload;
+private int second;
   private long taken;
 
   /**
    * @param perSecond the number of operations in each second, over which they are spread evenly
    */
   public Arrivals(long startNanos, long[] perSecond) {
+    this(startNanos, perSecond, WAIT_NANOS_MAX, /* testsOverload= */ true);
+  }
+
+  private Arrivals(long startNanos, long[] perSecond, long waitNanosMax, boolean testsOverload) {
+    this.waitNanosMax = waitNanosMax;
+    this.testsOverload = testsOverload;
     this.startNanos = startNanos;
     this.perSecond = perSecond.clone();
+  }
+
+  /** Schedules an application's load, whose operations wait longer, and fail if they time out. */
+  public static Arrivals withBacklog(long startNanos, long[] perSecond, Duration waitMax) {
+    return new Arrivals(startNanos, perSecond, waitMax.toNanos(), /* testsOverload= */ false);
+  }
+
+  /** Whether timeouts are expected. */
+  boolean testsOverload() {
+    return testsOverload;
   }
 
   /** Takes the oldest operation that is due. Returns its scheduled start, or {@link #NONE}. */
@@ -28,7 +47,7 @@ public final class Arrivals {
     for (; second < perSecond.length; second++, taken = 0) {
       long from = startNanos + second * SECOND;
       long count = perSecond[second];
-      long expiredNanos = Math.clamp(now - WAIT_NANOS_MAX - from, 0, SECOND);
+      long expiredNanos = Math.clamp(now - waitNanosMax - from, 0, SECOND);
       taken = Math.max(taken, Math.ceilDiv(expiredNanos * count, SECOND));
       if (taken < count) {
         long due = from + taken * SECOND / count;

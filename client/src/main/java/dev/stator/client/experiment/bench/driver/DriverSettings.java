@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param drainTimeout for the operations in flight when the run ends
  * @param pacer schedules the operations; if null, each starts as soon as a lane is free
  * @param daxEndpoints unless empty, the lanes send GetItem to these DAX ports instead
- * @param arrivals unless null, schedules an overload test, in which timeouts are not errors
+ * @param arrivals unless null, schedules the operations on a pool of lanes
  * @param connections lanes use these before they open their own
  */
 public record DriverSettings(

@@ -37,10 +37,17 @@ final class HttpProtocol implements LaneProtocol {
       receiving = false;
     }
     String body = operation.body;
-    var bytes =
-        body == null
-            ? fromTemplate(operation, invocation, router)
-            : fromBody(operation.op, body, invocation, router);
+    var generated = operation.template;
+    ByteBuffer bytes;
+    if (body != null) {
+      bytes = fromJson(operation.op, ByteBuffer.wrap(body.getBytes(StandardCharsets.UTF_8)), invocation, router);
+    } else if (generated != null) {
+      byte[] json = driver.jsonBuffer(generated.bytesMax());
+      int length = generated.write(operation.positions, json);
+      bytes = fromJson(operation.op, ByteBuffer.wrap(json, 0, length), invocation, router);
+    } else {
+      bytes = fromTemplate(operation, invocation, router);
+    }
     return driver.settings.retries().numbersAttempts()
         ? RequestTemplate.withAttempt(bytes, operation.attempts)
         : bytes;
@@ -58,16 +65,15 @@ final class HttpProtocol implements LaneProtocol {
         : request.flip();
   }
 
-  private ByteBuffer fromBody(Op op, String body, long invocation, HostPort router) {
-    String id = new UUID(driver.idHigh, invocation).toString();
-    byte[] json = body.getBytes(StandardCharsets.UTF_8);
+  private ByteBuffer fromJson(Op op, ByteBuffer json, long invocation, HostPort router) {
     if (driver.settings.routers().security().signs(router)) {
-      return driver.signer.request(router, op.operation(), id, ByteBuffer.wrap(json));
+      String id = new UUID(driver.idHigh, invocation).toString();
+      return driver.signer.request(router, op.operation(), id, json);
     }
-    byte[] head =
-        RequestHead.of(router.toString(), op.operation(), id, json.length)
-            .getBytes(StandardCharsets.UTF_8);
-    return driver.requestBuffer(head.length + json.length).put(head).put(json).flip();
+    var head = driver.head(op, router);
+    var request = driver.requestBuffer(head.length() + json.remaining());
+    head.writeHead(request, driver.idHigh, invocation, json.remaining());
+    return request.put(json).flip();
   }
 
   /** Varies the top byte of the invocation until its token is accepted, or no value is left. */

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * it retries with the same invocation ID. Only its driver's thread uses it.
  */
 final class Lane {
+  /** For all lanes of a driver. */
+private static final long UNPROCESSED_CHARS_MAX = 32 << 20;
+
   private enum Phase {
     /** Free for the next of the {@link Arrivals}. */
     IDLE,
@@ -32,6 +35,7 @@ final class Lane {
   private long requests;
   private int endpoint;
   private boolean sent;
+private int unprocessedChars;
   private @Nullable LaneConnection connection;
 
   /** Why the latest attempt failed; null if it is in progress, was served or was throttled. */
@@ -283,9 +287,22 @@ final class Lane {
     recordThrottled();
     var retries = driver.settings.retries();
     if (retries.retriesThrottled() && retries.mayRepeat(operation.attempts)) {
+      if (operation.template != null && protocol.status() == 200) {
+        keepUnprocessed();
+      }
       scheduleRetry();
     } else {
       end(Result.THROTTLED, () -> description);
+    }
+  }
+
+  /** Makes the next attempt of a batch send only its unprocessed part, if that fits in memory. */
+  private void keepUnprocessed() {
+    String rest = Result.unprocessedRequest(protocol.bodyText());
+    if (rest != null && driver.unprocessedChars + rest.length() <= UNPROCESSED_CHARS_MAX) {
+      driver.unprocessedChars += rest.length() - unprocessedChars;
+      unprocessedChars = rest.length();
+      operation.body = rest;
     }
   }
 
@@ -316,6 +333,11 @@ final class Lane {
 
   private void end(Result result, Work.Answer answer) {
     long now = System.nanoTime();
+    if (unprocessedChars > 0) {
+      driver.unprocessedChars -= unprocessedChars;
+      unprocessedChars = 0;
+      operation.body = null;
+    }
     driver.work.done(number, operation, result, answer);
     if (operation.continues()) {
       beginRequest();

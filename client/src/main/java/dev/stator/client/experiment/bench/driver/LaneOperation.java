@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
+import java.util.Objects;
+import java.nio.charset.StandardCharsets;
 import dev.stator.client.experiment.result.PatternRecorder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -29,8 +31,14 @@ public final class LaneOperation {
   /** Records this operation; null if it is not measured. */
   public @Nullable PatternRecorder pattern;
 
-  /** Returns the request's JSON for {@link #pattern}, if {@link #body} is null. */
+  /** Returns the request's JSON for {@link #pattern}, if there is no body and no template. */
   public @Nullable Supplier<String> requestJson;
+
+  /** The positions of a {@link Template}'s values. It can be longer than they need. */
+  public long[] positions = {};
+
+  /** Writes the JSON of the request, unless there is a {@link #body}. */
+  @Nullable Template template;
 
   public int attempts;
 
@@ -45,11 +53,33 @@ public final class LaneOperation {
 
   private boolean continues;
 
+  /** The JSON of a request with gaps. Implementations are thread-safe. */
+  public interface Template {
+    /** Returns the number of positions that decide the content of the gaps. */
+    int slotCount();
+
+    int bytesMax();
+
+    /** Writes the JSON at the start of {@code out}, and returns its length. */
+    int write(long[] positions, byte[] out);
+  }
+
+  /** Starts an operation with a template. Returns its positions, which the caller fills in. */
+  public long[] setGenerated(Op newOp, Template newTemplate) {
+    set(newOp, 0, 0);
+    template = newTemplate;
+    if (positions.length < newTemplate.slotCount()) {
+      positions = new long[newTemplate.slotCount()];
+    }
+    return positions;
+  }
+
   public void set(Op newOp, long newKey, long newSequence) {
     op = newOp;
     key = newKey;
     sequence = newSequence;
     body = null;
+template = null;
     continues = false;
   }
 
@@ -63,7 +93,14 @@ public final class LaneOperation {
   }
 
   String requestText() {
-    return body != null ? body : requestJson != null ? requestJson.get() : "";
+    if (body != null) {
+      return body;
+    }
+    if (template == null) {
+      return requestJson == null ? "" : requestJson.get();
+    }
+    byte[] json = new byte[template.bytesMax()];
+    return new String(json, 0, template.write(positions, json), StandardCharsets.UTF_8);
   }
 
   public boolean continues() {

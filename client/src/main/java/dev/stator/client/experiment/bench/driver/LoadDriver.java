@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
+import java.util.HashMap;
+import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,14 +49,19 @@ final class LoadDriver implements Runnable {
 
   final ConnectionPool pool = new ConnectionPool();
 
-  private final LoadSigner daxSigner;
+  /** The size of the unprocessed parts of batches that the lanes keep for their retries. */
+long unprocessedChars;
+
+private final LoadSigner daxSigner;
   private final Map<Op, RequestTemplate> templates = new EnumMap<>(Op.class);
-  private final List<Lane> lanes = new ArrayList<>();
+  private final Map<HostPort, Map<Op, RequestTemplate>> heads = new HashMap<>();
+private final List<Lane> lanes = new ArrayList<>();
   private final Deque<Lane> idleLanes = new ArrayDeque<>();
   private final long stopAtNanos;
   private ByteBuffer request = ByteBuffer.allocateDirect(64 << 10);
   private @Nullable SSLContext tlsContext;
-  private int active;
+  private byte[] json = {};
+private int active;
   private long nextScanNanos;
 
   /**
@@ -219,6 +226,24 @@ final class LoadDriver implements Runnable {
       templates.put(op, template);
     }
     return template;
+  }
+
+  RequestTemplate head(Op op, HostPort router) {
+    var byOp = heads.computeIfAbsent(router, _ -> new EnumMap<>(Op.class));
+    var head = byOp.get(op);
+    if (head == null) {
+      head = RequestTemplate.head(op, router);
+      byOp.put(op, head);
+    }
+    return head;
+  }
+
+  /** Returns the array in which all lanes write the JSON of a request. */
+  byte[] jsonBuffer(int bytes) {
+    if (json.length < bytes) {
+      json = new byte[bytes];
+    }
+    return json;
   }
 
   /** Returns the empty buffer that all lanes share. */

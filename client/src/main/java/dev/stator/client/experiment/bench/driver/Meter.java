@@ -34,7 +34,8 @@ final class Meter {
 
   Meter(LongConsumer onWriteAcknowledged, DriverSettings settings) {
     this.expectsThrottling = settings.expectsThrottling();
-    this.testsOverload = settings.arrivals() != null;
+    var arrivals = settings.arrivals();
+this.testsOverload = arrivals != null && arrivals.testsOverload();
     this.onWriteAcknowledged = onWriteAcknowledged;
   }
 

@@ -23,7 +23,8 @@ public final class RequestTemplate {
    */
   static final int ITEM_OVERHEAD_BYTES = 2 + 1 + KEY_DIGITS + 1 + SEQUENCE_DIGITS + 1;
 
-  private static final String REQUEST_LINE = "POST / HTTP/1.1\r\n";
+  private static final int LENGTH_DIGITS = Integer.toString(Integer.MAX_VALUE).length();
+ private static final String REQUEST_LINE = "POST / HTTP/1.1\r\n";
   private static final String ID_GAP = "00000000-0000-4000-8000-000000000000";
   private static final String KEY_GAP = "~".repeat(KEY_DIGITS);
   private static final String SEQUENCE_GAP = "^".repeat(SEQUENCE_DIGITS);
@@ -79,6 +80,12 @@ public final class RequestTemplate {
     return new RequestTemplate(op, request, settings.keys());
   }
 
+  /** Returns only the lines before the body, for requests whose JSON is written elsewhere. */
+  static RequestTemplate head(Op op, HostPort router) {
+    String head = RequestHead.of(router.toString(), op.operation(), ID_GAP, Integer.MAX_VALUE);
+    return new RequestTemplate(op, head, TemplateSettings.NONE.keys());
+  }
+
   /**
    * The settings that all requests of a run share.
    *
@@ -103,7 +110,11 @@ public final class RequestTemplate {
       int requestItems,
       boolean transactionUpdates,
       long expiryEpochSeconds,
-      boolean returnsUnits) {
+ boolean returnsUnits) {
+    /** For a load whose operations bring their own JSON. */
+    public static final TemplateSettings NONE =
+        new TemplateSettings("", "", 0, false, false, new ItemKeys(1, 1), 1, 0, false, 0, false);
+
     long rows() {
       return keys.rows();
     }
@@ -271,13 +282,7 @@ public final class RequestTemplate {
    * Writes the request of one operation; the same arguments give the same bytes, as a retry needs.
    */
   void write(ByteBuffer out, long idHigh, long idLow, long key, long sequence) {
-    for (int at : idAt) {
-      hex(idHigh >>> 32, at, 8);
-      hex(idHigh >>> 16, at + 9, 4);
-      hex(idHigh, at + 14, 4);
-      hex(idLow >>> 48, at + 19, 4);
-      hex(idLow, at + 24, 12);
-    }
+    setId(idHigh, idLow);
     for (int i = 0; i < consecutiveItems; i++) {
       long item = i == 0 ? key : (key + i) % keys.initialItems();
       decimal(keys.partition(item), keyAt[i], KEY_DIGITS);
@@ -289,6 +294,27 @@ public final class RequestTemplate {
       decimal(sequence, at, SEQUENCE_DIGITS);
     }
     out.put(bytes);
+  }
+
+  /** Writes the lines of a {@link #head}. Content-Length is the last one, padded with spaces. */
+  void writeHead(ByteBuffer out, long idHigh, long idLow, int bodyBytes) {
+    setId(idHigh, idLow);
+    int lengthAt = bodyAt - "\r\n\r\n".length() - LENGTH_DIGITS;
+    decimal(bodyBytes, lengthAt, LENGTH_DIGITS);
+    for (int at = lengthAt; at < lengthAt + LENGTH_DIGITS - 1 && bytes[at] == '0'; at++) {
+      bytes[at] = ' ';
+    }
+    out.put(bytes);
+  }
+
+  private void setId(long idHigh, long idLow) {
+    for (int at : idAt) {
+      hex(idHigh >>> 32, at, 8);
+      hex(idHigh >>> 16, at + 9, 4);
+      hex(idHigh, at + 14, 4);
+      hex(idLow >>> 48, at + 19, 4);
+      hex(idLow, at + 24, 12);
+    }
   }
 
   /** Returns the request of the last {@link #write} with a real signature. */

@@ -1,5 +1,9 @@
 package dev.stator.client.experiment.bench.driver;
 
+import java.util.HashSet;
+import dev.stator.proto.json.JsonMappers;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import org.jspecify.annotations.Nullable;
 import dev.stator.client.support.http.ErrorKind;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -29,6 +33,20 @@ public enum Result {
     return at >= 0 && UNPROCESSED.matcher(body).region(at, body.length()).lookingAt();
   }
 
+  /** Returns the request for the rest of a partly processed batch, or null if it is not JSON. */
+  static @Nullable String unprocessedRequest(String body) {
+    try {
+      var response = JsonMappers.items().readTree(body);
+      return JsonMappers.items()
+          .createObjectNode()
+          .put("ReturnConsumedCapacity", "INDEXES")
+          .set("RequestItems", response.get(response.has("UnprocessedKeys") ? "UnprocessedKeys" : "UnprocessedItems"))
+          .toString();
+    } catch (JsonProcessingException e) {
+      return null;
+    }
+  }
+
   /** Classifies an error response that SDKs do not retry, such as a cancelled transaction. */
   public static Result ofFinalError(String body) {
     if (!ErrorKind.code(body).equals("TransactionCanceledException")) {
@@ -40,7 +58,10 @@ public enum Result {
             .results()
             .map(reason -> reason.group(1))
             .filter(code -> !code.equals("None"))
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
+    if (reasons.remove("ConditionalCheckFailed") && reasons.isEmpty()) {
+      return CONDITION_FAILED;
+    }
     if (reasons.isEmpty() || !TEMPORARY_REASONS.containsAll(reasons)) {
       return ERROR;
     }

@@ -33,6 +33,10 @@ public record RetryPolicy(
     return new RetryPolicy(1, baseNanos, maxNanos, false, numbersAttempts);
   }
 
+  public RetryPolicy withAttempts(int count) {
+    return new RetryPolicy(count, baseNanos, maxNanos, retriesThrottled, numbersAttempts);
+  }
+
   public RetryPolicy withNumberedAttempts(boolean numbered) {
     return new RetryPolicy(attempts, baseNanos, maxNanos, retriesThrottled, numbered);
   }

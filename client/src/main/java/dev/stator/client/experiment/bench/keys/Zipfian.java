@@ -37,7 +37,7 @@ public final class Zipfian {
   }
 
   /** Maps a number from [0, 1) to a rank, starting at 0. */
-  long rank(double uniform) {
+  public long rank(double uniform) {
     double scaled = uniform * zeta;
     if (scaled < 1) {
       return 0;

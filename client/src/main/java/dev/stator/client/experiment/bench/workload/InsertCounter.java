@@ -13,13 +13,13 @@ public final class InsertCounter {
     this.itemCount = initialItems;
   }
 
-  synchronized long begin() {
+  public synchronized long begin() {
     inFlight.add(next);
     return next++;
   }
 
   /** A failed insert also ends, as in YCSB. Otherwise it would hide all later items. */
-  synchronized void end(long item) {
+  public synchronized void end(long item) {
     inFlight.remove(item);
     itemCount = inFlight.isEmpty() ? next : inFlight.first();
   }

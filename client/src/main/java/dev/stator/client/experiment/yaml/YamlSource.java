@@ -1,5 +1,7 @@
-package dev.stator.client.experiment.plan;
+package dev.stator.client.experiment.yaml;
 
+import java.util.Locale;
+import java.util.Objects;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.TerminalText;
 import dev.stator.runtime.text.Figures;
@@ -21,24 +23,43 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
-/** The text of an experiment file. Its methods throw a usage error that names the file and line. */
-record YamlSource(String fileName, String text) {
+/** The text of an experiment or workload file. Its methods throw a usage error that names the file and line. */
+public record YamlSource(Kind kind, String fileName, String text) {
   private static final int BYTES_MAX = 256 << 10;
   private static final Pattern MISPLACED_SPACE = Pattern.compile("(?m)(^[ -]*|:)\\xA0");
 
+  /** The purpose of a file, for its error messages. */
+  public enum Kind {
+    EXPERIMENT("an", "An experiment needs at least 'load'."),
+    WORKLOAD("a", "A workload needs at least 'patterns' and 'stages'.");
+
+    private final String article;
+    private final String minimum;
+
+    Kind(String article, String minimum) {
+      this.article = article;
+      this.minimum = minimum;
+    }
+
+    String noun() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /** Reads UTF-8, or UTF-16 with a byte order mark. */
-  static YamlSource read(Path file) {
+  public static YamlSource read(Kind kind, Path file) {
+ String advice = "Name " + kind.article + " " + kind.noun() + " file.";
     byte[] bytes;
     try (var in = Files.newInputStream(file)) {
       bytes = in.readNBytes(BYTES_MAX + 1);
     } catch (NoSuchFileException e) {
-      throw CommandFailure.usage(file + " does not exist.", "Name an experiment file.");
+      throw CommandFailure.usage(file + " does not exist.", advice);
     } catch (IOException e) {
       throw CommandFailure.usage(
-          "Cannot read " + file + ": " + e.getMessage() + ".", "Name a readable experiment file.");
+          "Cannot read " + file + ": " + e.getMessage() + ".", "Name a readable " + kind.noun() + " file.");
     }
     if (bytes.length > BYTES_MAX) {
-      throw CommandFailure.usage(file + " is larger than 256 KiB.", "Name an experiment file.");
+      throw CommandFailure.usage(file + " is larger than 256 KiB.", advice);
     }
     int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
     var charset =
@@ -46,7 +67,7 @@ record YamlSource(String fileName, String text) {
     var chars = CharBuffer.allocate(bytes.length);
     boolean invalid = charset.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
     var source =
-        new YamlSource(file.toString(), chars.flip().toString().replaceFirst("^\uFEFF", ""));
+        new YamlSource(kind, file.toString(), chars.flip().toString().replaceFirst("^\uFEFF", ""));
     if (invalid) {
       throw source.error(
           lineAtEnd(source.text), "The text is not valid " + charset + ". Save the file as UTF-8.");
@@ -54,11 +75,21 @@ record YamlSource(String fileName, String text) {
     return source;
   }
 
+  /** Returns the directory of a file, to which the paths in it are relative. */
+  public static Path directoryOf(Path file) {
+    return Objects.requireNonNullElse(file.toAbsolutePath().getParent(), Path.of("/"));
+  }
+
+  /** Returns the file's name without its directory and extension. */
+  public static String baseName(Path file) {
+    return String.valueOf(file.getFileName()).replaceFirst("(?<=[^.])\\.[^.]*$", "");
+  }
+
   private static int lineAtEnd(String text) {
     return (int) (text + ".").lines().count();
   }
 
-  YamlValue root() {
+  public YamlValue root() {
     var documents = new ArrayList<Node>();
     try {
       new Yaml(new LoaderOptions()).composeAll(new StringReader(text)).forEach(documents::add);
@@ -89,21 +120,21 @@ record YamlSource(String fileName, String text) {
     }
     documents.removeIf(document -> document.getTag().equals(Tag.NULL));
     if (documents.isEmpty()) {
-      throw error(1, "The file is empty. An experiment needs at least 'load'.");
+      throw error(1, "The file is empty. " + kind.minimum);
     }
     if (documents.size() > 1) {
       throw error(
-          documents.get(1).getStartMark().getLine() + 1, "A file can hold only one experiment.");
+          documents.get(1).getStartMark().getLine() + 1, "A file can hold only one " + kind.noun() + ".");
     }
     return new YamlValue(this, "The file", documents.getFirst());
   }
 
   /** Returns whether the node is written with a leading exclamation mark, which YAML removes. */
-  boolean isTagged(Node node) {
+  public boolean isTagged(Node node) {
     return text.startsWith("!", text.offsetByCodePoints(0, node.getStartMark().getIndex()));
   }
 
-  CommandFailure error(int line, String sentence) {
+  public CommandFailure error(int line, String sentence) {
     return CommandFailure.usage(
         TerminalText.escape(fileName + ":" + line + ": " + sentence), "Nothing was started.");
   }

@@ -1,5 +1,12 @@
-package dev.stator.client.experiment.plan;
+package dev.stator.client.experiment.yaml;
 
+import java.nio.file.Files;
+import java.util.function.Function;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.stator.client.PathArgument;
+import java.util.stream.Stream;
+import java.util.TreeMap;
 import dev.stator.client.CommandFailure;
 import dev.stator.model.settings.Quantity;
 import java.time.Duration;
@@ -15,24 +22,24 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * A value in an experiment file. Scalars are read from their text, so YAML's implicit types have no
+ * A value in an experiment or workload file. Scalars are read from their text, so YAML's implicit types have no
  * effect. Its methods throw a usage error that names the file and line.
  *
  * @param subject how errors name the value
  */
-record YamlValue(YamlSource source, String subject, Node node) {
+public record YamlValue(YamlSource source, String subject, Node node) {
   private static final Duration DURATION_MAX = Duration.ofHours(24);
 
-  int line() {
+  public int line() {
     return node.getStartMark().getLine() + 1;
   }
 
-  CommandFailure error(String sentence) {
+  public CommandFailure error(String sentence) {
     return source.error(line(), sentence);
   }
 
   /** Runs a parser or check of another package, and adds this value's position to its error. */
-  <T> T locate(Supplier<T> parser) {
+  public <T> T locate(Supplier<T> parser) {
     try {
       return parser.get();
     } catch (CommandFailure | IllegalArgumentException e) {
@@ -40,28 +47,100 @@ record YamlValue(YamlSource source, String subject, Node node) {
     }
   }
 
-  private boolean isNull() {
+  public boolean isMapping() {
+    return node instanceof MappingNode;
+  }
+
+  public boolean isList() {
+    return node instanceof SequenceNode;
+  }
+
+  /** Returns whether this is a single value without quotes. */
+  public boolean isUnquoted() {
+    return node instanceof ScalarNode scalar && scalar.isPlain();
+  }
+
+  public boolean isNull() {
     return node.getTag().equals(Tag.NULL);
   }
 
-  String text() {
+  public String text() {
+    String text = exactText();
+    if (isNull() || text.isBlank()) {
+      throw error(subject + " has no value.");
+    }
+    return text.strip();
+  }
+
+  /** Returns the text with its spaces. It can be empty. */
+  public String exactText() {
     if (source.isTagged(node)) {
       throw error(subject + " starts with '!', which is a tag in YAML. Put the value in quotes.");
     }
     if (!(node instanceof ScalarNode scalar)) {
       throw error(subject + " must be a single value, not a list or a mapping.");
     }
-    if (isNull() || scalar.getValue().isBlank()) {
-      throw error(subject + " has no value.");
-    }
-    return scalar.getValue().strip();
+    return scalar.getValue();
   }
 
-  List<String> words() {
+  /** Returns an existing path, which is relative to {@code directory}. */
+  public Path existingPath(Path directory) {
+    String text = text();
+    Path path = locate(() -> directory.resolve(PathArgument.parse(text)).normalize());
+    if (!Files.exists(path)) {
+      throw error(
+          "%s does not exist. %s is relative to the %s file."
+              .formatted(path, subject, source.kind().noun()));
+    }
+    return path;
+  }
+
+  /** Returns a member of this mapping, given its {@code members}, or throws if it is missing. */
+  public YamlValue require(Map<String, YamlValue> members, String key) {
+    var member = members.get(key);
+    if (member == null) {
+      throw error(subject + " needs '" + key + "'.");
+    }
+    return member;
+  }
+
+  /** Returns a mapping of single values, sorted by key. */
+  public Map<String, String> texts() {
+    var texts = new TreeMap<String, String>();
+    members(_ -> {}).forEach((name, value) -> texts.put(name, value.text()));
+    return texts;
+  }
+
+  /** Returns a number above 0, such as 5 or 0.5. A percent sign is ignored. */
+  public double weight() {
+    String text = text().replaceFirst("\\h*%$", "");
+    if (!text.matches("\\d{1,12}(\\.\\d+)?") || Double.parseDouble(text) == 0) {
+      throw error(subject + " must be a number above 0, such as 5 or 0.5, not '" + text() + "'.");
+    }
+    return Double.parseDouble(text);
+  }
+
+  /** The two ends of a range. They are equal for a single value. */
+  public record Range(long from, long to) {}
+
+  /**
+   * Reads one quantity, or two in the form {@code 10..20}. None is negative.
+   *
+   * @param example ends the sentence "It must be"
+   */
+  public Range range(Function<String, Optional<Long>> parser, String example) {
+    var ends = Stream.of(text().split("\\.\\.", 2)).map(end -> parser.apply(end.strip())).toList();
+    if (ends.stream().anyMatch(end -> end.isEmpty() || end.get() < 0)) {
+      throw error(subject + " must be " + example + ", not '" + text() + "'.");
+    }
+    return new Range(ends.getFirst().orElseThrow(), ends.getLast().orElseThrow());
+  }
+
+  public List<String> words() {
     return List.of(text().split("(?U)\\s+"));
   }
 
-  long number(long min, long max) {
+  public long number(long min, long max) {
     String text = text();
     return Quantity.parse(text, Map.of())
         .filter(number -> number >= min && number <= max)
@@ -74,18 +153,18 @@ record YamlValue(YamlSource source, String subject, Node node) {
                         text)));
   }
 
-  long count() {
+  public long count() {
     return number(0, Long.MAX_VALUE);
   }
 
-  boolean flag() {
+  public boolean flag() {
     String text = text();
     return Quantity.flag(text)
         .orElseThrow(() -> error(subject + " must be true or false, not '" + text + "'."));
   }
 
   /** Requires a unit except for 0, because a bare 30 could mean seconds or milliseconds. */
-  Duration duration() {
+  public Duration duration() {
     String text = text();
     return Quantity.millis(text)
         .filter(millis -> millis == 0 || text.chars().anyMatch(Character::isLetter))
@@ -99,7 +178,7 @@ record YamlValue(YamlSource source, String subject, Node node) {
                     + "'."));
   }
 
-  Duration positiveDuration() {
+  public Duration positiveDuration() {
     var duration = duration();
     if (duration.isZero()) {
       throw error(subject + " must be more than 0.");
@@ -108,7 +187,7 @@ record YamlValue(YamlSource source, String subject, Node node) {
   }
 
   /** Returns the entries of a list. An empty value is an empty list. */
-  List<YamlValue> list() {
+  public List<YamlValue> list() {
     if (isNull()) {
       return List.of();
     }
@@ -121,12 +200,12 @@ record YamlValue(YamlSource source, String subject, Node node) {
   }
 
   /** Returns the entries of a list, or else this value. */
-  List<YamlValue> oneOrMore() {
+  public List<YamlValue> oneOrMore() {
     return node instanceof SequenceNode ? list() : List.of(this);
   }
 
   /** Returns the members of a mapping that has only these keys. */
-  Map<String, YamlValue> members(List<String> keys) {
+  public Map<String, YamlValue> members(List<String> keys) {
     return members(key -> {
       if (!keys.contains(key.text())) {
         throw key.error(
@@ -137,7 +216,7 @@ record YamlValue(YamlSource source, String subject, Node node) {
   }
 
   /** Returns the members of a mapping in their order. An empty value has none. */
-  Map<String, YamlValue> members(Consumer<YamlValue> checkKey) {
+  public Map<String, YamlValue> members(Consumer<YamlValue> checkKey) {
     var members = new LinkedHashMap<String, YamlValue>();
     if (isNull()) {
       return members;
@@ -157,7 +236,7 @@ record YamlValue(YamlSource source, String subject, Node node) {
   }
 
   /** Returns a name that this value contains, if DynamoDB allows it for a table. */
-  String tableName(String name) {
+  public String tableName(String name) {
     if (!name.matches("[a-zA-Z0-9_.-]{3,255}")) {
       throw error(
           "'"

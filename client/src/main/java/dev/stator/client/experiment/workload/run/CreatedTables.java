@@ -1,0 +1,155 @@
+package dev.stator.client.experiment.workload.run;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import dev.stator.client.CommandFailure;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.time.Duration;
+import dev.stator.proto.json.JsonMappers;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Objects;
+import dev.stator.runtime.retry.Poll;
+import dev.stator.client.support.discovery.Routers;
+import java.util.Set;
+import dev.stator.client.support.table.TableClient;
+import dev.stator.model.throughput.TableLimits;
+import java.util.TreeSet;
+/**
+ * The tables that a run has created. Only these lose their limits for the initial data, and only
+ * these are deleted. A table is identified by its TableId, because another can take its name.
+ * Thread-safe.
+ */
+public final class CreatedTables {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private final Routers routers;
+  private final Consumer<String> progress;
+  private final Map<String, JsonNode> descriptions = new ConcurrentHashMap<>();
+
+  private final Set<String> deleted = new HashSet<>();
+
+  public CreatedTables(Routers routers, Consumer<String> progress) {
+    this.routers = routers;
+    this.progress = progress;
+  }
+
+  /**
+   * @param description from the response to CreateTable
+   */
+  public void add(JsonNode description) {
+    descriptions.put(description.path("TableName").asText(), description);
+  }
+
+  public Set<String> names() {
+    return new TreeSet<>(descriptions.keySet());
+  }
+
+  interface Task {
+    void run() throws InterruptedException;
+  }
+
+  /** Runs a task without the capacity limits of those tables that the run has created. */
+  void withoutLimits(List<String> tables, Task task) throws InterruptedException {
+    var before = new HashMap<String, String>();
+    try {
+      for (String table : tables) {
+        if (descriptions.containsKey(table)) {
+          before.put(table, enforceTag(routers, resource(table)));
+          setEnforceTag(table, "false");
+        }
+      }
+      task.run();
+    } finally {
+      for (var table : before.entrySet()) {
+        setEnforceTag(table.getKey(), table.getValue());
+      }
+    }
+  }
+
+  private ObjectNode resource(String table) {
+    var arn = Objects.requireNonNull(descriptions.get(table)).path("TableArn");
+    return JsonMappers.items().createObjectNode().put("ResourceArn", arn.asText());
+  }
+
+  /** Returns the value of the tag, or an empty string. */
+  private static String enforceTag(Routers from, ObjectNode resource) {
+    return from.client(TIMEOUT, TIMEOUT)
+        .call("ListTagsOfResource", resource.toString())
+        .require("ListTagsOfResource")
+        .json()
+        .path("Tags")
+        .valueStream()
+        .filter(tag -> tag.path("Key").asText().equals(TableLimits.ENFORCE_TAG))
+        .map(tag -> tag.path("Value").asText())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Waits until every router has the change. An empty value removes the tag. */
+  private void setEnforceTag(String table, String value)
+      throws InterruptedException {
+    var client = new TableClient(routers, table);
+    var resource = resource(table);
+var request = resource.deepCopy();
+    if (value.isEmpty()) {
+      request.putArray("TagKeys").add(TableLimits.ENFORCE_TAG);
+    } else {
+      request.putArray("Tags").addObject().put("Key", TableLimits.ENFORCE_TAG).put("Value", value);
+    }
+    client.awaitActive();
+    String operation = value.isEmpty() ? "UntagResource" : "TagResource";
+routers.client(TIMEOUT, TIMEOUT).call(operation, request.toString()).require(operation);
+    for (var endpoint : routers.endpoints()) {
+      var router = new Routers(List.of(endpoint), routers.security());
+      var seen = Poll.of(TIMEOUT, POLL_INTERVAL).until(() -> enforceTag(router, resource), value::equals);
+      if (!seen.equals(value)) {
+        throw new CommandFailure(
+            endpoint + " does not show the changed tags of " + table + ".",
+            "Check the cluster with: stator cluster status");
+      }
+    }
+    client.awaitActive();
+  }
+
+  /** Deletes the tables. It only warns if that fails, so that the results are still reported. */
+  public synchronized void delete() {
+    for (String table : names()) {
+      try {
+        if (deleted.add(table)) {
+          delete(table, Objects.requireNonNull(descriptions.get(table)).path("TableId").asText());
+        }
+      } catch (CommandFailure e) {
+        progress.accept("warning: delete the table " + table + " yourself. " + e.getMessage());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        progress.accept("warning: delete the table " + table + " yourself.");
+      }
+    }
+  }
+
+  private void delete(String table, String id) throws InterruptedException {
+    var client = new TableClient(routers, table, TIMEOUT, TIMEOUT);
+    if (client.describe() == null) {
+      return;
+    }
+    client.awaitActive();
+    var current = client.require("DescribeTable", client.request().toString()).path("Table");
+    if (!current.path("TableId").asText().equals(id)) {
+      progress.accept("warning: " + table + " is kept, because it was created again during the run");
+      return;
+    }
+    if (current.path("DeletionProtectionEnabled").asBoolean()) {
+      client.require("UpdateTable", client.request().put("DeletionProtectionEnabled", false).toString());
+      client.awaitActive();
+    }
+    client.require("DeleteTable", client.request().toString());
+    // A run that follows at once must not find the table.
+    var _ = Poll.of(TIMEOUT, POLL_INTERVAL).until(() -> client.describe() == null, gone -> gone);
+    progress.accept("deleted the table " + table);
+  }
+}
