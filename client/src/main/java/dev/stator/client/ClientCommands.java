@@ -1,6 +1,5 @@
 package dev.stator.client;
 
-import dev.stator.client.experiment.workload.command.WorkloadCommand;
 import dev.stator.client.data.files.ExportCommand;
 import dev.stator.client.data.files.ImportCommand;
 import dev.stator.client.data.migrate.MigrateCommand;
@@ -12,6 +11,7 @@ import dev.stator.client.experiment.fault.FaultCommand;
 import dev.stator.client.experiment.load.LoadCommand;
 import dev.stator.client.experiment.result.command.ResultsCommand;
 import dev.stator.client.experiment.run.ExperimentCommand;
+import dev.stator.client.experiment.workload.command.WorkloadCommand;
 import dev.stator.client.operate.access.AccessCommand;
 import dev.stator.client.operate.admin.ClusterCommand;
 import dev.stator.client.operate.admin.keys.KeysCommand;

@@ -1,16 +1,12 @@
 package dev.stator.deploy.init;
 
-import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.tables.InitReader;
-import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.support.http.DynamoClient;
 import dev.stator.client.support.http.DynamoReply;
 import dev.stator.deploy.init.definition.Deployment;
 import dev.stator.deploy.init.document.InitException;
-import dev.stator.model.settings.CapacitySettings;
 import dev.stator.router.RouterConfig;
 import dev.stator.runtime.file.DurableFile;
 import java.io.IOException;
@@ -21,12 +17,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Creates the tables of {@code stator experiment} and {@code stator workload} over HTTP. */
 public final class ExperimentInit implements InitReader {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
-  private record HttpApi(DynamoClient client, boolean enforcesCapacity, Consumer<JsonNode> created) implements InitApi {
+  private record HttpApi(DynamoClient client, boolean enforcesCapacity, Consumer<JsonNode> created)
+      implements InitApi {
     @Override
     public DynamoReply call(String operation, String body) {
       var reply = client.call(operation, body);
@@ -45,25 +43,28 @@ public final class ExperimentInit implements InitReader {
   @Override
   public InitialTables read(Source source, Consumer<String> notes) throws InterruptedException {
     // The experiment adds the replicas in a second region itself.
-    var deployment = new Deployment(RouterConfig.DEFAULT_ACCOUNT, List.of(source.region()), source.parameters());
+    var deployment =
+        new Deployment(RouterConfig.DEFAULT_ACCOUNT, List.of(source.region()), source.parameters());
     try {
       var plan = InitPlan.read(source.path(), deployment, notes);
       plan.checkItems(_ -> true, notes);
       return new InitialTables(
-          plan.tables().stream().collect(Collectors.toMap(InitPlan.Table::name, table -> table.spec().schema())),
+          plan.tables().stream()
+              .collect(Collectors.toMap(InitPlan.Table::name, table -> table.spec().schema())),
           (routers, mayThrottle, created) ->
-              create(plan, deployment, new HttpApi(routers.client(CALL_TIMEOUT, CALL_TIMEOUT), mayThrottle, created)));
+              create(
+                  plan,
+                  deployment,
+                  new HttpApi(routers.client(CALL_TIMEOUT, CALL_TIMEOUT), mayThrottle, created)));
     } catch (InitException e) {
       throw CommandFailure.usage(e.text(), "Nothing was started.");
     }
   }
 
-  private static void create(
-      InitPlan plan, Deployment deployment, InitApi api)
+  private static void create(InitPlan plan, Deployment deployment, InitApi api)
       throws IOException, InterruptedException {
     var regions = new LinkedHashMap<String, InitApi>();
-    regions.put(
-        deployment.region(), api);
+    regions.put(deployment.region(), api);
     Path records = Files.createTempDirectory("stator-init-");
     try {
       var record = InitRecord.read(Map.of(deployment.region(), records), deployment.account());

@@ -1,32 +1,33 @@
 package dev.stator.api.cli;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import dev.stator.client.experiment.result.Check;
-import java.time.Duration;
-import dev.stator.client.support.http.DynamoClient;
-import java.nio.file.Files;
-import dev.stator.client.HostPort;
-import java.io.IOException;
-import java.time.Instant;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
+import dev.stator.client.HostPort;
+import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.LoadResult;
-import java.nio.file.Path;
 import dev.stator.client.experiment.result.ResultFile;
 import dev.stator.client.support.discovery.Routers;
-import java.util.stream.Stream;
+import dev.stator.client.support.http.DynamoClient;
 import dev.stator.client.support.table.TableClient;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.stator.testing.LocalStator;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code stator workload} as a user does. */
 @Slow
@@ -73,7 +74,9 @@ class WorkloadTest {
   }
 
   private static int count(String table) {
-    return call("Scan", "{\"TableName\":\"" + table + "\",\"ConsistentRead\":true}").path("Count").asInt();
+    return call("Scan", "{\"TableName\":\"" + table + "\",\"ConsistentRead\":true}")
+        .path("Count")
+        .asInt();
   }
 
   private static boolean exists(String table) {
@@ -86,14 +89,17 @@ class WorkloadTest {
 
   private TestProcess start(String arguments) {
     return TestProcess.start(
-        TestProcess.stator(arguments.replace("$URL", endpoint()).split(" ", -1)).directory(directory.toFile()));
+        TestProcess.stator(arguments.replace("$URL", endpoint()).split(" ", -1))
+            .directory(directory.toFile()));
   }
 
   private String stator(int exitCode, String arguments, String... texts) {
     try (var process = start(arguments)) {
       var result = process.awaitExit(TIMEOUT);
       assertEquals(exitCode, result.exitCode(), result.output());
-      Stream.of(texts).forEach(text -> assertTrue(result.output().contains(text), text + " in " + result.output()));
+      Stream.of(texts)
+          .forEach(
+              text -> assertTrue(result.output().contains(text), text + " in " + result.output()));
       return result.output();
     }
   }
@@ -121,7 +127,11 @@ class WorkloadTest {
         expect: {sent: 1%, failed: 100%, patterns: {place: {throttled: 0}, view: {throttled: 0}}}
         """);
 
-    stator(1, "workload run shop.yaml --single-node --results run.json --report run.html", "ByState", "OPEN");
+    stator(
+        1,
+        "workload run shop.yaml --single-node --results run.json --report run.html",
+        "ByState",
+        "OPEN");
 
     var result = ResultFile.read(directory.resolve("run.json"));
     assertEquals(100, result.info().scale());
@@ -135,7 +145,10 @@ class WorkloadTest {
   @Test
   void sendsEveryOperationAndDeletesOnlyItsOwnTable() throws Exception {
     create("Theirs");
-    write("tables.json", TABLE.formatted("Theirs") + TABLE.formatted("Own").replaceFirst("\\{", "{\"DeletionProtectionEnabled\": true,"));
+    write(
+        "tables.json",
+        TABLE.formatted("Theirs")
+            + TABLE.formatted("Own").replaceFirst("\\{", "{\"DeletionProtectionEnabled\": true,"));
     write(
         "all.yaml",
         """
@@ -206,7 +219,8 @@ class WorkloadTest {
   @Test
   void aStarterFileFollowsTheKeysOfATableAndRuns() throws Exception {
     create("Existing");
-    String put = "{\"TableName\":\"Existing\",\"Item\":{\"PK\":{\"S\":\"USER#ada\"},\"SK\":{\"S\":\"%s\"}%s}}";
+    String put =
+        "{\"TableName\":\"Existing\",\"Item\":{\"PK\":{\"S\":\"USER#ada\"},\"SK\":{\"S\":\"%s\"}%s}}";
     call("PutItem", put.formatted("PROFILE", ""));
     call("PutItem", put.formatted("ORDER#17", ",\"state\":{\"S\":\"OPEN\"}"));
 
@@ -217,7 +231,12 @@ class WorkloadTest {
     assertTrue(text.contains("{PK: USER#<user>, SK: ORDER#<order>, state: OPEN,"), text);
     assertFalse(text.contains("ada"), text);
     write("start.yaml", text.replaceAll("for: \\d+s", "for: 1s") + "  sent: 1%\n");
-    String output = stator(0, "workload run start.yaml --endpoint $URL --yes", "query-order-by-state", "get-profile");
+    String output =
+        stator(
+            0,
+            "workload run start.yaml --endpoint $URL --yes",
+            "query-order-by-state",
+            "get-profile");
     assertFalse(output.contains("reads of get-"), output);
   }
 
@@ -236,8 +255,11 @@ class WorkloadTest {
           patterns: {put: {PutItem: {TableName: %1$s, Item: *item}}}
           stages: [{rate: 25, for: 3s}]
           expect: {sent: 1%%}
-          """.formatted(table));
-      String run = "workload run shared.yaml --endpoint $URL --yes --start-at " + Instant.now().plusSeconds(seconds);
+          """
+              .formatted(table));
+      String run =
+          "workload run shared.yaml --endpoint $URL --yes --start-at "
+              + Instant.now().plusSeconds(seconds);
       try (var first = start(run + " --generator 1/2 --results 1.json");
           var second = start(run + " --generator 2/2 --results 2.json")) {
         var ends = List.of(first.awaitExit(TIMEOUT), second.awaitExit(TIMEOUT));
@@ -247,8 +269,10 @@ class WorkloadTest {
         ends.forEach(end -> assertEquals(0, end.exitCode(), end.output()));
       }
       var totals = List.of(results("1.json").total(), results("2.json").total());
-      assertEquals(List.of(38L, 37L), totals.stream().map(total -> total.offered().count()).toList());
-      assertEquals(7 + totals.stream().mapToLong(total -> total.completed().count()).sum(), count(table));
+      assertEquals(
+          List.of(38L, 37L), totals.stream().map(total -> total.offered().count()).toList());
+      assertEquals(
+          7 + totals.stream().mapToLong(total -> total.completed().count()).sum(), count(table));
       return;
     }
   }

@@ -27,7 +27,8 @@ public record LoggedWork(Work work, String table, TrafficLog log) implements Wor
   }
 
   /** Reports an operation that has just ended. */
-  public static void log(TrafficLog log, ApiCall call, LaneOperation operation, Result result, Answer answer) {
+  public static void log(
+      TrafficLog log, ApiCall call, LaneOperation operation, Result result, Answer answer) {
     log.requestEnded(call, operation.intendedNanos, System.nanoTime());
     log.count(
         call,

@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.plan;
 
-import dev.stator.client.experiment.workload.WorkloadPlan;
-import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.result.Expectations;
+import dev.stator.client.experiment.tables.InitReader;
+import dev.stator.client.experiment.workload.WorkloadPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,22 +1,19 @@
 package dev.stator.client.experiment.plan;
 
-import java.util.HashMap;
-import java.util.stream.Stream;
-import dev.stator.client.experiment.workload.WorkloadFile;
-import dev.stator.client.experiment.yaml.YamlSource;
-import dev.stator.client.experiment.yaml.YamlValue;
-import dev.stator.client.PathArgument;
 import dev.stator.client.experiment.application.ShellCommand;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.plan.Experiment.Cluster;
 import dev.stator.client.experiment.plan.Experiment.Expected;
 import dev.stator.client.experiment.plan.Experiment.Load;
 import dev.stator.client.experiment.result.Expectations;
+import dev.stator.client.experiment.workload.WorkloadFile;
+import dev.stator.client.experiment.yaml.YamlSource;
+import dev.stator.client.experiment.yaml.YamlValue;
 import dev.stator.model.settings.ClusterSettings;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,12 +69,16 @@ public final class ExperimentFile {
   private ExperimentFile() {}
 
   public static Experiment read(Path file) {
-    return read(YamlSource.read(YamlSource.Kind.EXPERIMENT, file), YamlSource.baseName(file), YamlSource.directoryOf(file));
+    return read(
+        YamlSource.read(YamlSource.Kind.EXPERIMENT, file),
+        YamlSource.baseName(file),
+        YamlSource.directoryOf(file));
   }
 
   /** Parses an experiment that is part of this program. */
   public static Experiment parse(String name, String yaml) {
-    return read(new YamlSource(YamlSource.Kind.EXPERIMENT, name, yaml), name, Path.of("").toAbsolutePath());
+    return read(
+        new YamlSource(YamlSource.Kind.EXPERIMENT, name, yaml), name, Path.of("").toAbsolutePath());
   }
 
   private static Experiment read(YamlSource source, String defaultName, Path directory) {
@@ -191,7 +193,8 @@ public final class ExperimentFile {
     return settings;
   }
 
-  private static Load load(YamlValue value, Map<String, YamlValue> members, Cluster cluster, Path directory) {
+  private static Load load(
+      YamlValue value, Map<String, YamlValue> members, Cluster cluster, Path directory) {
     if (Stream.of("bench", "workload", "command").filter(members::containsKey).count() != 1) {
       throw value.error("'load' needs either 'bench', 'workload' or 'command'.");
     }
@@ -231,7 +234,8 @@ public final class ExperimentFile {
   }
 
   private static Expected expected(Map<String, YamlValue> members, Load load, Duration timeout) {
-    if (load instanceof Load.Program || (load instanceof Load.Bench(var bench) && !bench.isPaced())) {
+    if (load instanceof Load.Program
+        || (load instanceof Load.Bench(var bench) && !bench.isPaced())) {
       forbid(members, List.of("sent"), "needs a load with a rate.");
     }
     switch (load) {
@@ -242,9 +246,15 @@ public final class ExperimentFile {
               "cannot be measured for a command. Check its data with 'items' or 'check'.");
       case Load.Patterns(var plan) -> {
         forbid(members, List.of("exit-code"), "needs a load with 'command'.");
-        forbid(members, WRITE_CHECKS, "cannot be measured for a workload file. Check its data with 'items' or 'check'.");
+        forbid(
+            members,
+            WRITE_CHECKS,
+            "cannot be measured for a workload file. Check its data with 'items' or 'check'.");
         if (plan.requests(Map.of()).writtenTables(/* withData= */ false).isEmpty()) {
-          forbid(members, List.of("longest-gap"), "cannot be measured, because the workload does not write.");
+          forbid(
+              members,
+              List.of("longest-gap"),
+              "cannot be measured, because the workload does not write.");
         }
       }
       case Load.Bench(var workload) -> {

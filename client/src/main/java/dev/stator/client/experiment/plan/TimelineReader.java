@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.plan;
 
-import dev.stator.client.experiment.yaml.YamlValue;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.fault.IoFaultKind;
 import dev.stator.client.experiment.plan.Experiment.Load;
+import dev.stator.client.experiment.yaml.YamlValue;
 import dev.stator.client.support.cluster.ServerRole;
 import dev.stator.client.support.cluster.SingleNodeServer;
 import dev.stator.client.support.cluster.ThrowawayCluster;
@@ -49,7 +49,7 @@ final class TimelineReader {
   private final Experiment.Cluster cluster;
   private final @Nullable BenchWorkload workload;
   private final Duration end;
-private final String endSetting;
+  private final String endSetting;
   private final Map<String, Integer> addedNodes = new HashMap<>();
 
   TimelineReader(Experiment.Cluster cluster, Load load, Duration commandTimeout) {
@@ -111,9 +111,7 @@ private final String endSetting;
     if (at.duration().compareTo(end) >= 0) {
       throw at.error(
           "The load ends after %s, before this step. Increase %s."
-              .formatted(
-                  Quantity.formatMillis(end.toMillis()),
-                  endSetting));
+              .formatted(Quantity.formatMillis(end.toMillis()), endSetting));
     }
     return at.duration();
   }

@@ -1,10 +1,5 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.workload.run.CreatedTables;
-import java.util.Map;
-import java.util.Objects;
-import dev.stator.client.experiment.workload.run.WorkloadRun;
-import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.HostPort;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
@@ -14,7 +9,10 @@ import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.Experiment.Load;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.RunInfo;
+import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.experiment.traffic.TrafficLog;
+import dev.stator.client.experiment.workload.run.CreatedTables;
+import dev.stator.client.experiment.workload.run.WorkloadRun;
 import dev.stator.client.support.discovery.Routers;
 import dev.stator.runtime.text.Figures;
 import java.io.IOException;
@@ -23,6 +21,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ public final class ExperimentRun implements AutoCloseable {
   private final TrafficLog traffic;
   private final List<Check> checks = new ArrayList<>();
   private final List<String> details = new ArrayList<>();
-private @Nullable WorkloadRun patterns;
+  private @Nullable WorkloadRun patterns;
 
   /**
    * @param progress receives lines from several threads
@@ -116,7 +116,7 @@ private @Nullable WorkloadRun patterns;
         switch (experiment.load()) {
           case Load.Bench(var workload) -> runWorkload(workload, last);
           case Load.Patterns _ -> runPatterns(last);
-case Load.Program(String script) -> runCommand(script, last);
+          case Load.Program(String script) -> runCommand(script, last);
         };
     last.countItems();
     last.runCommand(application());
@@ -144,10 +144,10 @@ case Load.Program(String script) -> runCommand(script, last);
     switch (experiment.load()) {
       case Load.Bench(var workload) -> settings.putAll(workload.describe());
       case Load.Patterns(var plan) -> settings.putAll(plan.describe());
-case Load.Program(String script) -> settings.put("command", script);
+      case Load.Program(String script) -> settings.put("command", script);
     }
     int scale = experiment.load() instanceof Load.Patterns(var plan) ? plan.scale() : 1;
-return RunInfo.of(experiment.name(), recorder.elapsedNanos() / 1e9, scale, settings);
+    return RunInfo.of(experiment.name(), recorder.elapsedNanos() / 1e9, scale, settings);
   }
 
   private LoadMeasurement runWorkload(BenchWorkload workload, FinalChecks last)

@@ -1,11 +1,11 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.yaml.YamlSource;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.Guarded;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.result.ResultFile;
+import dev.stator.client.experiment.yaml.YamlSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

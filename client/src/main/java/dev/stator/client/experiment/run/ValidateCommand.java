@@ -1,6 +1,5 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.Columns;
 import dev.stator.client.Guarded;
 import dev.stator.client.TerminalText;

@@ -1,14 +1,15 @@
 package dev.stator.client.experiment.tables;
 
-import java.io.IOException;
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import dev.stator.client.support.discovery.Routers;
-import java.util.ServiceLoader;
 import dev.stator.model.table.TableSchema;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Reads the files of {@code stator local --init} for an experiment or a workload. That needs the
  * router's request validation, so the deploy module provides the implementation as a service.

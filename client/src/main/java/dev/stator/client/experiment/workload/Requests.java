@@ -1,25 +1,26 @@
 package dev.stator.client.experiment.workload;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
 import dev.stator.client.experiment.workload.request.CompiledRequest;
+import dev.stator.client.experiment.workload.request.RequestReader;
 import dev.stator.client.experiment.workload.value.DrawContext;
+import dev.stator.client.experiment.workload.value.Share;
+import dev.stator.client.experiment.workload.value.Value;
+import dev.stator.client.experiment.workload.value.ValueReader;
+import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.model.table.TableSchema;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import java.util.random.RandomGenerator;
-import dev.stator.client.experiment.workload.request.RequestReader;
 import java.util.Set;
-import dev.stator.client.experiment.workload.value.Share;
-import java.util.stream.Stream;
-import dev.stator.model.table.TableSchema;
 import java.util.TreeSet;
-import dev.stator.client.experiment.workload.value.Value;
-import dev.stator.client.experiment.workload.value.ValueReader;
-import dev.stator.client.experiment.yaml.YamlValue;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The compiled requests of a workload.
  *
@@ -27,12 +28,16 @@ import dev.stator.client.experiment.yaml.YamlValue;
  * @param tables where the file first names each table
  */
 public record Requests(
-    List<Data> data, List<AccessPattern> patterns, Map<Value, Long> loaded, Map<String, YamlValue> tables) {
+    List<Data> data,
+    List<AccessPattern> patterns,
+    Map<Value, Long> loaded,
+    Map<String, YamlValue> tables) {
   private static final long ITEMS_MAX = 1_000_000_000_000L;
   private static final int PATTERNS_MAX = 100;
 
   /** A named request, and its share of the operations relative to the other weights. */
-  public record AccessPattern(String name, double weight, CompiledRequest request, YamlValue place) {}
+  public record AccessPattern(
+      String name, double weight, CompiledRequest request, YamlValue place) {}
 
   /** A slot that takes every position from 0 to {@code size - 1} in turn. */
   public record Loop(int slot, long size) {}
@@ -73,7 +78,9 @@ public record Requests(
     for (var entry : dataSection == null ? List.<YamlValue>of() : dataSection.list()) {
       requests.addData(entry, values, schemas);
     }
-    patternSection.members(_ -> {}).forEach((name, pattern) -> requests.addPattern(name, pattern, values, schemas));
+    patternSection
+        .members(_ -> {})
+        .forEach((name, pattern) -> requests.addPattern(name, pattern, values, schemas));
     if (requests.patterns.isEmpty() || requests.patterns.size() > PATTERNS_MAX) {
       throw patternSection.error("'patterns' needs from 1 to " + PATTERNS_MAX + " named requests.");
     }
@@ -104,7 +111,8 @@ public record Requests(
     });
   }
 
-  private void addData(YamlValue entry, Map<String, Value> values, Map<String, TableSchema> schemas) {
+  private void addData(
+      YamlValue entry, Map<String, Value> values, Map<String, TableSchema> schemas) {
     var members = entry.members(List.of("table", "for-each", "count", "item"));
     var item = entry.require(members, "item");
     var request = add(RequestReader.put(entry.require(members, "table"), item, values, schemas));

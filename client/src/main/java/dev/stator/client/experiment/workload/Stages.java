@@ -1,11 +1,12 @@
 package dev.stator.client.experiment.workload;
 
+import dev.stator.client.experiment.workload.value.Share;
+import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.model.settings.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import dev.stator.model.settings.Quantity;
-import dev.stator.client.experiment.workload.value.Share;
-import dev.stator.client.experiment.yaml.YamlValue;
+
 /** The rate of a workload over time, in operations per second at full scale. Immutable. */
 public record Stages(List<Stage> all) {
   private static final long RATE_MAX = 100_000_000;
@@ -35,7 +36,9 @@ public record Stages(List<Stage> all) {
         entry
             .require(members, "rate")
             .range(
-                text -> Quantity.parse(text.replaceFirst("/s$", ""), Map.of()).filter(n -> n <= RATE_MAX),
+                text ->
+                    Quantity.parse(text.replaceFirst("/s$", ""), Map.of())
+                        .filter(n -> n <= RATE_MAX),
                 "operations per second such as 1000, or a ramp such as 1000..5000");
     return new Stage((int) time.duration().toSeconds(), rate.from(), rate.to());
   }
@@ -45,7 +48,10 @@ public record Stages(List<Stage> all) {
   }
 
   public long peakRate() {
-    return all.stream().mapToLong(stage -> Math.max(stage.fromRate(), stage.toRate())).max().orElse(0);
+    return all.stream()
+        .mapToLong(stage -> Math.max(stage.fromRate(), stage.toRate()))
+        .max()
+        .orElse(0);
   }
 
   /**
@@ -59,7 +65,8 @@ public record Stages(List<Stage> all) {
     long before = 0;
     for (var stage : all) {
       for (int i = 0; i < stage.seconds(); i++) {
-        total += stage.fromRate() + (stage.toRate() - stage.fromRate()) * (i + 0.5) / stage.seconds();
+        total +=
+            stage.fromRate() + (stage.toRate() - stage.fromRate()) * (i + 0.5) / stage.seconds();
         long own = Math.ceilDiv(Math.round(total / scale) - share.index(), share.count());
         counts[second++] = own - before;
         before = own;

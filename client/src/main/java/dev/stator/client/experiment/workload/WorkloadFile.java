@@ -1,19 +1,20 @@
 package dev.stator.client.experiment.workload;
 
-import dev.stator.client.experiment.result.Expectations;
-import java.util.ArrayList;
-import java.util.function.Function;
-import dev.stator.client.experiment.tables.InitReader;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.nio.file.Path;
 import dev.stator.client.experiment.bench.driver.RetryPolicy;
-import dev.stator.model.table.TableSchema;
+import dev.stator.client.experiment.result.Expectations;
+import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.experiment.workload.value.ValueReader;
 import dev.stator.client.experiment.yaml.YamlSource;
 import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.model.table.TableSchema;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Reads a workload from YAML. Every mistake is a {@link CommandFailure} with exit code 2 that names
  * the file and line.
@@ -22,7 +23,18 @@ public final class WorkloadFile {
   public static final String DEFAULT_REGION = "us-east-1";
 
   private static final List<String> KEYS =
-      List.of("name", "tables", "parameters", "values", "data", "patterns", "stages", "scale", "seed", "attempts", "expect");
+      List.of(
+          "name",
+          "tables",
+          "parameters",
+          "values",
+          "data",
+          "patterns",
+          "stages",
+          "scale",
+          "seed",
+          "attempts",
+          "expect");
 
   private WorkloadFile() {}
 
@@ -41,7 +53,8 @@ public final class WorkloadFile {
     var patterns = root.require(members, "patterns");
     Function<Map<String, TableSchema>, Requests> compiler =
         schemas -> Requests.read(members.get("data"), patterns, values, schemas);
-    var names = compiler.apply(Map.of()).patterns().stream().map(Requests.AccessPattern::name).toList();
+    var names =
+        compiler.apply(Map.of()).patterns().stream().map(Requests.AccessPattern::name).toList();
     return new WorkloadPlan(
         optional(members, "name").map(YamlValue::text).orElse(YamlSource.baseName(file)),
         number(members, "seed", 0, Long.MAX_VALUE, 1),
@@ -50,7 +63,9 @@ public final class WorkloadFile {
         tables(members, directory, region),
         compiler,
         Stages.read(root.require(members, "stages")),
-        optional(members, "expect").map(section -> expectations(section, names)).orElse(Expectations.DEFAULT),
+        optional(members, "expect")
+            .map(section -> expectations(section, names))
+            .orElse(Expectations.DEFAULT),
         List.copyOf(notes));
   }
 
@@ -69,7 +84,9 @@ public final class WorkloadFile {
     var parameters = members.get("parameters");
     if (tables != null) {
       return new InitReader.Source(
-          tables.existingPath(directory), region, parameters == null ? Map.of() : parameters.texts());
+          tables.existingPath(directory),
+          region,
+          parameters == null ? Map.of() : parameters.texts());
     }
     if (parameters != null) {
       throw parameters.error("'parameters' needs 'tables'.");
@@ -95,7 +112,8 @@ public final class WorkloadFile {
       for (var limit : pattern.getValue().members(Expectations.PATTERN_KEYS).entrySet()) {
         var before = expectations;
         String text = limit.getValue().text();
-        expectations = limit.getValue().locate(() -> before.with(pattern.getKey(), limit.getKey(), text));
+        expectations =
+            limit.getValue().locate(() -> before.with(pattern.getKey(), limit.getKey(), text));
       }
     }
     return expectations;

@@ -2,15 +2,16 @@ package dev.stator.client.experiment.workload;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.result.Expectations;
-import dev.stator.model.settings.CapacitySettings;
-import java.util.function.Function;
 import dev.stator.client.experiment.tables.InitReader;
+import dev.stator.model.settings.CapacitySettings;
+import dev.stator.model.table.TableSchema;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.stator.model.table.TableSchema;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A validated workload file.
  *
@@ -41,15 +42,18 @@ public record WorkloadPlan(
 
   /** Checks the requests for a temporary cluster, which has only these tables. */
   public void checkAgainstOnly(Map<String, TableSchema> schemas) {
-    requests(schemas).tables().forEach((table, place) -> {
-      if (!schemas.containsKey(table)) {
-        throw place.error(
-            schemas.isEmpty()
-                ? "The table %s is not defined. Name its definition under 'tables'.".formatted(table)
-                : "The table %s is not defined. The tables are %s."
-                    .formatted(table, String.join(", ", new TreeSet<>(schemas.keySet()))));
-      }
-    });
+    requests(schemas)
+        .tables()
+        .forEach((table, place) -> {
+          if (!schemas.containsKey(table)) {
+            throw place.error(
+                schemas.isEmpty()
+                    ? "The table %s is not defined. Name its definition under 'tables'."
+                        .formatted(table)
+                    : "The table %s is not defined. The tables are %s."
+                        .formatted(table, String.join(", ", new TreeSet<>(schemas.keySet()))));
+          }
+        });
   }
 
   /** Adds the settings that a temporary cluster needs. It enforces capacity by default. */

@@ -1,4 +1,7 @@
-/** Reads workload files, which describe the data and requests of an application. Start at {@link dev.stator.client.experiment.workload.WorkloadFile}. */
+/**
+ * Reads workload files, which describe the data and requests of an application. Start at {@link
+ * dev.stator.client.experiment.workload.WorkloadFile}.
+ */
 @NullMarked
 package dev.stator.client.experiment.workload;
 

@@ -1,7 +1,5 @@
 package dev.stator.client.experiment.yaml;
 
-import java.util.Locale;
-import java.util.Objects;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.TerminalText;
 import dev.stator.runtime.text.Figures;
@@ -14,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -23,7 +23,10 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
-/** The text of an experiment or workload file. Its methods throw a usage error that names the file and line. */
+/**
+ * The text of an experiment or workload file. Its methods throw a usage error that names the file
+ * and line.
+ */
 public record YamlSource(Kind kind, String fileName, String text) {
   private static final int BYTES_MAX = 256 << 10;
   private static final Pattern MISPLACED_SPACE = Pattern.compile("(?m)(^[ -]*|:)\\xA0");
@@ -48,7 +51,7 @@ public record YamlSource(Kind kind, String fileName, String text) {
 
   /** Reads UTF-8, or UTF-16 with a byte order mark. */
   public static YamlSource read(Kind kind, Path file) {
- String advice = "Name " + kind.article + " " + kind.noun() + " file.";
+    String advice = "Name " + kind.article + " " + kind.noun() + " file.";
     byte[] bytes;
     try (var in = Files.newInputStream(file)) {
       bytes = in.readNBytes(BYTES_MAX + 1);
@@ -56,7 +59,8 @@ public record YamlSource(Kind kind, String fileName, String text) {
       throw CommandFailure.usage(file + " does not exist.", advice);
     } catch (IOException e) {
       throw CommandFailure.usage(
-          "Cannot read " + file + ": " + e.getMessage() + ".", "Name a readable " + kind.noun() + " file.");
+          "Cannot read " + file + ": " + e.getMessage() + ".",
+          "Name a readable " + kind.noun() + " file.");
     }
     if (bytes.length > BYTES_MAX) {
       throw CommandFailure.usage(file + " is larger than 256 KiB.", advice);
@@ -124,7 +128,8 @@ public record YamlSource(Kind kind, String fileName, String text) {
     }
     if (documents.size() > 1) {
       throw error(
-          documents.get(1).getStartMark().getLine() + 1, "A file can hold only one " + kind.noun() + ".");
+          documents.get(1).getStartMark().getLine() + 1,
+          "A file can hold only one " + kind.noun() + ".");
     }
     return new YamlValue(this, "The file", documents.getFirst());
   }

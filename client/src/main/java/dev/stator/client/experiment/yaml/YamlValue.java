@@ -1,20 +1,20 @@
 package dev.stator.client.experiment.yaml;
 
-import java.nio.file.Files;
-import java.util.function.Function;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.stator.client.PathArgument;
-import java.util.stream.Stream;
-import java.util.TreeMap;
 import dev.stator.client.CommandFailure;
+import dev.stator.client.PathArgument;
 import dev.stator.model.settings.Quantity;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
@@ -22,8 +22,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * A value in an experiment or workload file. Scalars are read from their text, so YAML's implicit types have no
- * effect. Its methods throw a usage error that names the file and line.
+ * A value in an experiment or workload file. Scalars are read from their text, so YAML's implicit
+ * types have no effect. Its methods throw a usage error that names the file and line.
  *
  * @param subject how errors name the value
  */

@@ -1,42 +1,44 @@
 package dev.stator.client.experiment.workload;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.stator.client.CommandFailure;
+import dev.stator.client.experiment.workload.value.DrawContext;
+import dev.stator.client.experiment.workload.value.Format;
+import dev.stator.client.experiment.workload.value.Share;
+import dev.stator.client.support.table.TableClient;
+import dev.stator.model.table.TableSchema;
+import dev.stator.proto.json.JsonMappers;
 import java.io.IOException;
-import java.util.UUID;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.stream.Collectors;
-import dev.stator.client.CommandFailure;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.stator.client.experiment.workload.value.DrawContext;
-import java.time.Duration;
-import java.nio.file.Files;
-import dev.stator.client.experiment.workload.value.Format;
 import java.util.HashSet;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import dev.stator.proto.json.JsonMappers;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import java.util.Set;
-import dev.stator.client.experiment.workload.value.Share;
-import java.util.stream.Stream;
-import dev.stator.client.support.table.TableClient;
-import dev.stator.model.table.TableSchema;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+
 class WorkloadFileTest {
   private static final Map<String, TableSchema> SHOP =
       Map.of("Shop", TableClient.schema("Shop", TableClient.stringKeys("PK", "SK")));
@@ -56,7 +58,8 @@ class WorkloadFileTest {
     return new DrawContext(seed, share, requests.loaded());
   }
 
-  private static List<JsonNode> draw(Requests requests, int pattern, DrawContext context, int count) {
+  private static List<JsonNode> draw(
+      Requests requests, int pattern, DrawContext context, int count) {
     var request = requests.patterns().get(pattern).request();
     var drawn = new ArrayList<JsonNode>();
     for (int i = 0; i < count; i++) {
@@ -105,19 +108,32 @@ class WorkloadFileTest {
     assertEquals(2_000, Collections.frequency(texts("{hot: 2, share: 20%}", 10_000), "1"), 200);
     assertEquals(1_290, Collections.frequency(texts("{zipf: 1000}", 10_000), "1"), 200);
     assertEquals(1_000, Collections.frequency(texts("{one-of: {A: 9, B: 1}}", 10_000), "B"), 200);
-    assertEquals(List.of("1", "1", "2", "2", "3", "3", "1"), texts("{hot: 3, share: 100%, every: 2ms}", 7));
+    assertEquals(
+        List.of("1", "1", "2", "2", "3", "3", "1"), texts("{hot: 3, share: 100%, every: 2ms}", 7));
     assertEquals(List.of("7", "8", "9"), texts("{sequence: 7}", 3));
-    assertEquals(Set.of(3, 4), texts("{size: 3..4}", 100).stream().map(String::length).collect(Collectors.toSet()));
-    assertEquals(5, texts("{uniform: 5, format: uuid}", 200).stream().map(UUID::fromString).distinct().count());
+    assertEquals(
+        Set.of(3, 4),
+        texts("{size: 3..4}", 100).stream().map(String::length).collect(Collectors.toSet()));
+    assertEquals(
+        5,
+        texts("{uniform: 5, format: uuid}", 200).stream().map(UUID::fromString).distinct().count());
   }
 
   @Test
   void timesAreInUtcWithTheirOffset() throws IOException {
     long millis = Instant.parse("2031-02-03T04:05:06.007Z").toEpochMilli();
     assertEquals(
-        List.of("2031-02-03T04:05:06.007Z", "2031-02-03T04:05", "2031-02-03T04", "2031-02-03", "" + millis / 1_000, "" + millis),
+        List.of(
+            "2031-02-03T04:05:06.007Z",
+            "2031-02-03T04:05",
+            "2031-02-03T04",
+            "2031-02-03",
+            "" + millis / 1_000,
+            "" + millis),
         Stream.of(Format.Time.values()).map(form -> form.text(millis)).toList());
-    assertTrue(Instant.parse(texts("{time: iso, offset: -30d}", 1).getFirst()).isBefore(Instant.now().minus(Duration.ofDays(29))));
+    assertTrue(
+        Instant.parse(texts("{time: iso, offset: -30d}", 1).getFirst())
+            .isBefore(Instant.now().minus(Duration.ofDays(29))));
   }
 
   @Test
@@ -163,7 +179,10 @@ class WorkloadFileTest {
   @Test
   void generatorsWriteDistinctItemsAndReadOnlyExistingOnes() throws IOException {
     var requests = compile(ORDERS);
-    var stored = load(requests).stream().map(WorkloadFileTest::key).collect(Collectors.toCollection(HashSet::new));
+    var stored =
+        load(requests).stream()
+            .map(WorkloadFileTest::key)
+            .collect(Collectors.toCollection(HashSet::new));
     assertEquals(30 + 60, stored.size());
     var orders = new HashSet<String>();
     for (int index = 0; index < 3; index++) {
@@ -175,9 +194,12 @@ class WorkloadFileTest {
       var read = draw(requests, 1, context, 500).stream().map(get -> key(get.path("Key"))).toList();
       assertTrue(stored.containsAll(read));
       String newest = "O#" + (88 + index);
-      assertTrue(read.stream().filter(key -> key.endsWith(newest)).count() > 60, "the newest is the most frequent");
+      assertTrue(
+          read.stream().filter(key -> key.endsWith(newest)).count() > 60,
+          "the newest is the most frequent");
     }
-    assertEquals(IntStream.rangeClosed(31, 90).mapToObj(n -> "O#" + n).collect(Collectors.toSet()), orders);
+    assertEquals(
+        IntStream.rangeClosed(31, 90).mapToObj(n -> "O#" + n).collect(Collectors.toSet()), orders);
   }
 
   @Test
@@ -216,7 +238,9 @@ class WorkloadFileTest {
       assertEquals(1, Set.copyOf(request.findValues("PK")).size());
       assertEquals(4, Set.copyOf(request.findValues("SK")).size());
     }
-    assertNotEquals(drawn.getFirst().path("ClientRequestToken"), draw(requests, 1).getFirst().path("ClientRequestToken"));
+    assertNotEquals(
+        drawn.getFirst().path("ClientRequestToken"),
+        draw(requests, 1).getFirst().path("ClientRequestToken"));
   }
 
   @Test
@@ -230,8 +254,11 @@ class WorkloadFileTest {
               RequestItems:
                 Shop: [{repeat: 25, %s PutRequest: {Item: {PK: <device>, SK: <n>}}}]
         """;
-    var keys = draw(compile(yaml.formatted("")), 40).stream().flatMap(each -> each.findValues("PK").stream());
-    assertEquals(800.0, (double) keys.filter(key -> key.path("S").asText().equals("1")).count(), 60);
+    var keys =
+        draw(compile(yaml.formatted("")), 40).stream()
+            .flatMap(each -> each.findValues("PK").stream());
+    assertEquals(
+        800.0, (double) keys.filter(key -> key.path("S").asText().equals("1")).count(), 60);
     for (var batch : draw(compile(yaml.formatted("vary: n,")), 40)) {
       assertEquals(1, Set.copyOf(batch.findValues("PK")).size());
     }
@@ -248,11 +275,16 @@ class WorkloadFileTest {
       """;
 
   @ParameterizedTest
-  @ValueSource(strings = {"id,city\n007,Köln\n2,\"A, B\"\n", "\uFEFFUsers\r\n\r\nid;city\r\n007;Köln\r\n\r\n2;A, B"})
+  @ValueSource(
+      strings = {
+        "id,city\n007,Köln\n2,\"A, B\"\n",
+        "\uFEFFUsers\r\n\r\nid;city\r\n007;Köln\r\n\r\n2;A, B"
+      })
   void theColumnsOfAFileComeFromOneRow(String csv) throws IOException {
     Files.writeString(directory.resolve("users.csv"), csv);
     var requests = compile(USERS);
-    assertEquals(List.of("007 Köln", "2 A, B"), load(requests).stream().map(WorkloadFileTest::key).toList());
+    assertEquals(
+        List.of("007 Köln", "2 A, B"), load(requests).stream().map(WorkloadFileTest::key).toList());
     draw(requests, 20).forEach(get -> assertEquals("007 Köln", key(get.path("Key"))));
   }
 
@@ -260,13 +292,15 @@ class WorkloadFileTest {
   void aBadRowIsReportedWithBothLines() throws IOException {
     Files.writeString(directory.resolve("users.csv"), "id,city\n1,Rome\n2,\n");
     String message = assertThrows(CommandFailure.class, () -> compile(USERS)).getMessage();
-    assertTrue(String.valueOf(message).matches(".*w.yaml:3: .*users.csv:3: .*'city' is empty.*"), message);
+    assertTrue(
+        String.valueOf(message).matches(".*w.yaml:3: .*users.csv:3: .*'city' is empty.*"), message);
   }
 
   @Test
   void stagesRampAndAreDividedAmongGenerators() throws IOException {
     var stages =
-        read("patterns: {p: {Scan: {TableName: Shop}}}\nstages: [{rate: 0..400, for: 4s}, {rate: 5/s, for: 4s}]").stages();
+        read("patterns: {p: {Scan: {TableName: Shop}}}\nstages: [{rate: 0..400, for: 4s}, {rate: 5/s, for: 4s}]")
+            .stages();
     assertArrayEquals(new long[] {5, 15, 25, 35, 1, 0, 1, 0}, stages.perSecond(10, Share.WHOLE));
     long[] sum = new long[8];
     for (int index = 0; index < 3; index++) {
@@ -307,7 +341,9 @@ class WorkloadFileTest {
           patterns:      | `scale: 0~patterns:`    | 10 | from 1 to 10000
           """)
   void aMistakeNamesItsLine(String right, String wrong, int line, String expected) {
-    var failure = assertThrows(CommandFailure.class, () -> compile(ORDERS.replace(right, wrong.replace('~', '\n'))));
+    var failure =
+        assertThrows(
+            CommandFailure.class, () -> compile(ORDERS.replace(right, wrong.replace('~', '\n'))));
     String message = String.valueOf(failure.getMessage());
     assertEquals(2, failure.exitCode());
     assertTrue(message.contains("w.yaml:" + line + ": ") && message.contains(expected), message);

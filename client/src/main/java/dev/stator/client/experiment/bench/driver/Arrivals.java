@@ -1,6 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
 import java.time.Duration;
+
 /**
  * Schedules an open loop whose rate changes from second to second. Unlike with a {@link Pacer}, the
  * lanes are a connection pool: an operation takes a lane only when it is due, and is skipped if it
@@ -14,8 +15,8 @@ public final class Arrivals {
   private final long startNanos;
   private final long[] perSecond;
   private final long waitNanosMax;
-private final boolean testsOverload;
-private int second;
+  private final boolean testsOverload;
+  private int second;
   private long taken;
 
   /**

@@ -1,7 +1,6 @@
 package dev.stator.client.experiment.bench.driver;
 
 import dev.stator.client.HostPort;
-import dev.stator.client.support.http.RequestHead;
 import dev.stator.client.support.http.ResponseParser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +39,12 @@ final class HttpProtocol implements LaneProtocol {
     var generated = operation.template;
     ByteBuffer bytes;
     if (body != null) {
-      bytes = fromJson(operation.op, ByteBuffer.wrap(body.getBytes(StandardCharsets.UTF_8)), invocation, router);
+      bytes =
+          fromJson(
+              operation.op,
+              ByteBuffer.wrap(body.getBytes(StandardCharsets.UTF_8)),
+              invocation,
+              router);
     } else if (generated != null) {
       byte[] json = driver.jsonBuffer(generated.bytesMax());
       int length = generated.write(operation.positions, json);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lane {
   /** For all lanes of a driver. */
-private static final long UNPROCESSED_CHARS_MAX = 32 << 20;
+  private static final long UNPROCESSED_CHARS_MAX = 32 << 20;
 
   private enum Phase {
     /** Free for the next of the {@link Arrivals}. */
@@ -35,7 +35,7 @@ private static final long UNPROCESSED_CHARS_MAX = 32 << 20;
   private long requests;
   private int endpoint;
   private boolean sent;
-private int unprocessedChars;
+  private int unprocessedChars;
   private @Nullable LaneConnection connection;
 
   /** Why the latest attempt failed; null if it is in progress, was served or was throttled. */

@@ -1,8 +1,7 @@
 package dev.stator.client.experiment.bench.driver;
 
-import java.util.Objects;
-import java.nio.charset.StandardCharsets;
 import dev.stator.client.experiment.result.PatternRecorder;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +78,7 @@ public final class LaneOperation {
     key = newKey;
     sequence = newSequence;
     body = null;
-template = null;
+    template = null;
     continues = false;
   }
 

@@ -1,6 +1,5 @@
 package dev.stator.client.experiment.bench.driver;
 
-import java.util.HashMap;
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ResponseParser;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -50,18 +50,18 @@ final class LoadDriver implements Runnable {
   final ConnectionPool pool = new ConnectionPool();
 
   /** The size of the unprocessed parts of batches that the lanes keep for their retries. */
-long unprocessedChars;
+  long unprocessedChars;
 
-private final LoadSigner daxSigner;
+  private final LoadSigner daxSigner;
   private final Map<Op, RequestTemplate> templates = new EnumMap<>(Op.class);
   private final Map<HostPort, Map<Op, RequestTemplate>> heads = new HashMap<>();
-private final List<Lane> lanes = new ArrayList<>();
+  private final List<Lane> lanes = new ArrayList<>();
   private final Deque<Lane> idleLanes = new ArrayDeque<>();
   private final long stopAtNanos;
   private ByteBuffer request = ByteBuffer.allocateDirect(64 << 10);
   private @Nullable SSLContext tlsContext;
   private byte[] json = {};
-private int active;
+  private int active;
   private long nextScanNanos;
 
   /**

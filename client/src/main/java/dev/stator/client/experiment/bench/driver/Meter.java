@@ -35,7 +35,7 @@ final class Meter {
   Meter(LongConsumer onWriteAcknowledged, DriverSettings settings) {
     this.expectsThrottling = settings.expectsThrottling();
     var arrivals = settings.arrivals();
-this.testsOverload = arrivals != null && arrivals.testsOverload();
+    this.testsOverload = arrivals != null && arrivals.testsOverload();
     this.onWriteAcknowledged = onWriteAcknowledged;
   }
 

@@ -24,7 +24,7 @@ public final class RequestTemplate {
   static final int ITEM_OVERHEAD_BYTES = 2 + 1 + KEY_DIGITS + 1 + SEQUENCE_DIGITS + 1;
 
   private static final int LENGTH_DIGITS = Integer.toString(Integer.MAX_VALUE).length();
- private static final String REQUEST_LINE = "POST / HTTP/1.1\r\n";
+  private static final String REQUEST_LINE = "POST / HTTP/1.1\r\n";
   private static final String ID_GAP = "00000000-0000-4000-8000-000000000000";
   private static final String KEY_GAP = "~".repeat(KEY_DIGITS);
   private static final String SEQUENCE_GAP = "^".repeat(SEQUENCE_DIGITS);
@@ -110,7 +110,7 @@ public final class RequestTemplate {
       int requestItems,
       boolean transactionUpdates,
       long expiryEpochSeconds,
- boolean returnsUnits) {
+      boolean returnsUnits) {
     /** For a load whose operations bring their own JSON. */
     public static final TemplateSettings NONE =
         new TemplateSettings("", "", 0, false, false, new ItemKeys(1, 1), 1, 0, false, 0, false);

@@ -1,13 +1,13 @@
 package dev.stator.client.experiment.bench.driver;
 
-import java.util.HashSet;
-import dev.stator.proto.json.JsonMappers;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import org.jspecify.annotations.Nullable;
 import dev.stator.client.support.http.ErrorKind;
+import dev.stator.proto.json.JsonMappers;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The outcome of an operation as an application sees it, after all retries. */
 public enum Result {
@@ -40,7 +40,10 @@ public enum Result {
       return JsonMappers.items()
           .createObjectNode()
           .put("ReturnConsumedCapacity", "INDEXES")
-          .set("RequestItems", response.get(response.has("UnprocessedKeys") ? "UnprocessedKeys" : "UnprocessedItems"))
+          .set(
+              "RequestItems",
+              response.get(
+                  response.has("UnprocessedKeys") ? "UnprocessedKeys" : "UnprocessedItems"))
           .toString();
     } catch (JsonProcessingException e) {
       return null;

@@ -1,18 +1,19 @@
 package dev.stator.client.experiment.workload.command;
 
 import dev.stator.admin.AdminException;
-import dev.stator.model.settings.CapacitySettings;
-import dev.stator.model.cluster.ClusterImage;
 import dev.stator.client.CommandFailure;
-import java.util.function.Consumer;
+import dev.stator.client.support.discovery.Routers;
+import dev.stator.client.support.table.TableClient;
+import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.settings.CapacitySettings;
+import dev.stator.runtime.retry.Poll;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import dev.stator.runtime.retry.Poll;
-import dev.stator.client.support.discovery.Routers;
 import java.util.Set;
-import dev.stator.client.support.table.TableClient;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+
 /** The steps that a workload needs only on a server that it did not start. */
 record EndpointPreparation(Routers routers, Consumer<String> progress) {
   private static final Duration WARNING_PAUSE = Duration.ofSeconds(10);
@@ -27,14 +28,16 @@ record EndpointPreparation(Routers routers, Consumer<String> progress) {
     try (var admin = routers.connectAdmin()) {
       var image = admin.image();
       for (var setting : CapacitySettings.ALL) {
-        if (setting == CapacitySettings.ENFORCE || !setting.text(image).equals(setting.text(ClusterImage.EMPTY))) {
+        if (setting == CapacitySettings.ENFORCE
+            || !setting.text(image).equals(setting.text(ClusterImage.EMPTY))) {
           settings.put(setting.name(), setting.text(image));
         }
       }
     } catch (CommandFailure | AdminException e) {
       if (scale > 1) {
         progress.accept(
-            "warning: the endpoint's settings are unknown. The results hold only if its limits are divided by " + scale);
+            "warning: the endpoint's settings are unknown. The results hold only if its limits are divided by "
+                + scale);
       }
       return Map.of();
     }
@@ -42,7 +45,8 @@ record EndpointPreparation(Routers routers, Consumer<String> progress) {
     String actual = settings.getOrDefault(CapacitySettings.SCALE.name(), "1");
     if (!Boolean.parseBoolean(settings.get(CapacitySettings.ENFORCE.name()))) {
       progress.accept(
-          "warning: the cluster does not enforce capacity. To find throttling, set capacity.enforce to true and capacity.scale to " + wanted);
+          "warning: the cluster does not enforce capacity. To find throttling, set capacity.enforce to true and capacity.scale to "
+              + wanted);
     } else if (!actual.equals(wanted)) {
       progress.accept(
           "warning: the cluster's capacity.scale is %s, but the workload's scale is %s, so throttling will be wrong"
@@ -70,7 +74,8 @@ record EndpointPreparation(Routers routers, Consumer<String> progress) {
             .formatted(String.join(", ", tables), routers.first().url()));
     if (pause) {
       progress.accept(
-          "Press Ctrl-C within %d seconds to stop. --yes skips this pause.".formatted(WARNING_PAUSE.toSeconds()));
+          "Press Ctrl-C within %d seconds to stop. --yes skips this pause."
+              .formatted(WARNING_PAUSE.toSeconds()));
       Thread.sleep(WARNING_PAUSE);
     }
   }

@@ -1,33 +1,34 @@
 package dev.stator.client.experiment.workload.command;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import java.util.Collection;
-import picocli.CommandLine.Command;
-import dev.stator.client.CommandFailure;
-import java.time.Duration;
-import dev.stator.client.support.discovery.EndpointOptions;
-import java.nio.file.Files;
-import dev.stator.client.Guarded;
-import dev.stator.client.experiment.tables.InitReader;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import dev.stator.client.support.discovery.Routers;
-import java.util.Set;
-import java.nio.file.StandardOpenOption;
-import java.util.function.Supplier;
-import dev.stator.client.support.table.TableClient;
+import dev.stator.client.CommandFailure;
+import dev.stator.client.Guarded;
 import dev.stator.client.TerminalText;
-import java.util.TreeSet;
+import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.experiment.workload.WorkloadFile;
 import dev.stator.client.experiment.yaml.YamlSource;
+import dev.stator.client.support.discovery.EndpointOptions;
+import dev.stator.client.support.discovery.Routers;
+import dev.stator.client.support.table.TableClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** {@code stator workload new}. */
 @Command(
     name = "new",
@@ -51,10 +52,17 @@ final class NewCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The workload file to write. It must not exist.")
   private Path file = Path.of("");
 
-  @Option(names = "--table", split = ",", paramLabel = "NAME", description = "Tables to include, at most 5 (default: all).")
+  @Option(
+      names = "--table",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Tables to include, at most 5 (default: all).")
   private List<String> names = List.of();
 
-  @Option(names = "--init", paramLabel = "PATH", description = "Take the tables from a path of 'stator local --init', not from a server.")
+  @Option(
+      names = "--init",
+      paramLabel = "PATH",
+      description = "Take the tables from a path of 'stator local --init', not from a server.")
   private @Nullable Path init;
 
   @Mixin private final EndpointOptions endpoint = new EndpointOptions();
@@ -68,7 +76,9 @@ final class NewCommand implements Callable<Integer> {
       } else {
         fromFiles(init);
       }
-      System.out.println(TerminalText.escape("Wrote " + file + ". Edit it, and then run: stator workload run " + file));
+      System.out.println(
+          TerminalText.escape(
+              "Wrote " + file + ". Edit it, and then run: stator workload run " + file));
       return 0;
     });
   }
@@ -83,12 +93,15 @@ final class NewCommand implements Callable<Integer> {
     for (String name : chosen(schemas::keySet)) {
       var schema = schemas.get(name);
       if (schema == null) {
-        throw CommandFailure.usage(path + " does not define the table " + name + ".", "Correct --table.");
+        throw CommandFailure.usage(
+            path + " does not define the table " + name + ".", "Correct --table.");
       }
       tables.add(new StarterFile.Table(schema, List.of()));
     }
-    Path relative = YamlSource.directoryOf(file).normalize().relativize(path.toAbsolutePath().normalize());
-    write(file, StarterFile.text(tables, relative.toString().isEmpty() ? "." : relative.toString()));
+    Path relative =
+        YamlSource.directoryOf(file).normalize().relativize(path.toAbsolutePath().normalize());
+    write(
+        file, StarterFile.text(tables, relative.toString().isEmpty() ? "." : relative.toString()));
   }
 
   private void fromServer(Routers routers) {
@@ -103,7 +116,9 @@ final class NewCommand implements Callable<Integer> {
       if (description == null) {
         throw client.missing("Correct --table.");
       }
-      definitions.append(client.require("DescribeTable", client.request().toString()).toPrettyString()).append('\n');
+      definitions
+          .append(client.require("DescribeTable", client.request().toString()).toPrettyString())
+          .append('\n');
       tables.add(new StarterFile.Table(description.schema(), samples(client)));
     }
     write(definitionsFile, definitions.toString());
@@ -114,14 +129,19 @@ final class NewCommand implements Callable<Integer> {
     var chosen = new TreeSet<>(names.isEmpty() ? all.get() : names);
     if (chosen.isEmpty() || chosen.size() > TABLES_MAX) {
       throw CommandFailure.usage(
-          chosen.isEmpty() ? "There are no tables." : "There are more than " + TABLES_MAX + " tables.",
-          chosen.isEmpty() ? "Create one, or name its definition with --init." : "Choose some with --table.");
+          chosen.isEmpty()
+              ? "There are no tables."
+              : "There are more than " + TABLES_MAX + " tables.",
+          chosen.isEmpty()
+              ? "Create one, or name its definition with --init."
+              : "Choose some with --table.");
     }
     return chosen;
   }
 
   private static List<String> listTables(Routers routers) {
-    var page = routers.client(TIMEOUT, TIMEOUT).call("ListTables", "{}").require("ListTables").json();
+    var page =
+        routers.client(TIMEOUT, TIMEOUT).call("ListTables", "{}").require("ListTables").json();
     return page.path("TableNames").valueStream().map(JsonNode::asText).toList();
   }
 
@@ -129,7 +149,12 @@ final class NewCommand implements Callable<Integer> {
   private static List<JsonNode> samples(TableClient client) {
     var items = new ArrayList<JsonNode>();
     for (int segment = 0; segment < SEGMENTS; segment++) {
-      var scan = client.request().put("Limit", SAMPLES_PER_SEGMENT).put("Segment", segment).put("TotalSegments", SEGMENTS);
+      var scan =
+          client
+              .request()
+              .put("Limit", SAMPLES_PER_SEGMENT)
+              .put("Segment", segment)
+              .put("TotalSegments", SEGMENTS);
       client.require("Scan", scan.toString()).path("Items").forEach(items::add);
     }
     return items;
@@ -145,7 +170,8 @@ final class NewCommand implements Callable<Integer> {
     try {
       Files.writeString(path, text, StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
-      throw new CommandFailure("Cannot write " + path + ".", "Choose a new file in an existing, writable directory.");
+      throw new CommandFailure(
+          "Cannot write " + path + ".", "Choose a new file in an existing, writable directory.");
     }
   }
 }

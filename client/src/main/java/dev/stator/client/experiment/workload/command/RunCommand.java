@@ -1,46 +1,47 @@
 package dev.stator.client.experiment.workload.command;
 
-import dev.stator.client.experiment.result.report.RunReport;
-import java.io.IOException;
 import dev.stator.admin.advisor.cost.PriceFile;
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import dev.stator.model.settings.ClusterSettings;
-import dev.stator.client.support.cluster.ClusterSpec;
-import picocli.CommandLine.Command;
 import dev.stator.client.CommandFailure;
-import dev.stator.client.support.http.ConnectTimeout;
-import dev.stator.client.experiment.workload.run.CreatedTables;
-import dev.stator.client.experiment.fault.FaultSchedule;
-import dev.stator.runtime.text.Figures;
-import java.nio.file.Files;
 import dev.stator.client.Guarded;
 import dev.stator.client.HostPort;
-import dev.stator.client.experiment.tables.InitReader;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
 import dev.stator.client.experiment.bench.timeline.ReportFile;
+import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.result.ResultFile;
-import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.result.RunResult;
-import dev.stator.client.support.discovery.SecurityOption;
+import dev.stator.client.experiment.result.report.RunReport;
+import dev.stator.client.experiment.tables.InitReader;
+import dev.stator.client.experiment.workload.WorkloadFile;
+import dev.stator.client.experiment.workload.WorkloadPlan;
+import dev.stator.client.experiment.workload.run.CreatedTables;
+import dev.stator.client.experiment.workload.run.WorkloadRun;
+import dev.stator.client.experiment.yaml.YamlSource;
+import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.SingleNodeServer;
 import dev.stator.client.support.cluster.StartupSettingOptions;
 import dev.stator.client.support.cluster.ThrowawayCluster;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.support.discovery.Routers;
+import dev.stator.client.support.discovery.SecurityOption;
+import dev.stator.client.support.http.ConnectTimeout;
+import dev.stator.model.settings.ClusterSettings;
+import dev.stator.runtime.text.Figures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import dev.stator.client.experiment.workload.WorkloadFile;
-import dev.stator.client.experiment.workload.WorkloadPlan;
-import dev.stator.client.experiment.workload.run.WorkloadRun;
-import dev.stator.client.experiment.yaml.YamlSource;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** {@code stator workload run}. */
 @Command(
     name = "run",
@@ -74,25 +75,41 @@ final class RunCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The workload, in YAML.")
   private Path file = Path.of("");
 
-  @Option(names = "--scale", paramLabel = "N", description = "Send 1/N of the rates (default: the file's 'scale').")
+  @Option(
+      names = "--scale",
+      paramLabel = "N",
+      description = "Send 1/N of the rates (default: the file's 'scale').")
   private @Nullable Integer scale;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Random seed (default: the file's 'seed').")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Random seed (default: the file's 'seed').")
   private @Nullable Long seed;
 
   @Option(names = "--report", paramLabel = "FILE.html", description = "Write the report as a page.")
   private @Nullable Path reportPath;
 
-  @Option(names = "--results", paramLabel = "FILE.json", description = "Write the results, for 'stator results'.")
+  @Option(
+      names = "--results",
+      paramLabel = "FILE.json",
+      description = "Write the results, for 'stator results'.")
   private @Nullable Path resultsPath;
 
-  @Option(names = "--prices", paramLabel = "FILE", description = "Price file, as for 'stator advise' (default: the built-in prices).")
+  @Option(
+      names = "--prices",
+      paramLabel = "FILE",
+      description = "Price file, as for 'stator advise' (default: the built-in prices).")
   private @Nullable Path pricesPath;
 
-  @Option(names = "--json", description = "Print the results as JSON; progress goes to standard error.")
+  @Option(
+      names = "--json",
+      description = "Print the results as JSON; progress goes to standard error.")
   private boolean json;
 
-  @Option(names = "--single-node", description = "Use one process as the temporary cluster. It starts faster.")
+  @Option(
+      names = "--single-node",
+      description = "Use one process as the temporary cluster. It starts faster.")
   private boolean singleNode;
 
   @Mixin private final StartupSettingOptions clusterSettings = new StartupSettingOptions();
@@ -100,27 +117,38 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--endpoint",
       paramLabel = "HOST:PORT[,..]",
-      description = "Routers or other DynamoDB-compatible servers to test (default: a temporary cluster).")
+      description =
+          "Routers or other DynamoDB-compatible servers to test (default: a temporary cluster).")
   private @Nullable String endpoint;
 
   @Mixin private final SecurityOption security = new SecurityOption();
   @Mixin final ConnectTimeout connectTimeout = new ConnectTimeout();
 
-  @Option(names = "--keep-tables", description = "Do not delete the tables that the run creates at --endpoint.")
+  @Option(
+      names = "--keep-tables",
+      description = "Do not delete the tables that the run creates at --endpoint.")
   private boolean keepTables;
 
   @Option(names = "--loaded", description = "Skip 'data', because the tables already hold it.")
   private boolean loaded;
 
-  @Option(names = "--yes", description = "Do not pause after the warning about writes to existing tables.")
+  @Option(
+      names = "--yes",
+      description = "Do not pause after the warning about writes to existing tables.")
   private boolean yes;
 
   @Mixin private final SharedRunOptions sharing = new SharedRunOptions();
 
-  @Option(names = "--conns", paramLabel = "N", description = "Most operations in flight (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--conns",
+      paramLabel = "N",
+      description = "Most operations in flight (default: ${DEFAULT-VALUE}).")
   private int connections = WorkloadRun.Generator.DEFAULT.connections();
 
-  @Option(names = "--threads", paramLabel = "N", description = "Number of load generator threads (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Number of load generator threads (default: ${DEFAULT-VALUE}).")
   private int threads = 1;
 
   /** After Ctrl-C, the tables or servers disappear while this thread still runs. */
@@ -128,7 +156,10 @@ final class RunCommand implements Callable<Integer> {
 
   /** A checked workload, and how this process runs it. */
   private record Job(
-      WorkloadPlan plan, InitReader.InitialTables tables, WorkloadRun.Generator generator, @Nullable Instant start) {}
+      WorkloadPlan plan,
+      InitReader.InitialTables tables,
+      WorkloadRun.Generator generator,
+      @Nullable Instant start) {}
 
   @Override
   public Integer call() {
@@ -136,7 +167,7 @@ final class RunCommand implements Callable<Integer> {
       var job = job();
       var reportFile = reportPath == null ? null : new ReportFile(reportPath);
       requireWritable(resultsPath);
-var prices = PriceFile.read(pricesPath);
+      var prices = PriceFile.read(pricesPath);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted = true));
       RunResult result;
       try {
@@ -159,14 +190,20 @@ var prices = PriceFile.read(pricesPath);
   }
 
   private Job job() throws InterruptedException {
-    require(scale == null || (scale >= 1 && scale <= WorkloadPlan.SCALE_MAX), "--scale must be from 1 to 10000.");
+    require(
+        scale == null || (scale >= 1 && scale <= WorkloadPlan.SCALE_MAX),
+        "--scale must be from 1 to 10000.");
     require(connections >= 1 && connections <= 60_000, "--conns must be from 1 to 60000.");
-    require(threads >= 1 && threads <= Math.min(connections, 256), "--threads must be from 1 to 256, and at most --conns.");
+    require(
+        threads >= 1 && threads <= Math.min(connections, 256),
+        "--threads must be from 1 to 256, and at most --conns.");
     require(
         endpoint == null || (!singleNode && clusterSettings.values().isEmpty()),
         "--single-node, --set, --balancer and --enforce-capacity cannot be used with --endpoint.");
-    require(endpoint != null || !(keepTables || loaded), "--keep-tables and --loaded need --endpoint.");
-    var generator = new WorkloadRun.Generator(sharing.share(endpoint != null), connections, threads);
+    require(
+        endpoint != null || !(keepTables || loaded), "--keep-tables and --loaded need --endpoint.");
+    var generator =
+        new WorkloadRun.Generator(sharing.share(endpoint != null), connections, threads);
     var start = sharing.start();
     var read = WorkloadFile.read(file, WorkloadFile.DEFAULT_REGION);
     read.notes().forEach(this::progress);
@@ -184,7 +221,9 @@ var prices = PriceFile.read(pricesPath);
     if (path != null) {
       Path directory = YamlSource.directoryOf(path);
       require(
-          !Files.isDirectory(path) && Files.isDirectory(directory) && Files.isWritable(Files.exists(path) ? path : directory),
+          !Files.isDirectory(path)
+              && Files.isDirectory(directory)
+              && Files.isWritable(Files.exists(path) ? path : directory),
           "--results must name a file in an existing, writable directory.");
     }
   }
@@ -280,7 +319,9 @@ var prices = PriceFile.read(pricesPath);
     return new RunResult(
         info,
         outcome.measurement().result(),
-        expectations.overall().containsKey("failed") ? expectations : expectations.with("failed", "0"),
+        expectations.overall().containsKey("failed")
+            ? expectations
+            : expectations.with("failed", "0"),
         List.of(),
         timeline.timeline(),
         details(outcome));
@@ -290,7 +331,10 @@ var prices = PriceFile.read(pricesPath);
     var lines = new ArrayList<>(outcome.warnings());
     outcome.measurement().firstErrors().forEach(error -> lines.add("error: " + error));
     long attempts = Math.max(1, outcome.measurement().result().total().attempts());
-    lines.add("generator CPU: " + Figures.micros((double) outcome.cpuMicros() / attempts) + " us per request");
+    lines.add(
+        "generator CPU: "
+            + Figures.micros((double) outcome.cpuMicros() / attempts)
+            + " us per request");
     return String.join("\n", lines);
   }
 

@@ -1,30 +1,32 @@
 package dev.stator.client.experiment.workload.command;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.HashSet;
-import dev.stator.proto.json.JsonMappers;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeyType;
+import dev.stator.model.table.TableSchema;
+import dev.stator.proto.json.JsonMappers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.regex.Pattern;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import dev.stator.model.table.TableSchema;
-import com.fasterxml.jackson.databind.node.TextNode;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * Writes a workload for existing tables. It learns the forms of their keys from sample items, so a
- * single-table design gets data and patterns for each kind of item. Of a sample, only the upper-case
- * words in its keys and its size reach the file.
+ * single-table design gets data and patterns for each kind of item. Of a sample, only the
+ * upper-case words in its keys and its size reach the file.
  */
 final class StarterFile {
   private static final int KINDS_MAX = 5;
@@ -53,26 +55,26 @@ final class StarterFile {
     var values = new StringBuilder();
     file.values.forEach((name, value) -> values.append("  " + name + ": " + value + "\n"));
     return """
-        # Replace the guessed numbers and requests with those of your application.
-        tables: %s
+    # Replace the guessed numbers and requests with those of your application.
+    tables: %s
 
-        # A request uses a value as <name>. Try {zipf: 100} or {hot: 100, share: 50%%} for skew.
-        values:
-        %s
-        data:
-        %s
-        patterns:
-        %s
-        # Operations per second in production. One in 'scale' of them is sent.
-        stages:
-          - {rate: 100..1000, for: 20s}
-          - {rate: 1000, for: 10s}
-        scale: 10
+    # A request uses a value as <name>. Try {zipf: 100} or {hot: 100, share: 50%%} for skew.
+    values:
+    %s
+    data:
+    %s
+    patterns:
+    %s
+    # Operations per second in production. One in 'scale' of them is sent.
+    stages:
+      - {rate: 100..1000, for: 20s}
+      - {rate: 1000, for: 10s}
+    scale: 10
 
-        expect:
-          failed: 0
-          throttled: 0
-        """
+    expect:
+      failed: 0
+      throttled: 0
+    """
         .formatted(quote(definitions), values, file.data, file.patterns);
   }
 
@@ -110,7 +112,9 @@ final class StarterFile {
 
   private static String name(String text) {
     String name =
-        text.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+        text.replaceAll("(?<=[a-z])(?=[A-Z])", "-")
+            .toLowerCase(Locale.ROOT)
+            .replaceAll("[^a-z0-9]+", "-");
     return name.matches("[a-z].*") ? name : "key-" + name;
   }
 
@@ -120,9 +124,11 @@ final class StarterFile {
     schema.keys().forEach(key -> templates.put(key, template(key, sample)));
     var indexes =
         schema.indexes().stream()
-            .filter(index -> items.isEmpty() || index.keys().stream().allMatch(key -> sample.has(key.name())))
+            .filter(index ->
+                items.isEmpty() || index.keys().stream().allMatch(key -> sample.has(key.name())))
             .toList();
-    indexes.forEach(index -> index.keys().forEach(key -> templates.put(key, template(key, sample))));
+    indexes.forEach(
+        index -> index.keys().forEach(key -> templates.put(key, template(key, sample))));
     var key = new LinkedHashSet<String>();
     schema.keys().forEach(attribute -> key.addAll(namesIn(templates.getOrDefault(attribute, ""))));
     boolean timed = key.remove("now");
@@ -130,33 +136,65 @@ final class StarterFile {
     for (String name : loops) {
       values.putIfAbsent(name, name.equals(loops.getFirst()) ? "{uniform: 100}" : "{uniform: 5}");
     }
-    templates.values().forEach(template ->
-        namesIn(template).forEach(name -> values.putIfAbsent(name, name.equals("now") ? "{time: iso}" : "{uniform: 100}")));
+    templates
+        .values()
+        .forEach(template ->
+            namesIn(template)
+                .forEach(name ->
+                    values.putIfAbsent(
+                        name, name.equals("now") ? "{time: iso}" : "{uniform: 100}")));
     String kind = kindName(schema, templates);
     values.put(kind + "-payload", "{size: " + payloadBytes(items, templates.keySet()) + "}");
-    String filler = templates.keySet().stream().anyMatch(each -> each.name().equals("payload")) ? "payload-" + kind : "payload";
-    String item = "{" + attributes(templates.keySet(), templates) + ", " + filler + ": <" + kind + "-payload>}";
+    String filler =
+        templates.keySet().stream().anyMatch(each -> each.name().equals("payload"))
+            ? "payload-" + kind
+            : "payload";
+    String item =
+        "{"
+            + attributes(templates.keySet(), templates)
+            + ", "
+            + filler
+            + ": <"
+            + kind
+            + "-payload>}";
     String table = quote(schema.name());
     data.append("  - table: " + table + "\n");
     if (!loops.isEmpty()) {
-      data.append("    for-each: [" + String.join(", ", loops.subList(0, Math.min(2, loops.size()))) + "]\n");
+      data.append(
+          "    for-each: ["
+              + String.join(", ", loops.subList(0, Math.min(2, loops.size())))
+              + "]\n");
     }
     data.append("    item: " + item + "\n");
     addPattern("put-" + kind, 1, "PutItem", table, List.of("Item: " + item));
     if (!timed && loops.size() <= 2) {
-      addPattern("get-" + kind, 4, "GetItem", table, List.of("Key: {" + attributes(schema.keys(), templates) + "}"));
+      addPattern(
+          "get-" + kind,
+          4,
+          "GetItem",
+          table,
+          List.of("Key: {" + attributes(schema.keys(), templates) + "}"));
     }
     if (schema.sortKey() != null) {
       addQuery("query-" + kind, table, List.of(), List.of(schema.partitionKey()), templates);
     }
     for (var index : indexes) {
       var member = List.of("IndexName: " + quote(index.name()));
-      addQuery("query-" + kind + "-" + name(index.name()), table, member, index.partitionKeys(), templates);
+      addQuery(
+          "query-" + kind + "-" + name(index.name()),
+          table,
+          member,
+          index.partitionKeys(),
+          templates);
     }
   }
 
   private static List<String> namesIn(String template) {
-    return Pattern.compile("<([^>]+)>").matcher(template).results().map(match -> match.group(1)).toList();
+    return Pattern.compile("<([^>]+)>")
+        .matcher(template)
+        .results()
+        .map(match -> match.group(1))
+        .toList();
   }
 
   /** Names a kind of item after the last word of its key, or else after its table. */
@@ -196,7 +234,8 @@ final class StarterFile {
     var content = typed.getValue();
     return switch (typed.getKey()) {
       case "M" -> 3 + content.size() + bytes(content);
-      case "L" -> 3 + content.size() + content.valueStream().mapToLong(StarterFile::valueBytes).sum();
+      case "L" ->
+          3 + content.size() + content.valueStream().mapToLong(StarterFile::valueBytes).sum();
       case "BOOL", "NULL" -> 1;
       default ->
           (content.isArray() ? content.valueStream() : Stream.of(content))
@@ -213,7 +252,8 @@ final class StarterFile {
     };
   }
 
-  private static String attributes(Collection<KeyAttribute> keys, Map<KeyAttribute, String> templates) {
+  private static String attributes(
+      Collection<KeyAttribute> keys, Map<KeyAttribute, String> templates) {
     return keys.stream()
         .map(key -> quote(key.name()) + ": " + value(key, templates))
         .collect(Collectors.joining(", "));
@@ -225,7 +265,11 @@ final class StarterFile {
   }
 
   private void addQuery(
-      String name, String table, List<String> more, List<KeyAttribute> keys, Map<KeyAttribute, String> templates) {
+      String name,
+      String table,
+      List<String> more,
+      List<KeyAttribute> keys,
+      Map<KeyAttribute, String> templates) {
     var conditions = new ArrayList<String>();
     var names = new ArrayList<String>();
     var operands = new ArrayList<String>();
@@ -243,7 +287,8 @@ final class StarterFile {
     addPattern(name, 1, "Query", table, members);
   }
 
-  private void addPattern(String name, int weight, String operation, String table, List<String> members) {
+  private void addPattern(
+      String name, int weight, String operation, String table, List<String> members) {
     String unique = name;
     for (int number = 2; !patternNames.add(unique); number++) {
       unique = name + "-" + number;

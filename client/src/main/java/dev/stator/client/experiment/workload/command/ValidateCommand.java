@@ -1,21 +1,22 @@
 package dev.stator.client.experiment.workload.command;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import dev.stator.client.experiment.workload.value.DrawContext;
-import dev.stator.runtime.text.Figures;
 import dev.stator.client.Guarded;
-import dev.stator.client.experiment.tables.InitReader;
-import java.util.List;
-import picocli.CommandLine.Parameters;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import dev.stator.model.settings.Quantity;
-import dev.stator.client.experiment.workload.Requests;
-import dev.stator.client.experiment.workload.value.Share;
 import dev.stator.client.TerminalText;
+import dev.stator.client.experiment.tables.InitReader;
+import dev.stator.client.experiment.workload.Requests;
 import dev.stator.client.experiment.workload.WorkloadFile;
 import dev.stator.client.experiment.workload.WorkloadPlan;
+import dev.stator.client.experiment.workload.value.DrawContext;
+import dev.stator.client.experiment.workload.value.Share;
+import dev.stator.model.settings.Quantity;
+import dev.stator.runtime.text.Figures;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
 /** {@code stator workload validate}. */
 @Command(
     name = "validate",
@@ -44,13 +45,15 @@ final class ValidateCommand implements Callable<Integer> {
       plan.notes().forEach(System.err::println);
       var schemas = InitReader.of(plan.tables(), System.err::println).schemas();
       var requests = plan.requests(schemas);
-      requests.tables().forEach((table, place) -> {
-        if (!schemas.containsKey(table)) {
-          System.err.println(
-              "%s:%d: note: 'tables' does not define %s, so it must exist where the workload runs."
-                  .formatted(file, place.line(), table));
-        }
-      });
+      requests
+          .tables()
+          .forEach((table, place) -> {
+            if (!schemas.containsKey(table)) {
+              System.err.println(
+                  "%s:%d: note: 'tables' does not define %s, so it must exist where the workload runs."
+                      .formatted(file, place.line(), table));
+            }
+          });
       print(plan, requests);
       return 0;
     });
@@ -62,7 +65,8 @@ final class ValidateCommand implements Callable<Integer> {
             "%s is valid. It loads %s, and runs for %s at scale %d."
                 .formatted(
                     plan.name(),
-                    Figures.count(requests.data().stream().mapToLong(Requests.Data::items).sum(), "item"),
+                    Figures.count(
+                        requests.data().stream().mapToLong(Requests.Data::items).sum(), "item"),
                     Quantity.formatMillis(plan.stages().duration().toMillis()),
                     plan.scale())));
     var context = new DrawContext(plan.seed(), Share.WHOLE, requests.loaded());
@@ -71,7 +75,9 @@ final class ValidateCommand implements Callable<Integer> {
       var sample = pattern.request().sample(context);
       sample.remove(List.of("ReturnConsumedCapacity", "ClientRequestToken"));
       String json =
-          LONG_TEXT.matcher(sample.toString()).replaceAll(text -> "$1... (" + text.group().length() + " bytes)");
+          LONG_TEXT
+              .matcher(sample.toString())
+              .replaceAll(text -> "$1... (" + text.group().length() + " bytes)");
       System.out.printf(
           "%n%s: %s, up to %s/s%n  %s%n",
           TerminalText.escape(pattern.name()),

@@ -4,11 +4,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
 /** {@code stator workload}. */
 @Command(
     name = "workload",
     mixinStandardHelpOptions = true,
-    description = "Load-tests your own tables and access patterns: will they throttle, where, and at what cost?",
+    description =
+        "Load-tests your own tables and access patterns: will they throttle, where, and at what cost?",
     subcommands = {NewCommand.class, ValidateCommand.class, RunCommand.class},
     footer = {
       "",
@@ -22,6 +24,7 @@ public final class WorkloadCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "Missing subcommand. Use new, validate or run.");
+    throw new ParameterException(
+        spec.commandLine(), "Missing subcommand. Use new, validate or run.");
   }
 }

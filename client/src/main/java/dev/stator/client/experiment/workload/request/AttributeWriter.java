@@ -1,14 +1,15 @@
 package dev.stator.client.experiment.workload.request;
 
 import dev.stator.client.experiment.workload.value.Format;
-import java.util.Map;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
-import java.util.Set;
 import dev.stator.client.experiment.workload.value.Value;
 import dev.stator.client.experiment.workload.value.ValueReader;
 import dev.stator.client.experiment.yaml.YamlValue;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Compiles attribute values. A mapping whose only key is a type is DynamoDB JSON. Other values are
  * plain: an unquoted number, true, false or null has its type, and any other text is a string.
@@ -63,7 +64,8 @@ final class AttributeWriter {
       return Map.entry("S", value);
     }
     if (text.isEmpty()) {
-      throw value.error(value.subject() + " has no value. Put a text that starts with # in quotes.");
+      throw value.error(
+          value.subject() + " has no value. Put a text that starts with # in quotes.");
     }
     if (value.isNull()) {
       return Map.entry("NULL", value);
@@ -91,10 +93,11 @@ final class AttributeWriter {
       case "BOOL" -> out.json(Boolean.toString(content.flag()));
       case "M" -> {
         out.json("{");
-        attributes(content).forEach((name, member) -> {
-          out.name(name);
-          write(member, depth + 1);
-        });
+        attributes(content)
+            .forEach((name, member) -> {
+              out.name(name);
+              write(member, depth + 1);
+            });
         out.json("}");
       }
       case "L", "SS", "NS", "BS" -> {
@@ -145,7 +148,8 @@ final class AttributeWriter {
     var value = ValueReader.named(values, placeholder.group(2), place);
     String nonNumber = value.format().nonNumber();
     if (type.equals("N") && nonNumber != null) {
-      throw place.error("'%s' is not always a number: it can be '%s'.".formatted(value.name(), nonNumber));
+      throw place.error(
+          "'%s' is not always a number: it can be '%s'.".formatted(value.name(), nonNumber));
     }
     int variant = placeholder.group(3) == null ? 1 : Integer.parseInt(placeholder.group(3));
     out.reference(new Reference(value, variant, copy, place));

@@ -1,12 +1,14 @@
 package dev.stator.client.experiment.workload.request;
 
-import java.util.ArrayList;
-import dev.stator.client.CommandFailure;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import java.util.List;
+import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.yaml.YamlValue;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.ArrayList;
+import java.util.List;
+
 /** Collects the JSON of a request as literal text with gaps, and the keys of its items. */
 final class BodyBuilder {
   private static final int CHARS_MAX = 16 << 20;

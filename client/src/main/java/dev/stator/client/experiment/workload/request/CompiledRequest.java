@@ -1,18 +1,19 @@
 package dev.stator.client.experiment.workload.request;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.stator.client.experiment.bench.driver.LaneOperation;
+import dev.stator.client.experiment.bench.driver.Op;
+import dev.stator.client.experiment.workload.value.DrawContext;
+import dev.stator.client.experiment.workload.value.Value;
+import dev.stator.proto.json.JsonMappers;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
-import dev.stator.client.experiment.workload.value.DrawContext;
-import java.util.stream.IntStream;
-import dev.stator.proto.json.JsonMappers;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
 import java.util.List;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.stator.client.experiment.bench.driver.Op;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import dev.stator.client.experiment.workload.value.Value;
+
 /**
  * The JSON of a request as bytes with gaps. An operation draws one position for each slot, and
  * keeps only those: every attempt writes the same bytes from them. Immutable.
@@ -63,7 +64,7 @@ public final class CompiledRequest implements LaneOperation.Template {
   }
 
   @Override
-public int slotCount() {
+  public int slotCount() {
     return slots.length;
   }
 
@@ -82,7 +83,8 @@ public int slotCount() {
   }
 
   /** Draws the values of an operation. Call {@link #release} when it has ended. */
-  public void draw(long[] positions, DrawContext context, RandomGenerator random, long elapsedNanos) {
+  public void draw(
+      long[] positions, DrawContext context, RandomGenerator random, long elapsedNanos) {
     for (int slot = 0; slot < slots.length; slot++) {
       drawSlot(slot, positions, context, random, elapsedNanos);
     }

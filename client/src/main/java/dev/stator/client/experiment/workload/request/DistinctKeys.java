@@ -1,10 +1,11 @@
 package dev.stator.client.experiment.workload.request;
 
 import dev.stator.client.experiment.workload.value.Format;
+import dev.stator.client.experiment.yaml.YamlValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
-import dev.stator.client.experiment.yaml.YamlValue;
+
 /**
  * Finds items of one batch or transaction that have the same key, which DynamoDB rejects. Only
  * whole keys are compared, so a hot partition key can occur in every item. Immutable.

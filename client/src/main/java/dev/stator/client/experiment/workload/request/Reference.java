@@ -1,9 +1,10 @@
 package dev.stator.client.experiment.workload.request;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
 import dev.stator.client.experiment.workload.value.Value;
 import dev.stator.client.experiment.yaml.YamlValue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One use of a value in a request.
  *

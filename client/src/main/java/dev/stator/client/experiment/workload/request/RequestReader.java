@@ -1,25 +1,26 @@
 package dev.stator.client.experiment.workload.request;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.HashMap;
-import dev.stator.model.table.IndexSchema;
-import dev.stator.model.table.KeyAttribute;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.stator.client.experiment.bench.driver.Op;
-import java.util.Set;
-import java.util.stream.Stream;
-import dev.stator.model.table.TableSchema;
-import java.util.TreeMap;
 import dev.stator.client.experiment.workload.value.Value;
 import dev.stator.client.experiment.workload.value.ValueReader;
 import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.model.table.IndexSchema;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.TableSchema;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Compiles one request of a workload. It has the members of DynamoDB's API. Keys and index names
  * are checked if the table's schema is known; expressions are left to the server.
@@ -31,7 +32,8 @@ public final class RequestReader {
   private static final String CONDITION =
       " ConditionExpression ExpressionAttributeNames ExpressionAttributeValues ReturnValuesOnConditionCheckFailure";
   private static final String PROJECTION = " ProjectionExpression ExpressionAttributeNames";
-  private static final String WRITE = " ReturnValues ReturnItemCollectionMetrics ReturnConsumedCapacity";
+  private static final String WRITE =
+      " ReturnValues ReturnItemCollectionMetrics ReturnConsumedCapacity";
   private static final String PAGE =
       " IndexName FilterExpression ExpressionAttributeValues Select Limit ConsistentRead ExclusiveStartKey ReturnConsumedCapacity"
           + PROJECTION;
@@ -39,16 +41,21 @@ public final class RequestReader {
   /** The members of each operation and of its parts. Those before the slash are required. */
   private static final Map<String, String> MEMBERS =
       Map.ofEntries(
-          Map.entry("GetItem", "TableName Key / ConsistentRead ReturnConsumedCapacity" + PROJECTION),
+          Map.entry(
+              "GetItem", "TableName Key / ConsistentRead ReturnConsumedCapacity" + PROJECTION),
           Map.entry("PutItem", "TableName Item /" + CONDITION + WRITE),
           Map.entry("UpdateItem", "TableName Key / UpdateExpression" + CONDITION + WRITE),
           Map.entry("DeleteItem", "TableName Key /" + CONDITION + WRITE),
           Map.entry("Query", "TableName KeyConditionExpression / ScanIndexForward" + PAGE),
           Map.entry("Scan", "TableName / Segment TotalSegments" + PAGE),
           Map.entry("BatchGetItem", "RequestItems / ReturnConsumedCapacity"),
-          Map.entry("BatchWriteItem", "RequestItems / ReturnItemCollectionMetrics ReturnConsumedCapacity"),
+          Map.entry(
+              "BatchWriteItem",
+              "RequestItems / ReturnItemCollectionMetrics ReturnConsumedCapacity"),
           Map.entry("TransactGetItems", "TransactItems / ReturnConsumedCapacity"),
-          Map.entry("TransactWriteItems", "TransactItems / ReturnItemCollectionMetrics ReturnConsumedCapacity"),
+          Map.entry(
+              "TransactWriteItems",
+              "TransactItems / ReturnItemCollectionMetrics ReturnConsumedCapacity"),
           Map.entry("KeysAndAttributes", "Keys / ConsistentRead" + PROJECTION),
           Map.entry("PutRequest", "Item /"),
           Map.entry("DeleteRequest", "Key /"),
@@ -83,7 +90,17 @@ public final class RequestReader {
 
   private static Map<String, Op> operations() {
     var operations = new LinkedHashMap<String, Op>();
-    Stream.of(Op.GET, Op.PUT, Op.UPDATE, Op.DELETE, Op.QUERY, Op.SCAN, Op.BATCH_GET, Op.BATCH_PUT, Op.TRANSACT_GET, Op.TRANSACT)
+    Stream.of(
+            Op.GET,
+            Op.PUT,
+            Op.UPDATE,
+            Op.DELETE,
+            Op.QUERY,
+            Op.SCAN,
+            Op.BATCH_GET,
+            Op.BATCH_PUT,
+            Op.TRANSACT_GET,
+            Op.TRANSACT)
         .forEach(op -> operations.put(op.operation(), op));
     return Collections.unmodifiableMap(operations);
   }
@@ -104,7 +121,10 @@ public final class RequestReader {
 
   /** Compiles a PutItem of initial data. */
   public static Read put(
-      YamlValue table, YamlValue item, Map<String, Value> values, Map<String, TableSchema> schemas) {
+      YamlValue table,
+      YamlValue item,
+      Map<String, Value> values,
+      Map<String, TableSchema> schemas) {
     var reader = new RequestReader(Op.PUT, item, values, schemas);
     reader.useTable(table.text(), table);
     reader.out.json("{");
@@ -125,7 +145,8 @@ public final class RequestReader {
 
   private void members(String shape, YamlValue object) {
     var names = List.of(Objects.requireNonNull(MEMBERS.get(shape)).split(" ", -1));
-    var members = object.members(names.stream().filter(name -> !name.equals("/")).distinct().toList());
+    var members =
+        object.members(names.stream().filter(name -> !name.equals("/")).distinct().toList());
     names.subList(0, names.indexOf("/")).forEach(name -> object.require(members, name));
     var tableName = members.get("TableName");
     if (tableName != null) {
@@ -147,27 +168,33 @@ public final class RequestReader {
       case "Item", "Key" -> item(value, AttributeWriter.attributes(value), name.equals("Key"));
       case "ExclusiveStartKey", "ExpressionAttributeValues" -> {
         out.json("{");
-        AttributeWriter.attributes(value).forEach((key, attribute) -> {
-          out.name(key);
-          attributes.write(attribute);
-        });
+        AttributeWriter.attributes(value)
+            .forEach((key, attribute) -> {
+              out.name(key);
+              attributes.write(attribute);
+            });
         out.json("}");
       }
       case "ExpressionAttributeNames" -> {
         out.json("{");
-        value.texts().forEach((key, attribute) -> {
-          out.name(key);
-          out.string(attribute);
-        });
+        value
+            .texts()
+            .forEach((key, attribute) -> {
+              out.name(key);
+              out.string(attribute);
+            });
         out.json("}");
       }
       case "ConsistentRead", "ScanIndexForward" -> out.json(Boolean.toString(value.flag()));
-      case "Limit", "Segment", "TotalSegments" -> out.json(Long.toString(value.number(0, Integer.MAX_VALUE)));
+      case "Limit", "Segment", "TotalSegments" ->
+          out.json(Long.toString(value.number(0, Integer.MAX_VALUE)));
       case "IndexName" -> out.string(indexName(value));
       case "RequestItems" -> requestItems(value);
       case "Keys" -> list(value, (entry, key) -> item(entry, key, true));
       case "TransactItems" ->
-          actions(value, op.isWrite() ? List.of("Put", "Update", "Delete", "ConditionCheck") : List.of("Get"));
+          actions(
+              value,
+              op.isWrite() ? List.of("Put", "Update", "Delete", "ConditionCheck") : List.of("Get"));
       default -> out.string(fixedText(value));
     }
   }
@@ -214,7 +241,8 @@ public final class RequestReader {
         list,
         (entry, members) -> {
           if (members.size() != 1 || !kinds.containsAll(members.keySet())) {
-            throw entry.error(entry.subject() + " needs exactly one of " + String.join(", ", kinds) + ".");
+            throw entry.error(
+                entry.subject() + " needs exactly one of " + String.join(", ", kinds) + ".");
           }
           out.json("{");
           members.forEach((kind, action) -> {
@@ -277,7 +305,10 @@ public final class RequestReader {
     for (var key : schema.keys()) {
       String text = AttributeWriter.typed(item.require(members, key.name())).getValue().exactText();
       var own = references.getOrDefault(key.name(), List.of());
-      shape.append('\0').append(AttributeWriter.PLACEHOLDER.matcher(text).replaceAll("\1")).append(own.size());
+      shape
+          .append('\0')
+          .append(AttributeWriter.PLACEHOLDER.matcher(text).replaceAll("\1"))
+          .append(own.size());
       keyReferences.addAll(own);
     }
     out.key(shape.toString(), keyReferences, item);

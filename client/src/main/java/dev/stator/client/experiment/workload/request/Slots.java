@@ -1,5 +1,6 @@
 package dev.stator.client.experiment.workload.request;
 
+import dev.stator.client.experiment.workload.value.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import dev.stator.client.experiment.workload.value.Value;
+
 /**
  * Assigns the references of a request to slots, each of which is drawn once. A slot comes after the
  * slot that determines it.
@@ -69,7 +70,8 @@ final class Slots {
     boolean varies =
         varied == null
             ? !usedOutsideCopies.contains(Map.entry(value, reference.variant()))
-            : varied.stream().anyMatch(each -> each == value || (each.isColumn() && each.per() == value));
+            : varied.stream()
+                .anyMatch(each -> each == value || (each.isColumn() && each.per() == value));
     return varies ? copy.index() : -1;
   }
 
@@ -90,7 +92,10 @@ final class Slots {
           .place()
           .error(
               "'%s' can belong to '%s' or to '%s'. Add #2 to the one that it does not belong to, as in <%3$s#2>."
-                  .formatted(reference.value().name(), candidates.get(0).name(), candidates.get(1).name()));
+                  .formatted(
+                      reference.value().name(),
+                      candidates.get(0).name(),
+                      candidates.get(1).name()));
     }
     return candidates.isEmpty() ? per : candidates.getFirst();
   }

@@ -1,4 +1,7 @@
-/** Compiles the requests of a workload to bytes with gaps for its values. Start at {@link dev.stator.client.experiment.workload.request.RequestReader}. */
+/**
+ * Compiles the requests of a workload to bytes with gaps for its values. Start at {@link
+ * dev.stator.client.experiment.workload.request.RequestReader}.
+ */
 @NullMarked
 package dev.stator.client.experiment.workload.request;
 

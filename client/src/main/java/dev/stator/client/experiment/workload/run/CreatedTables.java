@@ -1,23 +1,24 @@
 package dev.stator.client.experiment.workload.run;
 
-import java.util.HashMap;
-import java.util.HashSet;
-import dev.stator.client.CommandFailure;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.time.Duration;
-import dev.stator.proto.json.JsonMappers;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Objects;
-import dev.stator.runtime.retry.Poll;
+import dev.stator.client.CommandFailure;
 import dev.stator.client.support.discovery.Routers;
-import java.util.Set;
 import dev.stator.client.support.table.TableClient;
 import dev.stator.model.throughput.TableLimits;
+import dev.stator.proto.json.JsonMappers;
+import dev.stator.runtime.retry.Poll;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
 /**
  * The tables that a run has created. Only these lose their limits for the initial data, and only
  * these are deleted. A table is identified by its TableId, because another can take its name.
@@ -91,11 +92,10 @@ public final class CreatedTables {
   }
 
   /** Waits until every router has the change. An empty value removes the tag. */
-  private void setEnforceTag(String table, String value)
-      throws InterruptedException {
+  private void setEnforceTag(String table, String value) throws InterruptedException {
     var client = new TableClient(routers, table);
     var resource = resource(table);
-var request = resource.deepCopy();
+    var request = resource.deepCopy();
     if (value.isEmpty()) {
       request.putArray("TagKeys").add(TableLimits.ENFORCE_TAG);
     } else {
@@ -103,10 +103,11 @@ var request = resource.deepCopy();
     }
     client.awaitActive();
     String operation = value.isEmpty() ? "UntagResource" : "TagResource";
-routers.client(TIMEOUT, TIMEOUT).call(operation, request.toString()).require(operation);
+    routers.client(TIMEOUT, TIMEOUT).call(operation, request.toString()).require(operation);
     for (var endpoint : routers.endpoints()) {
       var router = new Routers(List.of(endpoint), routers.security());
-      var seen = Poll.of(TIMEOUT, POLL_INTERVAL).until(() -> enforceTag(router, resource), value::equals);
+      var seen =
+          Poll.of(TIMEOUT, POLL_INTERVAL).until(() -> enforceTag(router, resource), value::equals);
       if (!seen.equals(value)) {
         throw new CommandFailure(
             endpoint + " does not show the changed tags of " + table + ".",
@@ -140,11 +141,13 @@ routers.client(TIMEOUT, TIMEOUT).call(operation, request.toString()).require(ope
     client.awaitActive();
     var current = client.require("DescribeTable", client.request().toString()).path("Table");
     if (!current.path("TableId").asText().equals(id)) {
-      progress.accept("warning: " + table + " is kept, because it was created again during the run");
+      progress.accept(
+          "warning: " + table + " is kept, because it was created again during the run");
       return;
     }
     if (current.path("DeletionProtectionEnabled").asBoolean()) {
-      client.require("UpdateTable", client.request().put("DeletionProtectionEnabled", false).toString());
+      client.require(
+          "UpdateTable", client.request().put("DeletionProtectionEnabled", false).toString());
       client.awaitActive();
     }
     client.require("DeleteTable", client.request().toString());

@@ -1,12 +1,13 @@
 package dev.stator.client.experiment.workload.run;
 
-import dev.stator.client.experiment.workload.value.DrawContext;
 import dev.stator.client.experiment.bench.driver.LaneOperation;
-import org.jspecify.annotations.Nullable;
 import dev.stator.client.experiment.bench.driver.Op;
-import dev.stator.client.experiment.workload.Requests;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.workload.Requests;
+import dev.stator.client.experiment.workload.value.DrawContext;
+import org.jspecify.annotations.Nullable;
+
 /** Puts the items of one entry of {@code data}. It ends at the first failure. */
 final class DataWork implements Work {
   private final Requests.Data data;

@@ -1,24 +1,25 @@
 package dev.stator.client.experiment.workload.run;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import dev.stator.client.experiment.workload.value.DrawContext;
-import dev.stator.runtime.text.Figures;
-import dev.stator.client.experiment.bench.driver.LaneOperation;
-import java.util.List;
 import dev.stator.client.experiment.bench.LoggedWork;
-import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
+import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Op;
-import java.util.regex.Pattern;
-import dev.stator.client.experiment.result.PatternRecorder;
-import dev.stator.client.experiment.workload.Requests;
 import dev.stator.client.experiment.bench.driver.Result;
-import dev.stator.client.experiment.result.ResultRecorder;
-import dev.stator.client.experiment.traffic.TrafficLog;
-import dev.stator.client.experiment.workload.value.Weights;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.result.PatternRecorder;
+import dev.stator.client.experiment.result.ResultRecorder;
+import dev.stator.client.experiment.traffic.ApiCall;
+import dev.stator.client.experiment.traffic.TrafficLog;
+import dev.stator.client.experiment.workload.Requests;
+import dev.stator.client.experiment.workload.value.DrawContext;
+import dev.stator.client.experiment.workload.value.Weights;
+import dev.stator.runtime.text.Figures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /** Chooses the pattern and the values of each operation. */
 final class PatternWork implements Work {
   /** Multiples of this, modulo 2^64, give each pattern its share even in a short period. */
@@ -60,7 +61,8 @@ final class PatternWork implements Work {
               new LongAdder(),
               new LongAdder()));
     }
-    this.weights = new Weights(requests.patterns().stream().map(Requests.AccessPattern::weight).toList());
+    this.weights =
+        new Weights(requests.patterns().stream().map(Requests.AccessPattern::weight).toList());
     this.context = context;
     this.offset = context.random(0).nextLong();
     this.startNanos = startNanos;
@@ -75,7 +77,8 @@ final class PatternWork implements Work {
     var entry = entries.get(chosen[lane]);
     var request = entry.pattern().request();
     long[] positions = operation.setGenerated(request.op(), request);
-    request.draw(positions, context, context.random(number), Math.max(0, System.nanoTime() - startNanos));
+    request.draw(
+        positions, context, context.random(number), Math.max(0, System.nanoTime() - startNanos));
     operation.pattern = entry.recorder();
     return true;
   }

@@ -1,20 +1,21 @@
 package dev.stator.client.experiment.workload.run;
 
-import java.util.UUID;
-import java.util.ArrayList;
-import dev.stator.client.experiment.workload.request.CompiledRequest;
-import dev.stator.client.experiment.workload.value.DrawContext;
-import java.time.Duration;
-import dev.stator.client.support.http.DynamoClient;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.stator.client.experiment.bench.driver.Op;
 import dev.stator.client.experiment.workload.Requests;
-import dev.stator.client.support.discovery.Routers;
-import java.util.Set;
+import dev.stator.client.experiment.workload.request.CompiledRequest;
+import dev.stator.client.experiment.workload.value.DrawContext;
 import dev.stator.client.experiment.workload.value.Share;
 import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.client.support.discovery.Routers;
+import dev.stator.client.support.http.DynamoClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
 /**
  * Lets the server validate one sample of each request before the load, and changes no item. A read
  * is sent as it is. A write names a table that does not exist: DynamoDB validates expressions and
@@ -22,7 +23,8 @@ import dev.stator.client.experiment.yaml.YamlValue;
  */
 final class RequestCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Set<String> INVALID = Set.of("ValidationException", "SerializationException");
+  private static final Set<String> INVALID =
+      Set.of("ValidationException", "SerializationException");
 
   private final DynamoClient client;
   private final DrawContext context;
@@ -66,7 +68,8 @@ final class RequestCheck {
     }
     if (request.remove("RequestItems") instanceof ObjectNode byTable) {
       var renamed = request.putObject("RequestItems");
-      byTable.forEachEntry((table, writes) -> renamed.set(missingPrefix + tables.indexOf(table), writes));
+      byTable.forEachEntry(
+          (table, writes) -> renamed.set(missingPrefix + tables.indexOf(table), writes));
     }
   }
 }

@@ -1,41 +1,41 @@
 package dev.stator.client.experiment.workload.run;
 
-import dev.stator.client.experiment.traffic.ApiCall;
-import dev.stator.client.experiment.bench.LoadMeasurement;
-import java.util.Arrays;
-import dev.stator.client.experiment.bench.driver.Arrivals;
 import dev.stator.client.CommandFailure;
-import java.util.function.Consumer;
-import dev.stator.client.experiment.workload.value.DrawContext;
-import dev.stator.client.experiment.bench.driver.DriverSettings;
-import java.time.Duration;
-import dev.stator.client.experiment.fault.FaultSchedule;
-import dev.stator.runtime.text.Figures;
-import dev.stator.client.experiment.bench.GapMeter;
-import java.util.HashMap;
-import org.HdrHistogram.Histogram;
-import java.util.List;
-import dev.stator.client.experiment.bench.driver.LoadDriverPool;
-import dev.stator.client.experiment.result.LoadResult;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.stator.client.experiment.bench.driver.OpenConnections;
-import dev.stator.client.support.cluster.ProcessCpu;
-import dev.stator.model.settings.Quantity;
-import dev.stator.client.experiment.bench.driver.RequestTemplate;
-import dev.stator.client.experiment.workload.Requests;
-import dev.stator.client.experiment.result.ResultRecorder;
-import dev.stator.client.experiment.bench.driver.RetryPolicy;
-import dev.stator.client.experiment.bench.workload.RetryThrottled;
-import dev.stator.client.support.discovery.Routers;
-import dev.stator.client.experiment.workload.value.Share;
-import dev.stator.client.support.table.TableClient;
-import dev.stator.model.table.TableSchema;
 import dev.stator.client.TerminalText;
+import dev.stator.client.experiment.bench.GapMeter;
+import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.Ticker;
+import dev.stator.client.experiment.bench.driver.Arrivals;
+import dev.stator.client.experiment.bench.driver.DriverSettings;
+import dev.stator.client.experiment.bench.driver.LoadDriverPool;
+import dev.stator.client.experiment.bench.driver.OpenConnections;
+import dev.stator.client.experiment.bench.driver.RequestTemplate;
+import dev.stator.client.experiment.bench.driver.RetryPolicy;
 import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.bench.workload.RetryThrottled;
+import dev.stator.client.experiment.fault.FaultSchedule;
+import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.result.ResultRecorder;
+import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.TrafficLog;
+import dev.stator.client.experiment.workload.Requests;
 import dev.stator.client.experiment.workload.WorkloadPlan;
+import dev.stator.client.experiment.workload.value.DrawContext;
+import dev.stator.client.experiment.workload.value.Share;
+import dev.stator.client.support.cluster.ProcessCpu;
+import dev.stator.client.support.discovery.Routers;
+import dev.stator.client.support.table.TableClient;
+import dev.stator.model.settings.Quantity;
+import dev.stator.model.table.TableSchema;
+import dev.stator.runtime.text.Figures;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /** One generator's run of a workload. Call {@link #check}, {@link #loadData} and {@link #send}. */
 public final class WorkloadRun {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
@@ -69,7 +69,8 @@ public final class WorkloadRun {
   private final ResultRecorder recorder = new ResultRecorder();
 
   private WorkloadRun(
-      WorkloadPlan plan, Routers routers, Generator generator, Consumer<String> progress) throws InterruptedException {
+      WorkloadPlan plan, Routers routers, Generator generator, Consumer<String> progress)
+      throws InterruptedException {
     this.plan = plan;
     this.routers = routers;
     this.generator = generator;
@@ -106,7 +107,10 @@ public final class WorkloadRun {
   /** Writes the items of {@code data}. */
   public void loadData(CreatedTables created) throws InterruptedException {
     var tables =
-        requests.data().stream().flatMap(data -> data.request().tables().stream()).distinct().toList();
+        requests.data().stream()
+            .flatMap(data -> data.request().tables().stream())
+            .distinct()
+            .toList();
     created.withoutLimits(
         tables,
         () -> {
@@ -170,7 +174,8 @@ public final class WorkloadRun {
     announce();
     long start = System.nanoTime();
     long stop = start + plan.stages().duration().toNanos();
-    var work = new PatternWork(requests, context, recorder, traffic, generator.connections(), start);
+    var work =
+        new PatternWork(requests, context, recorder, traffic, generator.connections(), start);
     var gap = new GapMeter(start);
     gap.stopAt(stop);
     recorder.start(start);
@@ -178,7 +183,9 @@ public final class WorkloadRun {
     long cpuBefore = cpuMicros();
     var drivers =
         LoadDriverPool.start(
-            settings(RetryPolicy.SDK.withAttempts(plan.attempts()), Arrivals.withBacklog(start, perSecond, ATTEMPT_TIMEOUT)),
+            settings(
+                RetryPolicy.SDK.withAttempts(plan.attempts()),
+                Arrivals.withBacklog(start, perSecond, ATTEMPT_TIMEOUT)),
             work,
             new LoadDriverPool.Crew(generator.connections(), generator.threads(), plan.seed()),
             gap::acknowledged,
@@ -213,7 +220,8 @@ public final class WorkloadRun {
                 Quantity.formatMillis(plan.stages().duration().toMillis()),
                 divisor == 1
                     ? ""
-                    : ", which is 1/%d of %s/s".formatted(divisor, Figures.count(plan.stages().peakRate()))));
+                    : ", which is 1/%d of %s/s"
+                        .formatted(divisor, Figures.count(plan.stages().peakRate()))));
   }
 
   private LoadResult result(long[] perSecond) {

@@ -1,25 +1,26 @@
 package dev.stator.client.experiment.workload.value;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import dev.stator.model.Bytes;
-import java.util.function.Consumer;
-import dev.stator.archive.text.format.FileFormat;
-import java.nio.file.Files;
-import dev.stator.model.item.ItemReader;
 import dev.stator.archive.text.ItemSource;
-import dev.stator.model.table.KeyAttribute;
-import dev.stator.model.table.KeyType;
-import java.util.List;
-import dev.stator.archive.text.format.LocalFiles;
 import dev.stator.archive.text.MalformedFileException;
-import java.util.Map;
-import java.nio.file.Path;
 import dev.stator.archive.text.ReadOptions;
 import dev.stator.archive.text.Row;
+import dev.stator.archive.text.format.FileFormat;
+import dev.stator.archive.text.format.LocalFiles;
 import dev.stator.client.TerminalText;
-import dev.stator.model.item.ValueType;
 import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.item.ItemReader;
+import dev.stator.model.item.ValueType;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeyType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
 /** Reads one column of a file as {@code stator import} does, which detects its dialect. */
 final class CsvCells {
   /** Limits the memory of one column. Each cell also counts with its overhead. */
@@ -73,7 +74,8 @@ final class CsvCells {
       }
       bytes += cell.length() + CELL_OVERHEAD_BYTES;
       if (bytes > BYTES_MAX) {
-        throw place.error(file + ":" + row.line() + ": The file is too large. End it before this line.");
+        throw place.error(
+            file + ":" + row.line() + ": The file is too large. End it before this line.");
       }
       cells.add(cell);
     }

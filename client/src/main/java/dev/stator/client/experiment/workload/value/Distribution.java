@@ -1,9 +1,10 @@
 package dev.stator.client.experiment.workload.value;
 
-import org.jspecify.annotations.Nullable;
-import java.util.random.RandomGenerator;
-import java.util.concurrent.ThreadLocalRandom;
 import dev.stator.client.experiment.bench.keys.Zipfian;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
 /** Draws a position from 0 to {@code size - 1}. Skewed distributions favour position 0. */
 sealed interface Distribution {
   long draw(RandomGenerator random, long size, long elapsedNanos);

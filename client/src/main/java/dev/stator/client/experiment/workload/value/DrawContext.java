@@ -1,10 +1,11 @@
 package dev.stator.client.experiment.workload.value;
 
-import java.util.concurrent.ConcurrentHashMap;
 import dev.stator.client.experiment.bench.workload.InsertCounter;
 import java.util.Map;
-import java.util.random.RandomGenerator;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
+
 /**
  * The seed and the sequences of one generator. A sequence continues after the numbers that the
  * initial data has used. Of n generators, each takes every nth number, so they need no

@@ -1,8 +1,9 @@
 package dev.stator.client.experiment.workload.value;
 
-import org.jspecify.annotations.Nullable;
-import java.util.random.RandomGenerator;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A named generator. Its distribution draws a position, and its format turns the position into
  * text. Values with the same population give the same meaning to a position, so one can read the
@@ -77,7 +78,8 @@ public final class Value {
    *
    * @param perPosition the position of {@link #per}, if there is one
    */
-  public long draw(DrawContext context, RandomGenerator random, long elapsedNanos, long perPosition) {
+  public long draw(
+      DrawContext context, RandomGenerator random, long elapsedNanos, long perPosition) {
     if (isColumn()) {
       return perPosition;
     }

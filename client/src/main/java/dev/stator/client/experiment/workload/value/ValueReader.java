@@ -1,19 +1,20 @@
 package dev.stator.client.experiment.workload.value;
 
+import dev.stator.client.experiment.bench.keys.Zipfian;
+import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.model.settings.Quantity;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.function.Consumer;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import dev.stator.model.settings.Quantity;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import dev.stator.client.experiment.yaml.YamlValue;
-import dev.stator.client.experiment.bench.keys.Zipfian;
+import org.jspecify.annotations.Nullable;
+
 /** Reads the section {@code values}. A value can refer only to earlier ones. */
 public final class ValueReader {
   /** The form of a value's name. */
@@ -71,14 +72,15 @@ public final class ValueReader {
                   name,
                   values.isEmpty()
                       ? "Define it under 'values', before its first use there."
-                      : "The values defined so far are " + String.join(", ", values.keySet()) + "."));
+                      : "The values defined so far are "
+                          + String.join(", ", values.keySet())
+                          + "."));
     }
     return value;
   }
 
   private Value value(String name, YamlValue definition) {
-    var kinds =
-        definition.members(_ -> {}).keySet().stream().filter(OPTIONS::containsKey).toList();
+    var kinds = definition.members(_ -> {}).keySet().stream().filter(OPTIONS::containsKey).toList();
     if (kinds.size() != 1) {
       throw definition.error(
           "%s needs exactly one of %s, such as {uniform: 1000}."
@@ -125,7 +127,8 @@ public final class ValueReader {
     var range = argument.range(text -> Quantity.parse(text, Map.of()), example);
     long first = argument.text().contains("..") ? range.from() : 1;
     if (first > range.to() || range.to() > NUMBER_MAX) {
-      throw argument.error(argument.subject() + " must have from 1 to 10^15 numbers, in rising order.");
+      throw argument.error(
+          argument.subject() + " must have from 1 to 10^15 numbers, in rising order.");
     }
     long size = range.to() - first + 1;
     var format = numberFormat(name, first, members);
@@ -140,13 +143,15 @@ public final class ValueReader {
       throw argument.error("'" + other.name() + "' is a time, which has no keys to choose from.");
     }
     if (members.containsKey("digits") || members.containsKey("format")) {
-      throw argument.error("Remove 'digits' and 'format'. The value has those of '" + other.name() + "'.");
+      throw argument.error(
+          "Remove 'digits' and 'format'. The value has those of '" + other.name() + "'.");
     }
     if (other.size() == 0 && (members.containsKey("per") || members.containsKey("every"))) {
       throw argument.error("'per' and 'every' cannot be used with a sequence, because it grows.");
     }
     var distribution = distribution(kind, other.size(), members);
-    return new Value(name, other.population(), other.size(), distribution, other.format(), per(members));
+    return new Value(
+        name, other.population(), other.size(), distribution, other.format(), per(members));
   }
 
   private static Distribution distribution(String kind, long size, Map<String, YamlValue> members) {
@@ -164,7 +169,8 @@ public final class ValueReader {
 
   private static double share(YamlValue value) {
     if (!value.text().endsWith("%") || value.weight() > 100) {
-      throw value.error("'share' must be a percentage up to 100%, such as 50%, not '" + value.text() + "'.");
+      throw value.error(
+          "'share' must be a percentage up to 100%, such as 50%, not '" + value.text() + "'.");
     }
     return value.weight() / 100;
   }
@@ -185,16 +191,19 @@ public final class ValueReader {
     var texts = new ArrayList<String>();
     var weights = new ArrayList<Double>();
     if (argument.isMapping()) {
-      argument.members(_ -> {}).forEach((text, weight) -> {
-        texts.add(text);
-        weights.add(weight.weight());
-      });
+      argument
+          .members(_ -> {})
+          .forEach((text, weight) -> {
+            texts.add(text);
+            weights.add(weight.weight());
+          });
     } else {
       argument.list().forEach(entry -> texts.add(entry.text()));
       weights.addAll(Collections.nCopies(texts.size(), 1.0));
     }
     if (texts.isEmpty()) {
-      throw argument.error("'one-of' needs a list such as [A, B], or weights such as {A: 9, B: 1}.");
+      throw argument.error(
+          "'one-of' needs a list such as [A, B], or weights such as {A: 9, B: 1}.");
     }
     var distribution = new Distribution.Weighted(new Weights(weights));
     return new Value(name, null, texts.size(), distribution, new Format.Texts(texts), per);
@@ -205,8 +214,8 @@ public final class ValueReader {
         Stream.of(Format.Time.values())
             .filter(form -> form.name().equalsIgnoreCase(argument.text()))
             .findFirst()
-            .orElseThrow(() ->
-                argument.error("'time' must be iso, minute, hour, date, seconds or millis."));
+            .orElseThrow(
+                () -> argument.error("'time' must be iso, minute, hour, date, seconds or millis."));
     long millis = offset == null ? 0 : offsetMillis(offset);
     return new Value(name, null, 0, new Distribution.Clock(millis), format, null);
   }
@@ -214,18 +223,22 @@ public final class ValueReader {
   private static long offsetMillis(YamlValue offset) {
     long limit = Duration.ofDays(3_650).toMillis();
     return Quantity.millis(offset.text())
-        .filter(millis -> offset.text().matches(".*[a-zA-Z]") && millis >= -limit && millis <= limit)
+        .filter(
+            millis -> offset.text().matches(".*[a-zA-Z]") && millis >= -limit && millis <= limit)
         .orElseThrow(() ->
-            offset.error("'offset' must be a time with a unit, such as 30d or -1h, of at most 3650d."));
+            offset.error(
+                "'offset' must be a time with a unit, such as 30d or -1h, of at most 3650d."));
   }
 
   private static Value filler(String name, YamlValue argument, @Nullable Value per) {
-    var range = argument.range(Quantity::bytes, "a size such as 500 or 2KiB, or a range such as 100..900");
+    var range =
+        argument.range(Quantity::bytes, "a size such as 500 or 2KiB, or a range such as 100..900");
     if (range.from() > range.to() || range.to() > Format.Filler.BYTES_MAX) {
       throw argument.error("'size' must be at most 400KiB, and a range must rise.");
     }
     var format = new Format.Filler((int) range.from(), (int) range.to());
-    return new Value(name, null, range.to() - range.from() + 1, new Distribution.Uniform(), format, per);
+    return new Value(
+        name, null, range.to() - range.from() + 1, new Distribution.Uniform(), format, per);
   }
 
   /** The columns of a file depend on one unnamed value, so that a request uses a single row. */
@@ -235,7 +248,8 @@ public final class ValueReader {
     var format = new Format.Texts(cells);
     var row =
         rows.computeIfAbsent(
-            file, _ -> new Value(name, null, cells.size(), new Distribution.Uniform(), format, null));
+            file,
+            _ -> new Value(name, null, cells.size(), new Distribution.Uniform(), format, null));
     if (row.size() != cells.size()) {
       throw column.error(file + " has another number of rows for the value '" + row.name() + "'.");
     }

@@ -2,6 +2,7 @@ package dev.stator.client.experiment.workload.value;
 
 import java.util.Arrays;
 import java.util.List;
+
 /** Chooses among alternatives in proportion to their weights. Immutable. */
 public final class Weights {
   private final double[] sums;
