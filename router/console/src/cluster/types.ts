@@ -131,6 +131,7 @@ export interface Replica {
   appliedIndex: number;
   lag: number;
   fault: string;
+  vote: 'VOTER' | 'JOINING' | 'LEAVING' | 'NONE' | 'UNKNOWN';
 }
 
 /** The distribution of a partition's load over its keys. */

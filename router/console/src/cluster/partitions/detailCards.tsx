@@ -67,6 +67,7 @@ const REPLICA_COLUMNS: Column<Replica>[] = [
   { id: 'node', header: 'Node', cell: (replica) => replica.nodeId },
   { id: 'az', header: 'Zone', cell: (replica) => replica.az },
   { id: 'role', header: 'Role', cell: role },
+  { id: 'vote', header: 'Vote', cell: (replica) => sentenceCase(replica.vote) },
   {
     id: 'applied',
     header: 'Applied index',
@@ -91,9 +92,9 @@ export function ReplicaCard({ detail }: DetailProps): JSX.Element {
   const { status } = detail;
   const replicas =
     status?.replicas ??
-    detail.partition.replicas.map((nodeId) => {
+    detail.partition.replicas.map((nodeId): Replica => {
       const az = detail.nodes.find((node) => node.id === nodeId)?.az ?? '';
-      return { nodeId, az, role: 'UNKNOWN', appliedIndex: -1, lag: 0, fault: '' };
+      return { nodeId, az, role: 'UNKNOWN', appliedIndex: -1, lag: 0, fault: '', vote: 'UNKNOWN' };
     });
   const indexLag = status?.indexLagMillis
     ? ` Global indexes lag by ${formatDuration(status.indexLagMillis)}.`

@@ -159,12 +159,12 @@ class JobCrashTest {
     dies(point, cluster.nodes(), move());
   }
 
-  /** With four voters, the one who came or the one who leads. */
+  /** The target or the leader dies during the joint configuration. */
   @Soak
   @ParameterizedTest
   @Order(3)
   @ValueSource(booleans = {false, true})
-  void oneOfFourVotersDies(boolean leads) throws Exception {
+  void aVoterOfTheJointConfigurationDies(boolean leads) throws Exception {
     var move = move();
     var leader =
         cluster.largest().partition().replicas().stream()

@@ -157,7 +157,11 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     if (joined == null || !voterChange.isDone() || term == 0 || term != servingTerm()) {
       return CompletableFuture.completedFuture(false);
     }
-    var ids = new HashSet<>(status().voters());
+    var status = status();
+    if (status.isJoint()) { // an earlier leader's change, which ends by itself
+      return CompletableFuture.completedFuture(false);
+    }
+    var ids = new HashSet<>(status.voters());
     if (votes) {
       ids.add(memberId);
     } else {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     Long#MAX_VALUE} before the first request
  * @param alive false once the replica was stopped by a failure
  * @param fault what stopped it, or empty
+ * @param joining the voters that only the new half of a joint configuration has
+ * @param leaving the voters that only the old half of a joint configuration has
  */
 public record GroupStatus(
     String role,
@@ -26,7 +28,9 @@ public record GroupStatus(
     List<String> voters,
     long leaderContactMillis,
     boolean alive,
-    String fault) {
+    String fault,
+    List<String> joining,
+    List<String> leaving) {
   /**
    * The role of a replica that is suspended because the group has conflicting histories. It must be
    * kept until an operator has chosen one.
@@ -35,6 +39,17 @@ public record GroupStatus(
 
   public GroupStatus {
     voters = List.copyOf(voters);
+    joining = List.copyOf(joining);
+    leaving = List.copyOf(leaving);
+  }
+
+  /** A group whose configuration is not joint. */
+  public GroupStatus(String role, @Nullable String leader, boolean serving, long term, long committedIndex, long appliedIndex, List<String> voters, long leaderContactMillis, boolean alive, String fault) {
+    this(role, leader, serving, term, committedIndex, appliedIndex, voters, leaderContactMillis, alive, fault, List.of(), List.of());
+  }
+
+  public boolean isJoint() {
+    return !joining.isEmpty() || !leaving.isEmpty();
   }
 
   public boolean hasConflict() {

@@ -188,15 +188,20 @@ public interface ReplicatedLog<R> {
   }
 
   /**
-   * Changes the voters to {@code peers}, replacing at most one. The new voter joins before the old
-   * one leaves, so there may be an extra voter if this completes with false; a repeated call
-   * continues from there. A leader does not remove itself: it transfers leadership to a remaining
-   * voter and completes with false, and the call must be repeated there.
+   * Changes the voters to {@code peers}, replacing at most one. Completes with true once they are
+   * committed. After false, the change may be partly done or still complete by itself, and a
+   * repeated call continues from there. A leader does not remove itself: it transfers leadership to
+   * a remaining voter and completes with false, and the call must be repeated there.
    *
    * @param term as for {@link #propose}. No step starts in another term. {@link #ANY_TERM} means
    *     the current one
    */
-  CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers);
+  CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers, VoterReplacement replacement);
+
+  /** Changes the voters in the way that is safe with members of every release. */
+  default CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers) {
+    return changeVoters(term, peers, VoterReplacement.ADD_THEN_REMOVE);
+  }
 
   /**
    * Stops this replica permanently because its state is wrong or unreadable, as a failed apply

@@ -50,8 +50,8 @@ class MembershipFaultsTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
 
-  /** The addition and the removal each log a joint configuration and a final one. */
-  private static final int CONFIGURATIONS_PER_MOVE = 4;
+  /** Each step of a move logs a joint configuration and a final one. */
+  private static final int CONFIGURATIONS_PER_STEP = 2;
 
   @TempDir Path dir;
   @AutoClose private final RpcHooks hooks = new RpcHooks();
@@ -64,6 +64,7 @@ class MembershipFaultsTest {
   private final List<String> history = new ArrayList<>();
   private int lastProposed;
   private Random random;
+  private VoterReplacement replacement;
   private List<Peer> voters;
 
   /** Guarded by this. */
@@ -109,10 +110,12 @@ class MembershipFaultsTest {
     cluster.start(joining, List.of());
     var lagging = shuffled(ids(voters)).subList(0, random.nextInt(2));
     var departing = voters.set(random.nextInt(voters.size()), joining);
-    int messages = 1 + random.nextInt(CONFIGURATIONS_PER_MOVE * voters.size());
+    boolean joint = random.nextInt(3) > 0;
+    replacement = joint ? VoterReplacement.JOINT : VoterReplacement.ADD_THEN_REMOVE;
+    int messages = 1 + random.nextInt((joint ? 1 : 2) * CONFIGURATIONS_PER_STEP * voters.size());
     history.add(
-        "move %s to %s without %s, cut at message %d"
-            .formatted(departing.id(), joining.id(), lagging, messages));
+        "%s move %s to %s without %s, cut at message %d"
+            .formatted(replacement, departing.id(), joining.id(), lagging, messages));
     isolate(lagging);
     cutAfter(messages);
     await("the move is interrupted or finishes", () -> isCut() || advanceMove());
@@ -193,7 +196,7 @@ class MembershipFaultsTest {
       var log = cluster.log(leader);
       if (changing.add(log)) {
         var _ =
-            log.changeVoters(ANY_TERM, List.copyOf(voters))
+            log.changeVoters(ANY_TERM, List.copyOf(voters), replacement)
                 .whenComplete((_, _) -> changing.remove(log));
       }
     }

@@ -1,4 +1,5 @@
 package dev.stator.proto.node;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ReplicasPerNode;
@@ -156,6 +157,8 @@ public final class NodeCodec {
         .setVerifyingVectors(replica.verifyingVectors())
         .setVoteRestricted(progress.voteRestricted())
         .addAllAwaitedVoters(progress.awaitedVoters())
+        .addAllJoiningVoters(replica.transition().joining())
+        .addAllLeavingVoters(replica.transition().leaving())
         .build();
   }
 
@@ -191,7 +194,8 @@ public final class NodeCodec {
             message.hasLagMillis() ? message.getLagMillis() : -1,
             message.getVoteRestricted(),
             message.getAwaitedVotersList()),
-        FaultCauseCodec.decode(message.getFaultCause(), message.getFault()));
+        FaultCauseCodec.decode(message.getFaultCause(), message.getFault()),
+VoterTransition.of(message.getJoiningVotersList(), message.getLeavingVotersList()));
   }
 
   private static ReplicaStatus.Snapshot encode(SnapshotProgress snapshot) {

@@ -171,6 +171,7 @@ final class ReplicaList extends AbstractList<ReplicaReport> implements RandomAcc
         replica.verifyingVectors(),
         new ReplicaProgress(
             /* lagMillis= */ counters[1], progress.voteRestricted(), progress.awaitedVoters()),
-        replica.cause());
+        replica.cause(),
+ replica.transition());
   }
 }

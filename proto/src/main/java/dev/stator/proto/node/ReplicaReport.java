@@ -1,4 +1,5 @@
 package dev.stator.proto.node;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.recovery.FaultCause;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     {@link #REMOVED} when there is none
  * @param leader node id of the leader, when known
  * @param serving leader with a valid lease that has waited out its predecessor's
- * @param voters node ids of the configuration in the log
+ * @param voters node ids of the configuration in the log, without those of the {@code transition}
  * @param leaderContactMillis since the leader was last heard of; 0 on the leader
  * @param alive false once the replica was stopped by a failure
  * @param end null for the last partition
@@ -49,7 +50,8 @@ public record ReplicaReport(
     int semanticsVersion,
     boolean verifyingVectors,
     ReplicaProgress progress,
-    FaultCause cause) {
+    FaultCause cause,
+    VoterTransition transition) {
   /** Role of a replica that the node should have and could not open. */
   public static final String NOT_OPEN = "CLOSED";
 
@@ -108,7 +110,8 @@ public record ReplicaReport(
         semanticsVersion,
         verifyingVectors,
         progress,
-        FaultCause.OTHER);
+        FaultCause.OTHER,
+ VoterTransition.NONE);
   }
 
   /** A replica of the oldest semantics version that is not receiving a snapshot. */
@@ -155,6 +158,14 @@ public record ReplicaReport(
   }
 
   public ReplicaReport withCause(FaultCause other) {
+    return with(other, transition);
+  }
+
+  public ReplicaReport withTransition(VoterTransition other) {
+    return with(cause, other);
+  }
+
+  private ReplicaReport with(FaultCause otherCause, VoterTransition otherTransition) {
     return new ReplicaReport(
         partitionId,
         role,
@@ -177,7 +188,13 @@ public record ReplicaReport(
         semanticsVersion,
         verifyingVectors,
         progress,
-        other);
+        otherCause,
+        otherTransition);
+  }
+
+  /** Returns the voters, including those that join or leave. */
+  public List<String> allVoters() {
+    return transition.all(voters);
   }
 
   /** Whether the replica stopped at data of a newer release. Rebuilding it would not help. */

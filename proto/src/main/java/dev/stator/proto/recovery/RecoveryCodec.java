@@ -1,4 +1,5 @@
 package dev.stator.proto.recovery;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
@@ -124,6 +125,8 @@ public final class RecoveryCodec {
             .setConflict(conflict)
             .setFault(replica.fault())
             .addAllVoters(replica.voters())
+.addAllJoiningVoters(replica.transition().joining())
+.addAllLeavingVoters(replica.transition().leaving())
             .setTerm(replica.term())
             .setLastTerm(replica.lastTerm())
             .setLastIndex(replica.lastIndex())
@@ -158,7 +161,8 @@ public final class RecoveryCodec {
         message.getLeaderContactMillis(),
         message.getRangeEpoch(),
         message.hasEnd() ? WireBytes.in(message.getEnd()) : null,
-        FaultCauseCodec.decode(message.getFaultCause(), message.getFault()));
+        FaultCauseCodec.decode(message.getFaultCause(), message.getFault()),
+VoterTransition.of(message.getJoiningVotersList(), message.getLeavingVotersList()));
   }
 
   public static AbandonedReplicasReply encode(AbandonedReplicas abandoned) {

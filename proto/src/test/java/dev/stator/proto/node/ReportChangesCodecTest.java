@@ -1,4 +1,5 @@
 package dev.stator.proto.node;
+import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -93,6 +94,7 @@ class ReportChangesCodecTest {
         values[19] == 0 ? 1 : 2,
         values[20] == 0,
         new ReplicaProgress(values[1], values[21] == 0, List.of("n" + values[22])),
-        values[22] == 0 ? FaultCause.OTHER : FaultCause.missingKey(7));
+        values[22] == 0 ? FaultCause.OTHER : FaultCause.missingKey(7),
+values[22] == 0 ? VoterTransition.NONE : VoterTransition.of(List.of("n4"), List.of("n3")));
   }
 }

@@ -40,7 +40,7 @@ public enum Failpoint {
   JOINING_LISTED,
   /** A replica has received part of a snapshot. */
   COPYING,
-  /** The number of voters is even: the new voter has joined, and the old one has not left. */
+  /** The joint configuration that adds a voter is applied, and the old voter has not left. */
   VOTER_JOINED,
   /** The voters have changed, but the control plane does not know yet. */
   VOTERS_CHANGED,

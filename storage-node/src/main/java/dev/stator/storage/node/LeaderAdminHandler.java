@@ -1,4 +1,5 @@
 package dev.stator.storage.node;
+import dev.stator.replication.VoterReplacement;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.encryption.KeyUnavailableException;
@@ -36,6 +37,9 @@ public final class LeaderAdminHandler {
 
   /** A change of voters that takes longer is answered with its progress. */
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(1);
+
+  /** The first cluster version in which every new leader keeps a joint configuration. */
+  private static final int JOINT_REPLACEMENT_SINCE_VERSION = 5;
 
   /**
    * The last change of voters. It runs until the new voter has caught up.
@@ -95,7 +99,7 @@ public final class LeaderAdminHandler {
               }
               var peers = voters.stream().map(Replicas::peer).toList();
               return new Change(
-                  token, status.term(), voters, log.changeVoters(status.term(), peers));
+                  token, status.term(), voters, log.changeVoters(status.term(), peers, replacement()));
             });
     if (!change.token.equals(token)) {
       return new OrderResult.Refused("A later change of the voters has been ordered");
@@ -110,6 +114,12 @@ public final class LeaderAdminHandler {
     return ending.join()
         ? done(change.done, "The voters could not be changed")
         : progress(partitionId, change, status.voters());
+  }
+
+  private VoterReplacement replacement() {
+    return replicas.map().clusterVersion() >= JOINT_REPLACEMENT_SINCE_VERSION
+        ? VoterReplacement.JOINT
+        : VoterReplacement.ADD_THEN_REMOVE;
   }
 
   private OrderResult progress(long partitionId, Change change, List<String> voters) {

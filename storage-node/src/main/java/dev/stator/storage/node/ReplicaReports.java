@@ -1,4 +1,5 @@
 package dev.stator.storage.node;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -146,7 +147,8 @@ public final class ReplicaReports {
         VectorHealth.verifyingFor(replica.state(), map) != null,
         new ReplicaProgress(
             lag == null ? -1 : lag.toMillis(), log.isVoteRestricted(), log.awaitedVoters()),
-        ReplicaFaults.causeOf(log.failure()));
+        ReplicaFaults.causeOf(log.failure()),
+VoterTransition.of(status.joining(), status.leaving()));
   }
 
   /** Reports a replica that is in the catalog but is not open. */

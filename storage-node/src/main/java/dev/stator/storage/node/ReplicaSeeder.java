@@ -1,4 +1,5 @@
 package dev.stator.storage.node;
+import dev.stator.storage.row.StoredVoters;
 
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.FencingToken;
@@ -93,8 +94,9 @@ public final class ReplicaSeeder implements AutoCloseable {
     var copy = folder.root().resolveSibling(id + ".seed");
     try {
       fetcher.fetch(id, Replicas.peer(ordered.peers().getFirst()), copy);
-      var voterIds = voterIds(copy);
-      if (!voterIds.contains(replicas.nodeId())) {
+      var stored = storedVoters(copy);
+      var voterIds = stored.nodeIds();
+      if (!voterIds.contains(replicas.nodeId()) && !stored.changing()) {
         return new OrderResult.Impossible("This node is not a voter of partition " + id);
       }
       var voters =
@@ -126,12 +128,13 @@ public final class ReplicaSeeder implements AutoCloseable {
   /**
    * The new replica has no log, so it starts with the voters at the copy's position. During a move
    * they differ from the map's. Of a joint configuration they are the new voters, which may decide
-   * alone because it is committed.
+   * alone because it is committed. A node that is not one of them may be a departing voter, whose
+   * vote the other replicas need until they hold the final configuration. It starts as a learner,
+   * which votes but does not campaign.
    */
-  private List<String> voterIds(Path copy) throws IOException {
+  private StoredVoters storedVoters(Path copy) throws IOException {
     try (var store = PartitionStore.open(copy, resources)) {
-      var voters = store.voters();
-      return voters == null ? List.of() : voters.nodeIds();
+      return Objects.requireNonNullElse(store.voters(), new StoredVoters(List.of(), false));
     }
   }
 

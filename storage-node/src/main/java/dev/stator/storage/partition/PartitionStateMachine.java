@@ -344,8 +344,9 @@ public final class PartitionStateMachine implements ReplicatedState<Outcome> {
     skip(position);
     var stated = new StoredVoters(nodeIds, changing);
     applier().core().store().configure(stated, applied);
+    var before = voters;
     voters = stated;
-    if (!changing && nodeIds.size() % 2 == 0) {
+    if (changing && before != null && !before.nodeIds().containsAll(nodeIds)) {
       environment.failpoints().reached(Failpoint.VOTER_JOINED);
     }
     environment.onReshape().run();

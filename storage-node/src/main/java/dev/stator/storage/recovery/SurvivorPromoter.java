@@ -1,4 +1,5 @@
 package dev.stator.storage.recovery;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.key.KeyRange;
@@ -173,7 +174,8 @@ public final class SurvivorPromoter {
         end.leaderContactMillis(),
         range == null ? 0 : range.rangeEpoch(),
         range == null ? null : range.end(),
-        ReplicaFaults.causeOf(failure));
+        ReplicaFaults.causeOf(failure),
+VoterTransition.of(status.joining(), status.leaving()));
   }
 
   private GroupRecovery.LogEnd logEnd(long partitionId, StoredPosition applied) {

@@ -1,4 +1,11 @@
 package dev.stator.storage.node;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import java.util.concurrent.atomic.AtomicLong;
+import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -37,6 +44,8 @@ import org.junit.jupiter.api.Test;
  */
 @NullMarked
 class MajorityTest extends StorageNodesFixture {
+  private static final String APPEND_HOOK = "RaftServerImpl.appendEntries";
+
   @Test
   void aDivergedLeaderStopsAndIsRebuiltFromItsFollowers() throws Exception {
     divergeLeader();
@@ -214,6 +223,74 @@ class MajorityTest extends StorageNodesFixture {
     assertVerifiedEqual(1, 3);
   }
 
+  /** The other replicas need the source's vote until they hold the final configuration. */
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  @ResourceLock(APPEND_HOOK)
+  void aSourceWithoutAReplicaIsSeededWhenTheLeaderStopsBeforeTheLastStep(int version)
+      throws Exception {
+    var mapped = peers();
+    createWithoutNc();
+    propose(new LogCommand.RaiseSemanticsVersion(ScrubSettings.SINCE_VERSION));
+    propose(new LogCommand.SetTable(Commands.TABLE));
+    var target = startNode("D").raftAddress();
+    clusterVersion = version;
+    publish(partition());
+    Await.until("na has the map", () -> Files.exists(root.resolve("A/catalog.copy")));
+    client("nd").createReplica(token("nd"), partition(), List.of(), false);
+    lead("na");
+    put("before", 1);
+    var moved = peers().stream().filter(peer -> !peer.nodeId().equals("nc")).toList();
+    var joint = VoterTransition.of(version < 5 ? List.of() : List.of("nd"), List.of("nc"));
+    var jointIndex = withholdConfigurationOfThree(target);
+    try {
+      Await.until(
+          "nb has applied the joint configuration",
+          () -> {
+            client("na").changeVoters(token("na"), 1, ANY_TERM, moved);
+            return replica("nb").appliedIndex() >= jointIndex.get();
+          });
+      stopNode("na");
+    } finally {
+      CodeInjectionForTesting.remove(APPEND_HOOK);
+    }
+    assertEquals(joint, replica("nb").transition());
+
+    var fromNb = List.of(mapped.get(1), mapped.get(0), mapped.get(2));
+    assertEquals(new OrderResult.Done(), seedNc(fromNb));
+
+    put("after", 2);
+    changeVoters(moved);
+    assertEquals(Commands.item("before", 1), get("before"));
+  }
+
+  /** Returns the index of the joint configuration before it, once a leader has sent that. */
+  private static AtomicLong withholdConfigurationOfThree(String raftAddress) {
+    var index = new AtomicLong(Long.MAX_VALUE);
+    CodeInjectionForTesting.put(
+        APPEND_HOOK,
+        (_, _, arguments) -> {
+          for (var entry : ((AppendEntriesRequestProto) arguments[1]).getEntriesList()) {
+            var voters = entry.getConfigurationEntry();
+            if (voters.getPeersCount() == 3
+                && voters.getPeersList().stream()
+                    .anyMatch(peer -> peer.getAddress().equals(raftAddress))) {
+              assertTrue(voters.getOldPeersCount() > 0, "dropped");
+              index.accumulateAndGet(entry.getIndex(), Math::min);
+            }
+          }
+          return true;
+        });
+    return index;
+  }
+
+  private OrderResult seedNc(List<PeerAddress> voters) {
+    return await(() -> {
+      var seeded = client("nc").seedReplica(token("nc"), partition(), voters);
+      return seeded instanceof OrderResult.Working ? null : seeded;
+    });
+  }
+
   @Test
   void aNodeThatNoLongerVotesIsNotSeeded() {
     createWithoutNc();
@@ -221,13 +298,7 @@ class MajorityTest extends StorageNodesFixture {
     changeVoters(peers().subList(0, 2));
     lead("na");
 
-    var result =
-        await(() -> {
-          var seeded = client("nc").seedReplica(token("nc"), partition(), peers());
-          return seeded instanceof OrderResult.Working ? null : seeded;
-        });
-
-    assertEquals(new OrderResult.Impossible("This node is not a voter of partition 1"), result);
+    assertEquals(new OrderResult.Impossible("This node is not a voter of partition 1"), seedNc(peers()));
   }
 
   @Test

@@ -93,6 +93,16 @@ final class StatusText {
   }
 
   private static String replica(StatusReport.Replica replica) {
+    return state(replica)
+        + switch (replica.vote()) {
+          case VOTER -> "";
+          case JOINING -> " (joining)";
+          case LEAVING -> " (leaving)";
+          case NONE -> " (no vote)";
+        };
+  }
+
+  private static String state(StatusReport.Replica replica) {
     String name = replica.nodeId() + "/" + replica.az() + " ";
     if (replica.stopped()) {
       return name + "STOPPED";

@@ -217,10 +217,10 @@ public final class NodeRegistrar {
         continue;
       }
       var running =
-          leading.voters().stream()
+          leading.allVoters().stream()
               .filter(voter -> !voter.equals(absent) && runs(current, voter, id, waited))
               .toList();
-      if (running.contains(candidate) && 2 * running.size() > leading.voters().size()) {
+      if (running.contains(candidate) && leading.transition().hasMajority(leading.voters(), running::contains)) {
         return true;
       }
     }

@@ -119,7 +119,7 @@ public final class NodeRemover {
     return reports.latest().stream()
         .filter(report -> reports.alive(report.nodeId()))
         .flatMap(report -> report.replicas().stream())
-        .filter(replica -> replica.serving() && replica.voters().contains(nodeId))
+        .filter(replica -> replica.serving() && replica.allVoters().contains(nodeId))
         .map(ReplicaReport::partitionId)
         .findFirst()
         .orElse(null);

@@ -1,4 +1,5 @@
 package dev.stator.control.cluster.metadatabackup;
+import java.util.stream.Stream;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -110,7 +111,7 @@ final class PartitionReconstruction {
           known.adopted(),
           known.automaticBoundary());
     }
-    var voters = replica.voters().stream().filter(nodeIds::contains).toList();
+    var voters = Stream.concat(replica.voters().stream(), replica.transition().joining().stream()).filter(nodeIds::contains).toList();
     return new PartitionRecord(
         replica.partitionId(),
         replica.start(),

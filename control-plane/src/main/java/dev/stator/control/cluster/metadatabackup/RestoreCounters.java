@@ -62,7 +62,7 @@ final class RestoreCounters {
     var map = survey.newestMap();
     var ids = new HashSet<>(map.nodes().keySet());
     ids.addAll(survey.nodes().keySet());
-    survey.replicas().forEach(replica -> ids.addAll(replica.voters()));
+    survey.replicas().forEach(replica -> ids.addAll(replica.allVoters()));
     String removed = RemovedNodes.key("");
     map.propertySet()
         .withPrefix(removed)

@@ -1,4 +1,5 @@
 package dev.stator.control.cluster.recovery;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.model.Bytes;
@@ -228,21 +229,18 @@ final class RecoveryPlanner {
 
   /** The most advanced log has the newest configuration, which can differ from the map's. */
   private static boolean hasMajority(PartitionRecord partition, List<ReplicaState> replicas) {
-    var voters =
-        replicas.stream()
-            .filter(ReplicaState::usable)
-            .map(ReplicaState::voters)
-            .filter(each -> !each.isEmpty())
-            .findFirst()
-            .orElse(partition.replicas());
-    long intact =
+    var intact =
         replicas.stream()
             .filter(each ->
-                voters.contains(each.nodeId())
-                    && each.condition() != Condition.KEY_LOST
+                each.condition() != Condition.KEY_LOST
                     && (each.usable() || each.condition() == Condition.WAITING))
-            .count();
-    return 2 * intact > voters.size();
+            .map(ReplicaState::nodeId)
+            .toList();
+    return replicas.stream()
+        .filter(each -> each.usable() && !each.voters().isEmpty())
+        .findFirst()
+        .map(newest -> newest.transition().hasMajority(newest.voters(), intact::contains))
+        .orElseGet(() -> VoterTransition.NONE.hasMajority(partition.replicas(), intact::contains));
   }
 
   private @Nullable String transientObstacle(List<ReplicaState> replicas) {
@@ -349,7 +347,7 @@ final class RecoveryPlanner {
   private RecoveryPlan recoverable(
       PartitionRecord partition, ReplicaState survivor, String reason) {
     var abandoned = survey.possibleHolders(metadata, partition);
-    abandoned.addAll(survivor.voters());
+    abandoned.addAll(survivor.transition().all(survivor.voters()));
     abandoned.remove(survivor.nodeId());
     return new RecoveryPlan(
         partition.partitionId(),

@@ -110,6 +110,10 @@ final class MoveSteps {
       JobUpdates.progress(context, job, "waits for a leader of the partition");
       return false;
     }
+    if (leader.replica().transition().isJoint()) {
+      // The leader ends it without an order. Voters chosen from this report could drop a second one.
+      return notYet(context, job, move, new OrderResult.Working("changes the voters"), "");
+    }
     var voters = leader.replica().voters();
     var leftover = ExtraVoterReconciler.extraVoter(partition, voters, move.to());
     if (leftover != null && hasRunningMajority(context, image, without(voters, leftover))) {
@@ -387,7 +391,7 @@ final class MoveSteps {
 
   /**
    * Removing the leader from the voters would leave the partition without a leader until an
-   * election.
+   * election. The target becomes an extra voter and the leader only if no other voter may lead.
    */
   private OrderResult handOver(
       ReconcileContext context,
@@ -403,7 +407,7 @@ final class MoveSteps {
             .filter(nodeId ->
                 !nodeId.equals(move.from())
                     && voters.contains(nodeId)
-                    && mayLead(nodeId, partition))
+                    && mayLead(context, image, nodeId, partition))
             .findFirst()
             .orElse(move.to());
     if (successor.equals(move.to())) {
@@ -423,10 +427,10 @@ final class MoveSteps {
   }
 
   /** False if the node is unfit to lead, or its replica is stopped or missing. */
-  private boolean mayLead(String nodeId, PartitionRecord partition) {
+  private boolean mayLead(ReconcileContext context, ClusterImage image, String nodeId, PartitionRecord partition) {
     long partitionId = partition.partitionId();
     var replica = reports.replica(nodeId, partitionId);
-    return reports.alive(nodeId)
+    return !isDown(context, image, nodeId)
         && !reports.unfitToLead(nodeId)
         && !reports.lacks(nodeId, partitionId)
         && (replica == null || replica.alive());

@@ -1,4 +1,5 @@
 package dev.stator.control.cluster.recovery;
+import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -70,6 +71,18 @@ class RecoveryPlannerTest {
 
     fallback = RecoveryOptions.Fallback.EMPTY;
     assertEquals(Verdict.REFUSED, plan("n4", replicas).verdict());
+  }
+
+  @Test
+  void aJointConfigurationNeedsBothMajorities() {
+    var transition = VoterTransition.of(List.of("n4"), List.of("n3"));
+    var newest = new ReplicaState("n1", 1, Condition.RUNNING, "", List.of("n1", "n2"), 1, 1, 9, 9, 0, 0, 1, null, FaultCause.OTHER, transition);
+    var source = running("n3", 1, 8);
+    var target = running("n4", 1, 8);
+    assertEquals(Verdict.HAS_MAJORITY, plan("", newest, running("n2", 1, 8)).verdict());
+    assertEquals(Verdict.HAS_MAJORITY, plan("", newest, source, target).verdict());
+    assertEquals(Verdict.RECOVERABLE, plan("", newest, source).verdict());
+    assertEquals(Verdict.RECOVERABLE, plan("", newest, target).verdict());
   }
 
   @Test

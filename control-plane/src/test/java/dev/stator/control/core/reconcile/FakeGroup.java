@@ -1,4 +1,5 @@
 package dev.stator.control.core.reconcile;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.recovery.ResumeOrder;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** One partition's Raft group, and what its log has decided. */
 public final class FakeGroup {
   public final Set<String> voters = new TreeSet<>();
+
+  /** While the configuration is joint, {@link #voters} has only those of both halves. */
+  public VoterTransition transition = VoterTransition.NONE;
+
   public final Set<Integer> tables = new TreeSet<>();
   public final Map<Integer, Long> schemaVersions = new TreeMap<>();
   public final Map<Integer, TableSchema> schemas = new TreeMap<>();

@@ -1,4 +1,5 @@
 package dev.stator.control.core.reconcile;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.model.Bytes;
@@ -325,6 +326,9 @@ public final class FakeNodes implements OrderClient {
   @Override
   public synchronized OrderResult changeVoters(
       NodeRecord node, long partitionId, List<PeerAddress> voters) {
+    if (groups.containsKey(partitionId) && groups.get(partitionId).transition.isJoint()) {
+      broken.add("voters of group " + partitionId + " were chosen from a joint configuration");
+    }
     if (changesStall) {
       return new OrderResult.Working("catches up");
     }
@@ -590,7 +594,7 @@ public final class FakeNodes implements OrderClient {
               SnapshotProgress.NONE,
               ClusterVersion.OLDEST,
               verifyingVectors.contains(nodeId),
-              ReplicaProgress.UNKNOWN));
+              ReplicaProgress.UNKNOWN).withTransition(group == null ? VoterTransition.NONE : group.transition));
     }
     for (var partitionId : removed.getOrDefault(nodeId, Set.of())) {
       statuses.add(

@@ -1,4 +1,7 @@
 package dev.stator.control.placement.job;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -56,6 +59,31 @@ class NodeLossTest extends ControlPlaneFixture {
     assertEquals(Set.of("n1", "n2", "n4"), group(1).voters);
     assertFalse(nodes.isStopped("n4", 1));
     assertEquals(List.of(), nodes.broken());
+  }
+
+  /** A new leader of the partition ends a joint configuration by itself. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void nothingIsOrderedDuringAJointConfiguration(boolean jobRuns) throws InterruptedException {
+    cluster(4);
+    addVoter("n4");
+    group(1).voters.removeAll(Set.of("n3", "n4"));
+    group(1).transition = VoterTransition.of(List.of("n4"), List.of("n3"));
+    if (jobRuns) {
+      submit(new JobSpec.Move(1, "n3", "n4"));
+    }
+
+    for (int round = 0; round < 4; round++) {
+      control.rounds(1);
+      control.pass(Duration.ofSeconds(10));
+    }
+    assertEquals(List.of(), nodes.broken());
+    assertEquals(List.of(), nodes.removals());
+
+    group(1).transition = VoterTransition.NONE;
+    group(1).voters.add("n4");
+    control.settle();
+    assertWell(1, Set.of("n1", "n2", jobRuns ? "n4" : "n3"), "the change has ended");
   }
 
   @Test

@@ -60,7 +60,8 @@ final class StatusFilter {
         replica.appliedIndex(),
         replica.lag(),
         FreeText.filter(replica.fault()),
-        replica.condition());
+        replica.condition(),
+ replica.vote());
   }
 
   private static IndexBuild indexBuild(IndexBuild build) {

@@ -1,4 +1,5 @@
 package dev.stator.admin.overview;
+import dev.stator.rpc.health.ReplicaVote;
 
 import dev.stator.admin.status.StatusReport;
 import dev.stator.model.cluster.PartitionRecord;
@@ -71,6 +72,9 @@ public record PartitionOverview(
         case UNKNOWN -> problems.add("Unknown state of the leader " + replica.nodeId());
         case CURRENT -> {}
       }
+    }
+    if (status.replicas().stream().filter(each -> each.vote() == ReplicaVote.VOTER).count() > record.replicas().size()) {
+      problems.add("Extra voter");
     }
     if (status.replicasMissing() > 0) {
       problems.add("Too few replicas");

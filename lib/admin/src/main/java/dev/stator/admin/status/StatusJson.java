@@ -107,6 +107,7 @@ public final class StatusJson {
       json.writeStringField("node", replica.nodeId());
       json.writeStringField("az", replica.az());
       json.writeStringField("role", replica.role());
+      json.writeStringField("vote", replica.vote().name());
       json.writeNumberField("applied", replica.appliedIndex());
       json.writeNumberField("lag", replica.lag());
       json.writeStringField("fault", replica.fault());

@@ -1,4 +1,5 @@
 package dev.stator.admin.status;
+import dev.stator.rpc.health.ReplicaVote;
 
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
@@ -73,6 +74,7 @@ public record StatusReport(
   /**
    * @param leader node ID, or null while no replica serves
    * @param indexLagMillis how far global index propagation lags
+   * @param replicas those of the map, and then any other voters
    * @param replicasMissing how many replicas a recovery has yet to add
    */
   public record Partition(
@@ -92,10 +94,12 @@ public record StatusReport(
 
     /** Whether it has no leader and too few running replicas to elect one. */
     public boolean lostMajority() {
-      return active
-          && !leaderUnknown()
-          && leader == null
-          && ReplicaCondition.lackMajority(replicas.stream().map(Replica::condition).toList());
+      if (!active || leaderUnknown() || leader != null) {
+        return false;
+      }
+      var running = replicas.stream().filter(each -> each.condition().runs()).map(Replica::nodeId).toList();
+      return !ReplicaVote.hasMajority(
+          replicas.stream().collect(Collectors.toMap(Replica::nodeId, Replica::vote)), running::contains);
     }
   }
 
@@ -111,7 +115,8 @@ public record StatusReport(
       long appliedIndex,
       long lag,
       String fault,
-      ReplicaCondition condition) {
+      ReplicaCondition condition,
+ ReplicaVote vote) {
     static final String STOPPED = "STOPPED";
 
     public boolean stopped() {
@@ -271,7 +276,8 @@ public record StatusReport(
     long id = partition.partitionId();
     long newest = -1;
     long term = 0;
-    for (String nodeId : partition.replicas()) {
+    var votes = ReplicaVote.of(snapshot, partition);
+    for (String nodeId : votes.keySet()) {
       var replica = snapshot.replica(nodeId, id);
       if (replica != null) {
         newest = Math.max(newest, Math.max(replica.committedIndex(), replica.appliedIndex()));
@@ -280,13 +286,14 @@ public record StatusReport(
     }
     String leader = snapshot.servingLeader(id);
     var replicas = new ArrayList<Replica>();
-    for (String nodeId : partition.replicas()) {
+    for (var vote : votes.entrySet()) {
+      String nodeId = vote.getKey();
       var replica = snapshot.replica(nodeId, id);
       String az = az(snapshot.image(), nodeId);
       var condition = ReplicaCondition.of(snapshot, id, nodeId, leader);
       replicas.add(
           replica == null
-              ? new Replica(nodeId, az, "unreachable", -1, 0, "", condition)
+              ? new Replica(nodeId, az, "unreachable", -1, 0, "", condition, vote.getValue())
               : new Replica(
                   nodeId,
                   az,
@@ -294,7 +301,7 @@ public record StatusReport(
                   replica.appliedIndex(),
                   newest - replica.appliedIndex(),
                   replica.fault(),
-                  condition));
+                  condition, vote.getValue()));
     }
     return new Partition(
         id,

@@ -1,4 +1,5 @@
 package dev.stator.admin.bundle;
+import dev.stator.rpc.health.ReplicaVote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -44,7 +45,7 @@ class StatusFilterTest {
                 finding(Check.LOAD, FindingSources.CHECK_FAILED),
                 Check.DISKS.failure(List.of("n2"), "Cannot write to /d: full.", "Free space.")));
     var replica =
-        new StatusReport.Replica("n1", "A", "STOPPED", 1, 0, KEY.hex(), ReplicaCondition.STOPPED);
+        new StatusReport.Replica("n1", "A", "STOPPED", 1, 0, KEY.hex(), ReplicaCondition.STOPPED, ReplicaVote.VOTER);
     var report =
         new StatusReport(
             "cluster",

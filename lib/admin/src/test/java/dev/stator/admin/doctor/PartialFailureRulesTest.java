@@ -1,4 +1,7 @@
 package dev.stator.admin.doctor;
+import dev.stator.runtime.security.ProcessRole;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -87,6 +90,58 @@ class PartialFailureRulesTest {
         1,
         ReplicaRules.waiting(snapshot, snapshot.image().partitions().values().iterator().next())
             .size());
+  }
+
+  @Test
+  void anExtraVoterIsShownAndCountsTowardsTheMajority() {
+    cluster.add("n4", ProcessRole.STORAGE_NODE, "m4").az = "z1";
+    List.of("n1", "n2", "n4").forEach(id -> server(id).reportedVoters = List.of("n1", "n2", "n3", "n4"));
+    assertStatus("WARNING partition 1: It has an extra voter, and needs 3 of n1, n2, n3, n4.");
+
+    failWithoutLeader("n1", "n4");
+
+    assertEquals(List.of("n1 VOTER", "n2 VOTER", "n3 VOTER", "n4 VOTER"), votes());
+    assertTrue(partition().lostMajority());
+    assertStatus(
+        "FAILURE n1",
+        "FAILURE n4",
+        "FAILURE partition 1: Too few replicas run to elect a leader, so requests fail. Its voters are changing: it needs 3 of n1, n2, n3, n4.");
+  }
+
+  @Test
+  void aJointConfigurationIsShownAndNeedsBothMajorities() {
+    cluster.add("n4", ProcessRole.STORAGE_NODE, "m4").az = "z1";
+    for (var id : List.of("n2", "n4")) {
+      server(id).reportedVoters = List.of("n2", "n3");
+      server(id).transition = VoterTransition.of(List.of("n4"), List.of("n1"));
+    }
+    failWithoutLeader("n1", "n4");
+    assertEquals(List.of("n1 LEAVING", "n2 VOTER", "n3 VOTER", "n4 JOINING"), votes());
+    assertFalse(partition().lostMajority());
+
+    server("n1").answer = null;
+    failWithoutLeader("n3");
+    assertTrue(partition().lostMajority());
+    assertStatus(
+        "FAILURE n3",
+        "FAILURE n4",
+        "FAILURE partition 1: Too few replicas run to elect a leader, so requests fail. Its voters are changing: it needs 2 of n1, n2, n3, and 2 of n2, n3, n4.");
+  }
+
+  private void failWithoutLeader(String... nodeIds) {
+    server("n1").serves = false;
+    cluster.servers.values().forEach(each -> each.knownLeader = null);
+    for (var id : nodeIds) {
+      server(id).answer = new DiagnosticsClient.Unreachable("refused");
+    }
+  }
+
+  private StatusReport.Partition partition() {
+    return StatusReport.withoutLeader(cluster.survey()).partitions().getFirst();
+  }
+
+  private List<String> votes() {
+    return partition().replicas().stream().map(each -> each.nodeId() + " " + each.vote()).toList();
   }
 
   @Test

@@ -1,4 +1,5 @@
 package dev.stator.admin.doctor;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -97,6 +98,11 @@ final class SurveyFixture {
     long diskStallMicros;
     String followerRole = "FOLLOWER";
 
+    /** Null for the map's replicas. A node with other voters has a replica of every partition. */
+    @Nullable List<String> reportedVoters;
+
+    VoterTransition transition = VoterTransition.NONE;
+
     /** The entries that it applies between two reports. */
     long appliedLater;
 
@@ -109,7 +115,7 @@ final class SurveyFixture {
           1,
           appliedIndex,
           appliedIndex + (later ? appliedLater : 0),
-          voters,
+          reportedVoters == null ? voters : reportedVoters,
           leaderContactMillis,
           fault.isEmpty(),
           1,
@@ -122,7 +128,7 @@ final class SurveyFixture {
           SnapshotProgress.NONE,
           1,
           false,
-          progress);
+          progress).withTransition(transition);
     }
 
     TlsFacts tls() {
@@ -234,7 +240,7 @@ final class SurveyFixture {
   private NodeReport report(String name, Draft node, boolean later) {
     var own =
         replicas.entrySet().stream()
-            .filter(each -> each.getValue().contains(name))
+            .filter(each -> each.getValue().contains(name) || node.reportedVoters != null)
             .map(each -> node.replica(each.getKey(), each.getValue(), later))
             .toList();
     return new NodeReport(

@@ -1,4 +1,5 @@
 package dev.stator.model.recovery;
+import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import java.util.List;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A replica as a candidate for a recovery. Indexes are -1 and other numbers 0 if they are unknown.
  *
  * @param fault why the replica does not run, or empty
+ * @param voters those of its configuration, without those of the {@code transition}
  * @param term the highest Raft term that it has seen
  * @param lastTerm the term of the last entry in its log
  * @param lastIndex the index of that entry, which may not be committed
@@ -29,7 +31,8 @@ public record ReplicaState(
     long leaderContactMillis,
     long rangeEpoch,
     @Nullable Bytes end,
-    FaultCause cause) {
+    FaultCause cause,
+ VoterTransition transition) {
 
   /** Whether a replica runs, and if not, whether it will by itself. */
   public enum Condition {
@@ -80,7 +83,8 @@ public record ReplicaState(
         leaderContactMillis,
         rangeEpoch,
         end,
-        FaultCause.OTHER);
+        FaultCause.OTHER,
+ VoterTransition.NONE);
   }
 
   public ReplicaState withCause(FaultCause other) {
@@ -98,7 +102,8 @@ public record ReplicaState(
         leaderContactMillis,
         rangeEpoch,
         end,
-        other);
+        other,
+ transition);
   }
 
   /** Describes a replica whose log and store are not open. */

@@ -1,4 +1,5 @@
 package dev.stator.replication.simulation;
+import dev.stator.replication.VoterReplacement;
 
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedState;
@@ -148,11 +149,12 @@ final class SimulatedGroup {
   /** {@code electors}: ids of those who may vote, or null for some at random. */
   boolean elect(String candidate, @Nullable List<String> electors) {
     var replica = replicas.get(candidate);
-    if (replica == null || !participates(replica) || replica.installing() || !replica.awake) {
+    if (replica == null || !participates(replica) || replica.installing()) {
       return false;
     }
     var voters = replica.log.voters();
-    if (voters.rules().departs(candidate)) {
+    replica.awake |= replica.log.lastIndex() >= 0 && voters.rules().joins(candidate);
+    if (!replica.awake || voters.rules().departs(candidate)) {
       return false;
     }
     var asked = new ArrayList<SimulatedReplica<?>>();
@@ -189,7 +191,6 @@ final class SimulatedGroup {
       return false;
     }
     var rules = voter.log.voters().rules();
-    voter.awake |= rules.learnerCampaigns(voter.id(), candidate.log.last(), voter.log.last());
     return rules.current().contains(candidate.id())
         || rules.acceptsUnknownCandidate(candidate.id(), candidate.log.last(), ownLast);
   }
@@ -340,7 +341,7 @@ final class SimulatedGroup {
     return hears;
   }
 
-  CompletableFuture<Boolean> changeVoters(SimulatedReplica<?> leader, List<Peer> wanted) {
+  CompletableFuture<Boolean> changeVoters(SimulatedReplica<?> leader, List<Peer> wanted, VoterReplacement replacement) {
     wanted.forEach(peer -> peers.putIfAbsent(peer.id(), peer));
     boolean may =
         leader.leads()
@@ -352,7 +353,7 @@ final class SimulatedGroup {
       return CompletableFuture.completedFuture(false);
     }
     change =
-        new SimulatedVoterChange(world, leader, wanted.stream().map(Peer::id).sorted().toList());
+        new SimulatedVoterChange(world, leader, wanted.stream().map(Peer::id).sorted().toList(), replacement);
     return change.start();
   }
 }

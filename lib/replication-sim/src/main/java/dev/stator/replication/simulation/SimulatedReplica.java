@@ -1,4 +1,5 @@
 package dev.stator.replication.simulation;
+import dev.stator.replication.VoterReplacement;
 
 import dev.stator.replication.GroupStatus;
 import dev.stator.replication.LogPosition;
@@ -117,7 +118,7 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
     knownLeader = id();
     matched.clear();
     leaseRule.raftLeader = true;
-    appendVoters(Voters.of(log.voters().now()));
+    appendVoters(log.voters());
   }
 
   void appendVoters(Voters voters) {
@@ -145,6 +146,9 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
       if (heldByMajority(at)) {
         committed = at;
       }
+    }
+    if (log.voters().joint() && log.votersIndex() <= committed) {
+      appendVoters(Voters.of(log.voters().now()));
     }
   }
 
@@ -346,10 +350,12 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
         term(),
         committed,
         replica.applied().index(),
-        log.voters().now().stream().filter(voter -> log.voters().surelyHave(voter)).toList(),
+        log.voters().rules().kept(),
         0,
         !failed,
-        failed ? "stopped" : "");
+        failed ? "stopped" : "",
+        log.voters().rules().joining(),
+        log.voters().rules().leaving());
   }
 
   @Override
@@ -389,9 +395,9 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers) {
+  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers, VoterReplacement replacement) {
     return isInTerm(term)
-        ? whileAlive(group.changeVoters(this, peers))
+        ? whileAlive(group.changeVoters(this, peers, replacement))
         : CompletableFuture.completedFuture(false);
   }
 

@@ -1,4 +1,5 @@
 package dev.stator.replication.simulation;
+import dev.stator.replication.VoterReplacement;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Those who join are <em>staged</em>: they are sent the log without having a vote. Only when
  * they hold the configuration that is in force is the joint one logged, which gives them a vote;
- * when that is committed, the new one alone. Then, in the same way, the others leave: not before
+ * when that is committed, the new one alone. A {@link VoterReplacement#JOINT} replacement is then
+ * complete, and starts only on a leader that stays. Otherwise the others leave in the same way: not before
  * the leader is one who stays, and all who stay hold the configuration in which all vote. After a
  * timeout a majority of them is enough, and a learner that has not caught up ends the change.
  */
@@ -21,13 +23,15 @@ final class SimulatedVoterChange {
   private final long term;
   private final List<String> wanted;
   private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+  private final boolean oneStep;
   private boolean timedOut;
 
-  SimulatedVoterChange(Simulation world, SimulatedReplica<?> leader, List<String> wanted) {
+  SimulatedVoterChange(Simulation world, SimulatedReplica<?> leader, List<String> wanted, VoterReplacement replacement) {
     this.world = world;
     this.leader = leader;
     this.term = leader.term();
     this.wanted = wanted;
+    this.oneStep = replacement.isOneStep(leader.log.voters().now(), wanted);
   }
 
   CompletableFuture<Boolean> start() {
@@ -59,27 +63,31 @@ final class SimulatedVoterChange {
       return;
     }
     var voters = leader.log.voters();
-    if (voters.joint()) {
-      leader.appendVoters(Voters.of(voters.now()));
+    if (oneStep && !wanted.contains(leader.id())) {
+      handOverTo(wanted.stream().filter(voters::have).toList());
     } else if (!voters.now().containsAll(wanted)) {
       if (wanted.stream().allMatch(node -> voters.have(node) || holdsConfiguration(node))) {
         var all = new ArrayList<>(voters.now());
         wanted.stream().filter(node -> !all.contains(node)).forEach(all::add);
-        leader.appendVoters(voters.towards(List.copyOf(all)));
+        leader.appendVoters(voters.towards(oneStep ? wanted : List.copyOf(all)));
       } else if (timedOut) {
         done.complete(false);
       }
     } else if (voters.now().size() == wanted.size()) {
       done.complete(true);
     } else if (!wanted.contains(leader.id())) {
-      leader.transferLeadership(term, wanted.get(world.random().nextInt(wanted.size())));
-      done.complete(false);
+      handOverTo(wanted);
     } else if (wanted.stream().allMatch(this::holdsConfiguration)
         || (timedOut && Voters.of(wanted).majority(this::holdsConfiguration))) {
       leader.appendVoters(voters.towards(wanted));
     } else if (timedOut) {
       done.complete(false);
     }
+  }
+
+  private void handOverTo(List<String> voters) {
+    leader.transferLeadership(term, voters.get(world.random().nextInt(voters.size())));
+    done.complete(false);
   }
 
   private boolean holdsConfiguration(String node) {

@@ -1,4 +1,5 @@
 package dev.stator.replication.simulation;
+import dev.stator.replication.VoterReplacement;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A majority elects a leader and commits, at whatever step of a move the minority fails. */
 class MajorityProgressTest {
@@ -34,12 +35,24 @@ class MajorityProgressTest {
   private static final int ATTEMPTS_MAX = 20;
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 5})
-  void aMajorityCommitsAfterAnInterruptedMove(int voters) {
+  @CsvSource({"3, JOINT", "5, JOINT", "3, ADD_THEN_REMOVE", "5, ADD_THEN_REMOVE"})
+  void aMajorityCommitsAfterAnInterruptedMove(int voters, VoterReplacement replacement) {
     for (long seed : new Random(Seeds.get()).longs(SEEDS).toArray()) {
       var group = new Group(seed, voters);
+      group.replacement = replacement;
       group.interruptMove();
       group.failMinority();
+      group.commit();
+    }
+  }
+
+  @Test
+  void aMoveWithinAZoneToleratesTheLossOfThatZone() {
+    for (long seed : new Random(Seeds.get()).longs(SEEDS).toArray()) {
+      var group = new Group(seed, 3);
+      group.interruptMove();
+      List.of("n1", "n4").forEach(group.world::keepDown);
+      List.of("n2", "n3").stream().filter(_ -> group.random.nextBoolean()).forEach(group.world::crashForAWhile);
       group.commit();
     }
   }
@@ -93,6 +106,7 @@ class MajorityProgressTest {
     private final Map<String, ListState.Disk> disks = new TreeMap<>();
     private final Map<String, ListState> states = new TreeMap<>();
     private final Map<String, ReplicatedLog<String>> logs = new TreeMap<>();
+    private VoterReplacement replacement = VoterReplacement.JOINT;
 
     Group(long seed, int voters) {
       this.seed = seed;
@@ -120,7 +134,7 @@ class MajorityProgressTest {
     }
 
     CompletableFuture<Boolean> move() {
-      return log(awaitLeader()).changeVoters(ANY_TERM, peers.subList(1, voters + 1));
+      return log(awaitLeader()).changeVoters(ANY_TERM, peers.subList(1, voters + 1), replacement);
     }
 
     /** Runs part of a move, during which one node may be cut off. */

@@ -1,4 +1,7 @@
 package dev.stator.replication.ratis;
+import dev.stator.replication.ratis.election.VotingRules;
+import dev.stator.replication.VoterReplacement;
+import org.apache.ratis.server.impl.VoteBridge;
 
 import dev.stator.replication.DeferredRead;
 import dev.stator.replication.DiskNotice;
@@ -30,7 +33,6 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
 import org.jspecify.annotations.Nullable;
@@ -140,6 +142,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           info.isLeader() && log.hasResigned(info.getCurrentTerm())
               ? RaftPeerRole.FOLLOWER
               : info.getCurrentRole();
+      var voters = VotingRules.of(division.getRaftConf());
       return new GroupStatus(
           hasConflict(division) ? GroupStatus.CONFLICT : role.name(),
           log.leader(),
@@ -147,10 +150,12 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
           info.getCurrentTerm(),
           division.getRaftLog().getLastCommittedIndex(),
           replica.applied().index(),
-          voters(division.getRaftConf()),
+          names(voters.kept()),
           role == RaftPeerRole.LEADER ? 0 : leaderContactMillis(division),
           alive(),
-          fault());
+          fault(),
+          names(voters.joining()),
+          names(voters.leaving()));
     } catch (IOException gone) {
       return new GroupStatus(
           "CLOSED",
@@ -267,13 +272,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     return log.leader();
   }
 
-  /** During a change, returns only the voters of both the old and the new configuration. */
-  private static List<String> voters(RaftConfiguration configuration) {
-    var before = configuration.getPreviousPeers(RaftPeerRole.FOLLOWER);
-    return configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
-        .filter(peer -> before.isEmpty() || before.contains(peer))
-        .map(peer -> peer.getId().toString())
-        .toList();
+  private static List<String> names(List<RaftPeerId> ids) {
+    return ids.stream().map(RaftPeerId::toString).toList();
   }
 
   long term() {
@@ -348,14 +348,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
 
   @Override
   public CompletableFuture<Boolean> transferLeadership(long term, String peer) {
-    if (!log.isInTerm(term)) {
-      return CompletableFuture.completedFuture(false);
-    }
-    if (peerExited.test(peer)
-        || isSilent(peer)
-        || log.notices().isStopping(peer)
-        || log.notices().disks().isPaused(peer)) {
-      // The attempt would block the group until it times out.
+    if (!log.isInTerm(term) || !canTakeOver(peer)) {
       return CompletableFuture.completedFuture(false);
     }
     return replica
@@ -404,6 +397,14 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         "transfer to " + peer);
   }
 
+  /** Otherwise a transfer would block the group until it times out. */
+  private boolean canTakeOver(String peer) {
+    return !peerExited.test(peer)
+        && !isSilent(peer)
+        && !log.notices().isStopping(peer)
+        && !log.notices().disks().isPaused(peer);
+  }
+
   private boolean isSilent(String peer) {
     try {
       return DivisionBridge.silentFollowers(log.division(), 2 * contactLimitMillis())
@@ -426,7 +427,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
-  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers) {
+  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers, VoterReplacement replacement) {
     long pinnedTerm = term == ANY_TERM ? log.term() : term;
     if (!log.isInTerm(pinnedTerm)) {
       return CompletableFuture.completedFuture(false);
@@ -437,10 +438,11 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
             log,
             wanted,
             voters -> setVoters(pinnedTerm, voters),
+            this::canTakeOver,
             peer -> transferLeadership(pinnedTerm, peer),
             executor,
             timers)
-        .make(List.copyOf(voterPeers()));
+        .make(replacement);
   }
 
   private CompletableFuture<Boolean> setVoters(long term, List<RaftPeer> wanted) {
@@ -477,7 +479,6 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
                       if (!log.isInTerm(term)) {
                         throw new IOException("term " + term + " has ended");
                       }
-                      DivisionBridge.forgetFormerMembers(log.division());
                       return server.setConfigurationAsync(
                           calls.changeVoters(RatisCalls.id(groupId), current, wanted));
                     },
@@ -528,6 +529,7 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
     } else if (!log.notices().isStopping()) {
       try {
         DivisionBridge.campaignAfterLostMajority(log.division());
+        VoteBridge.letJoiningVoterCampaign(log.division());
       } catch (IOException closed) {
         // The next check stops the replica.
       }

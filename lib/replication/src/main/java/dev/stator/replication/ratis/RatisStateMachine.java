@@ -1,4 +1,5 @@
 package dev.stator.replication.ratis;
+import org.apache.ratis.server.impl.JointConfigurationBridge;
 
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
@@ -431,6 +432,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+    if (leader.equals(member.getPeerId())) {
+      startTerm();
+    }
     executor.execute(replica::roleChanged);
     try {
       var division = log.division();
@@ -445,6 +449,18 @@ final class RatisStateMachine<R> extends BaseStateMachine {
       log.candidacy().leaderKnown(leader.toString());
     } catch (IOException closed) {
       // A closed replica takes no part in elections.
+    }
+  }
+
+  /** Throws on failure, so that Ratis does not start the term with only the new voters. */
+  private void startTerm() {
+    try {
+      JointConfigurationBridge.startTerm(log.division());
+    } catch (IOException | RuntimeException failed) {
+      if (log.isAlive()) {
+        faults.stop(failed); // Ratis would remain a leader that sends nothing
+      }
+      throw new IllegalStateException("cannot start the term", failed);
     }
   }
 

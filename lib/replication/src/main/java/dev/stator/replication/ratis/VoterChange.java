@@ -1,4 +1,8 @@
 package dev.stator.replication.ratis;
+import dev.stator.replication.VoterReplacement;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 import dev.stator.replication.replica.Timers;
 import java.io.IOException;
@@ -15,12 +19,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.impl.DivisionBridge;
 
 /**
- * Changes the voters on the leader: new voters join first, then old ones leave.
+ * Changes the voters on the leader (decision 0012).
  *
- * <p>Ratis can do both at once through a joint configuration, which needs majorities of the old and
- * the new voters. But a leader elected while that configuration is the last in its log, committed
- * or not, starts its term with only the new voters, and both sets may then elect a leader.
- * Configurations that differ by one voter have no disjoint majorities, joint or not.
+ * <p>Each step is a joint configuration, which needs majorities of the old and the new voters, and
+ * then the new voters alone. One step can replace a voter, because a new leader keeps a joint
+ * configuration ({@code JointConfigurationBridge}). Earlier releases end it at once. That is safe
+ * only if the two sets differ by one voter, so with them new voters join first, and old ones then
+ * leave.
  *
  * <p>Two conditions are established before a voter leaves, so that a leader can be elected if this
  * one fails midway:
@@ -28,8 +33,9 @@ import org.apache.ratis.server.impl.DivisionBridge;
  * <ul>
  *   <li>The leader is a remaining voter. A member whose log excludes it never campaigns again, and
  *       if it was the leader, no other member may have as much of the log.
- *   <li>The remaining voters hold the configuration in which all vote. A new member does not vote
- *       before it has part of the log.
+ *   <li>A new voter has part of the log, without which it does not vote. Ratis waits for that
+ *       before it adds a learner. After a separate addition, the remaining voters must hold the
+ *       configuration in which all vote.
  * </ul>
  */
 final class VoterChange {
@@ -46,6 +52,7 @@ final class VoterChange {
   private final RatisLog log;
   private final List<RaftPeer> wanted;
   private final Step step;
+  private final Predicate<String> canTakeOver;
   private final Function<String, CompletableFuture<Boolean>> handOver;
   private final Executor executor;
   private final Timers timers;
@@ -58,6 +65,7 @@ final class VoterChange {
       RatisLog log,
       List<RaftPeer> wanted,
       Step step,
+      Predicate<String> canTakeOver,
       Function<String, CompletableFuture<Boolean>> handOver,
       Executor executor,
       Timers timers) {
@@ -65,6 +73,7 @@ final class VoterChange {
     this.log = log;
     this.wanted = wanted;
     this.step = step;
+    this.canTakeOver = canTakeOver;
     this.handOver = handOver;
     this.executor = executor;
     this.timers = timers;
@@ -74,7 +83,14 @@ final class VoterChange {
    * Completes with false if the change is unfinished. The caller then repeats it on the current
    * leader.
    */
-  CompletableFuture<Boolean> make(List<RaftPeer> voters) {
+  CompletableFuture<Boolean> make(VoterReplacement replacement) {
+    var voters = committedVoters();
+    if (voters == null) {
+      return no();
+    }
+    if (replacement.isOneStep(voters, wanted)) {
+      return remains() ? step.to(wanted) : handOverTo(voters.stream().filter(wanted::contains));
+    }
     // Peers are equal by ID. The wanted addresses count, because a sole voter may have changed its
     // own.
     var all = new LinkedHashSet<RaftPeer>();
@@ -90,9 +106,29 @@ final class VoterChange {
         : joined.thenComposeAsync(done -> done ? leave() : no(), executor);
   }
 
+  /**
+   * Returns null during a change, which an earlier leader may have begun. Until it is committed, an
+   * election can need the old voters.
+   */
+  private @Nullable List<RaftPeer> committedVoters() {
+    try {
+      var division = log.division();
+      var configuration = division.getRaftConf();
+      return DivisionBridge.hasCommittedVoters(division) && configuration.equals(division.getRaftConf())
+          ? List.copyOf(configuration.getCurrentPeers())
+          : null;
+    } catch (IOException gone) {
+      return null;
+    }
+  }
+
+  private boolean remains() {
+    return wanted.stream().anyMatch(peer -> peer.getId().equals(self));
+  }
+
   private CompletableFuture<Boolean> leave() {
-    if (wanted.stream().noneMatch(peer -> peer.getId().equals(self))) {
-      return handOver.apply(bestSuccessor()).thenApply(moved -> false);
+    if (!remains()) {
+      return handOverTo(wanted.stream());
     }
     var held = new CompletableFuture<Boolean>();
     awaitHeld(System.nanoTime() + TIMEOUT_NANOS, held);
@@ -103,16 +139,17 @@ final class VoterChange {
     return CompletableFuture.completedFuture(false);
   }
 
-  /** Returns the remaining voter with the longest log, of those that are fit to lead if any is. */
-  private String bestSuccessor() {
+  /** Chooses the voter with the longest log, of those that are fit to lead if any is. */
+  private CompletableFuture<Boolean> handOverTo(Stream<RaftPeer> voters) {
     var matched = matched();
-    return wanted.stream()
+    return voters
         .map(RaftPeer::getId)
+        .filter(id -> canTakeOver.test(id.toString()))
         .max(
             Comparator.comparing((RaftPeerId id) -> log.notices().isFit(id.toString()))
                 .thenComparing(id -> matched.getOrDefault(id, -1L)))
-        .orElseThrow()
-        .toString();
+        .map(id -> handOver.apply(id.toString()).thenApply(_ -> false))
+        .orElseGet(VoterChange::no);
   }
 
   private Map<RaftPeerId, Long> matched() {

@@ -97,7 +97,7 @@ public enum ReplicaCondition {
           ? STUCK
           : LAGGING;
     }
-    return leading.voters().contains(nodeId)
+    return leading.allVoters().contains(nodeId)
             && leading.committedIndex() - replica.appliedIndex() <= LAG_ENTRIES_MAX
         ? CURRENT
         : LAGGING;
@@ -128,12 +128,8 @@ public enum ReplicaCondition {
                 other -> other != null && nodeId.equals(other.leader()) && hearsLeader(other));
   }
 
-  /** Whether too few of a partition's replicas run to elect a leader. */
-  public static boolean lackMajority(List<ReplicaCondition> replicas) {
-    long running =
-        replicas.stream()
-            .filter(each -> each != OFFLINE && each != OPENING && each != STOPPED)
-            .count();
-    return 2 * running <= replicas.size();
+  /** Whether the replica can take part in an election. */
+  public boolean runs() {
+    return this != OFFLINE && this != OPENING && this != STOPPED;
   }
 }

@@ -1,4 +1,5 @@
 package dev.stator.rpc.health;
+import java.util.Map;
 
 import static dev.stator.runtime.health.Finding.Check.REPLICAS;
 
@@ -74,7 +75,8 @@ public final class ReplicaRules {
     String leader = snapshot.servingLeader(id);
     var findings = new ArrayList<Finding>();
     var conditions = new ArrayList<ReplicaCondition>();
-    for (String nodeId : partition.replicas()) {
+    var votes = ReplicaVote.of(snapshot, partition);
+    for (String nodeId : votes.keySet()) {
       var condition = ReplicaCondition.of(snapshot, id, nodeId, leader);
       conditions.add(condition);
       replica(subject, nodeId, condition, snapshot.replica(nodeId, id), leader != null)
@@ -86,7 +88,13 @@ public final class ReplicaRules {
         && !conditions.contains(ReplicaCondition.UNKNOWN)
         && !conditions.contains(ReplicaCondition.WAITING)) {
       // First, so that the limit on the number of findings keeps it.
-      findings.addFirst(leaderless(survey, partition, conditions));
+      findings.addFirst(leaderless(survey, partition, votes, conditions));
+    } else if (ReplicaVote.VOTER.in(votes).size() > partition.replicas().size()) {
+      findings.add(
+          REPLICAS.warning(
+              subject,
+              "It has an extra voter, and needs " + ReplicaVote.describeMajority(votes) + ".",
+              "Wait before you stop a node. The extra voter is removed when the move ends; see 'stator cluster jobs'."));
     }
     if (PartitionRecovery.isRefilling(snapshot.image().propertySet(), id)) {
       findings.add(
@@ -112,7 +120,7 @@ public final class ReplicaRules {
   }
 
   private static Finding leaderless(
-      Survey survey, PartitionRecord partition, List<ReplicaCondition> conditions) {
+      Survey survey, PartitionRecord partition, Map<String, ReplicaVote> votes, List<ReplicaCondition> conditions) {
     var subject = List.of("partition " + partition.partitionId());
     if (conditions.stream().allMatch(ReplicaCondition.OFFLINE::equals)
         && survey.servers().stream()
@@ -122,16 +130,24 @@ public final class ReplicaRules {
           "Whether it serves is unknown: none of its nodes answered in time.",
           "Check those nodes, and the network between them and this machine.");
     }
-    return partition.active() && ReplicaCondition.lackMajority(conditions)
+    long id = partition.partitionId();
+    boolean hasMajority =
+        ReplicaVote.hasMajority(
+            votes, nodeId -> ReplicaCondition.of(survey.snapshot(), id, nodeId, null).runs());
+    String needs =
+        ReplicaVote.VOTER.in(votes).equals(partition.replicas()) && votes.size() == partition.replicas().size()
+            ? ""
+            : " Its voters are changing: it needs " + ReplicaVote.describeMajority(votes) + ".";
+    return partition.active() && !hasMajority
         ? REPLICAS.failure(
             subject,
-            "Too few replicas run to elect a leader, so requests fail.",
+            "Too few replicas run to elect a leader, so requests fail." + needs,
             "Restart their nodes, with their disks mounted."
                 + replacedNodes(survey, partition)
                 + " If their data is lost for good, read docs/operate/recovery/partition.md and run 'stator cluster recover --all --dry-run'.")
         : REPLICAS.failure(
             subject,
-            "There is no leader, so requests fail.",
+            "There is no leader, so requests fail." + needs,
             "An election takes seconds. If this lasts, run 'stator doctor' to check the nodes' Raft ports and clocks.");
   }
 

@@ -139,12 +139,13 @@ public final class ReplicaRebuildReconciler implements Reconciler {
 
   /**
    * During a move, the group can have a voter that the map lacks. Restoring the map's voters would
-   * undo the move.
+   * undo the move. A joint configuration ends without an order.
    */
   private static boolean isMoving(
       Metadata metadata, PartitionRecord partition, ReplicaReport leading) {
-    return !partition.replicas().containsAll(leading.voters())
-        && metadata.touchedByJob(partition.partitionId());
+    return leading.transition().isJoint()
+        || (!partition.replicas().containsAll(leading.voters())
+            && metadata.touchedByJob(partition.partitionId()));
   }
 
   private static Duration grace(Need need) {
@@ -300,7 +301,7 @@ public final class ReplicaRebuildReconciler implements Reconciler {
       return false;
     }
     var nodeIds =
-        Stream.of(List.of(source.nodeId()), partition.replicas(), source.replica().voters())
+        Stream.of(List.of(source.nodeId()), partition.replicas(), source.replica().allVoters())
             .flatMap(List::stream)
             .distinct()
             .toList();

@@ -131,6 +131,9 @@ public final class ReplicaRepairReconciler implements Reconciler {
         || PartitionRecovery.isAbandoned(image.propertySet(), id, successor.nodeId())) {
       return false;
     }
+    if (leader.replica().transition().isJoint()) {
+      return false; // it ends without an order
+    }
     var voters = leader.replica().voters();
     if (voters.contains(successor.nodeId()) || follows(replica, leader)) {
       return true;

@@ -108,7 +108,7 @@ public final class StrayReplicaReconciler implements Reconciler {
         && !isMoveTarget(metadata, partitionId, node.nodeId())
         && reports.alive(node.nodeId())
         && leading != null
-        && !leading.voters().contains(node.nodeId());
+        && !leading.allVoters().contains(node.nodeId());
   }
 
   private static boolean isMoveTarget(Metadata metadata, long partitionId, String nodeId) {

@@ -28,6 +28,19 @@ public record VotingRules<M>(List<M> current, List<M> previous) {
     return peers.stream().map(RaftPeer::getId).toList();
   }
 
+  /** Returns the voters that remain whether or not a change succeeds. */
+  public List<M> kept() {
+    return previous.isEmpty() ? current : current.stream().filter(previous::contains).toList();
+  }
+
+  public List<M> joining() {
+    return previous.isEmpty() ? List.of() : current.stream().filter(this::joins).toList();
+  }
+
+  public List<M> leaving() {
+    return previous.stream().filter(this::departs).toList();
+  }
+
   /**
    * Whether a member still votes, but must not campaign. A replica with an empty log knows no
    * members yet, and is not departing.
@@ -43,22 +56,26 @@ public record VotingRules<M>(List<M> current, List<M> previous) {
    *
    * <p>A removed voter gains nothing, because its log is older than that of any member that knows
    * of its removal. A new replica starts with a snapshot from the leader, and does not vote before.
+   *
+   * <p>A departing voter may also have an equal log. It does not know of the change, and this
+   * member has learned of it only from a request to install a snapshot.
    */
   public <E extends Comparable<E>> boolean acceptsUnknownCandidate(
       M candidate, E candidateLast, @Nullable E ownLast) {
-    return !current.contains(candidate) && ownLast != null && ownLast.compareTo(candidateLast) < 0;
+    if (current.contains(candidate) || ownLast == null) {
+      return false;
+    }
+    int order = ownLast.compareTo(candidateLast);
+    return order < 0 || (order == 0 && previous.contains(candidate));
   }
 
   /**
-   * Whether a learner starts to campaign when it is asked for its vote. Ratis restarts a member as
-   * a learner if its latest configuration is the joint one that adds it. With the most recent log,
-   * it would neither vote for another member nor campaign.
+   * Whether a learner must start to campaign. Ratis keeps a member a learner, also after a restart,
+   * while its latest configuration is the joint one that adds it. It may be the only member that
+   * has the most recent log and may campaign, and the others may not know of it.
    */
-  public <E extends Comparable<E>> boolean learnerCampaigns(M learner, E candidateLast, E ownLast) {
-    return current.contains(learner)
-        && !previous.isEmpty()
-        && !previous.contains(learner)
-        && ownLast.compareTo(candidateLast) > 0;
+  public boolean joins(M learner) {
+    return current.contains(learner) && !previous.isEmpty() && !previous.contains(learner);
   }
 
   /**

@@ -1,4 +1,8 @@
 package dev.stator.replication.ratis.internals;
+import java.util.Objects;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.InvocationHandler;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -14,6 +18,8 @@ public enum RatisField {
   DIVISION_LIFE_CYCLE("server.impl.RaftServerImpl", "lifeCycle", Access.READ),
   DIVISION_PROPERTIES("server.impl.RaftServerImpl", "divisionProperties", Access.REPLACE),
   COMMIT_EVENT("server.impl.LeaderStateImpl", "updateCommitEvent", Access.READ),
+  STARTUP_ENTRY("server.impl.LeaderStateImpl", "startupLogEntry", Access.READ),
+  LEADER_LOG("server.impl.LeaderStateImpl", "raftLog", Access.REPLACE),
   UPDATER("server.impl.ServerState", "stateMachineUpdater", Access.READ),
   UPDATER_SIGNAL("server.impl.StateMachineUpdater", "awaitForSignal", Access.REPLACE),
   LOG_EVICTION("server.raftlog.segmented.SegmentedRaftLog", "cacheEviction", Access.READ),
@@ -75,6 +81,28 @@ public enum RatisField {
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("cannot replace " + qualifiedName(), e);
     }
+  }
+
+  /**
+   * Returns a replacement for a field that forwards every call to {@code target}, with {@code
+   * argument} in place of each argument of the same class.
+   */
+  public static <T> T withArgument(Class<T> type, T target, Object argument) {
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          for (int i = 0; arguments != null && i < arguments.length; i++) {
+            if (argument.getClass().isInstance(arguments[i])) {
+              arguments[i] = argument;
+            }
+          }
+          try {
+            method.setAccessible(true); // a package-private interface may declare it
+            return method.invoke(target, arguments);
+          } catch (InvocationTargetException failed) {
+            throw Objects.requireNonNull(failed.getCause());
+          }
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   /** Fails if the field is missing, or if it must be replaced and the JVM forbids that. */

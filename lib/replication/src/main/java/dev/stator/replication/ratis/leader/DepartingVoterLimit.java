@@ -39,8 +39,8 @@ public final class DepartingVoterLimit {
   }
 
   /**
-   * A leader that is elected during a removal starts its term with the new configuration, but still
-   * replicates to the departing voter.
+   * Ratis stops the departing voter's appender when it ends the joint configuration, but a request
+   * may be in preparation.
    */
   private boolean departs(RaftConfiguration configuration) {
     return isChanging(configuration)

@@ -34,7 +34,7 @@ public final class CommitBridge {
 
   private static boolean waitsForFollowers(RaftServerImpl server, LeaderStateImpl leader) {
     long committed = server.getRaftLog().getLastCommittedIndex();
-    return hasCommittedVoters(server)
+    return DivisionBridge.hasCommittedVoters(server)
         && server.getRaftConf().getCurrentPeers().size() > 1
         && leader
             .getLogAppenders()
@@ -51,7 +51,8 @@ public final class CommitBridge {
     var follower = appender.getFollower();
     if (follower.getMatchIndex() > server.getRaftLog().getLastCommittedIndex()) {
       synchronized (server) {
-        if (leader.isRunning() && leader.isReady() && hasCommittedVoters(server)) {
+        // Committing a configuration can sleep and close the division, so the event thread does it.
+        if (leader.isRunning() && leader.isReady() && DivisionBridge.hasCommittedVoters(server)) {
           ((StateUpdateEvent) Objects.requireNonNull(RatisField.COMMIT_EVENT.get(leader)))
               .execute();
         } else {
@@ -62,10 +63,4 @@ public final class CommitBridge {
     server.getTransferLeadership().onFollowerAppendEntriesReply(follower);
   }
 
-  /** Committing a configuration can sleep and close the division, so the event thread does that. */
-  private static boolean hasCommittedVoters(RaftServerImpl server) {
-    var configuration = server.getRaftConf();
-    return configuration.isStable()
-        && configuration.getLogEntryIndex() <= server.getRaftLog().getLastCommittedIndex();
-  }
 }

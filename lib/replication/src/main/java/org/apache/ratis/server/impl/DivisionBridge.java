@@ -128,20 +128,11 @@ public final class DivisionBridge {
         .ifPresent(leader -> leader.getLogAppenders().forEach(LogAppender::triggerHeartbeat));
   }
 
-  /**
-   * Stops the appenders of peers that are neither voters nor learners. A leader elected during a
-   * removal keeps the departed voter's appender, and could then never add that peer again.
-   */
-  public static void forgetFormerMembers(RaftServer.Division division) {
-    var server = (RaftServerImpl) division;
-    var leader = server.getRole().getLeaderState().orElse(null);
-    if (leader != null) {
-      leader
-          .getLogAppenders()
-          .filter(appender -> !leader.isBootStrappingPeer(appender.getFollowerId()))
-          .filter(appender -> server.getRaftConf().getPeer(appender.getFollowerId()) == null)
-          .forEach(leader::restart); // restarts it only for a member
-    }
+  /** Whether the latest configuration is committed, and is not joint. */
+  public static boolean hasCommittedVoters(RaftServer.Division division) {
+    var configuration = ((RaftServerImpl) division).getRaftConf();
+    return configuration.isStable()
+        && configuration.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
   }
 
   /** Makes the leader of {@code term} a follower once its monitor is free. Writes nothing. */

@@ -69,8 +69,8 @@ public final class VoteBridge {
   /**
    * Returns the vote of a learner that has part of the log, or null if this member is not one.
    *
-   * <p>It stays a learner unless it is the better candidate: as a follower outside the
-   * configuration it would campaign and then close.
+   * <p>It stays a learner: as a follower outside the configuration it would campaign and then
+   * close. It can be a departing voter, whose vote Ratis would deny to an equal log.
    */
   public static @Nullable RequestVoteReplyProto voteAsLearner(
       RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
@@ -84,16 +84,13 @@ public final class VoteBridge {
       var phase = request.getPreVote() ? Phase.PRE_VOTE : Phase.ELECTION;
       var vote = new VoteContext(server, phase, candidate(request));
       var candidate = vote.recognizeCandidate(request.getCandidateTerm());
-      boolean granted = candidate != null && vote.decideVote(candidate, lastEntry(request));
+      boolean granted = candidate != null && own.compareTo(lastEntry(request)) <= 0;
       if (candidate != null && phase == Phase.ELECTION) {
         state.updateCurrentTerm(request.getCandidateTerm());
         if (granted) {
           state.grantVote(candidate.getId());
         }
         state.persistMetadata();
-      }
-      if (rules(server).learnerCampaigns(server.getId(), lastEntry(request), own)) {
-        startElectionTimer(server);
       }
       return reply(server, request, granted);
     }
@@ -108,7 +105,7 @@ public final class VoteBridge {
   private static void startElectionTimer(RaftServerImpl server) {
     var lifeCycle = (LifeCycle) Objects.requireNonNull(RatisField.DIVISION_LIFE_CYCLE.get(server));
     if (lifeCycle.compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
-      server.getRole().startFollowerState(server, "has a more recent log than a candidate");
+      server.getRole().startFollowerState(server, "joins the voters");
     }
   }
 
@@ -150,6 +147,18 @@ public final class VoteBridge {
         server.getRole().shutdownFollowerState();
       } else if (server.getRole().getFollowerState().isEmpty()) {
         server.getRole().startFollowerState(server, "member again");
+      }
+    }
+  }
+
+  /** Starts the election timer of a learner that has the entry that adds it. */
+  public static void letJoiningVoterCampaign(RaftServer.Division division) {
+    var server = (RaftServerImpl) division;
+    if (isLearner(server)) {
+      synchronized (server) {
+        if (server.getState().getLastEntry() != null && rules(server).joins(server.getId())) {
+          startElectionTimer(server);
+        }
       }
     }
   }

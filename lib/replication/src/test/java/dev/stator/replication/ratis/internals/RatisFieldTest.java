@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class RatisFieldTest {
   private static final String FROZEN =
       """
+      read server.impl.LeaderStateImpl.startupLogEntry
       read server.impl.LeaderStateImpl.updateCommitEvent
       read server.impl.RaftServerImpl.lifeCycle
       read server.impl.ServerState.stateMachineUpdater
@@ -23,6 +24,7 @@ class RatisFieldTest {
       read server.storage.RaftStorageImpl$MetaFile.ref
       read server.storage.RaftStorageImpl.metaFile
       read util.DataBlockingQueue.lock
+      replace server.impl.LeaderStateImpl.raftLog
       replace server.impl.RaftServerImpl.divisionProperties
       replace server.impl.RaftServerImpl.serverExecutor
       replace server.impl.StateMachineUpdater.awaitForSignal
