@@ -44,8 +44,30 @@ public record GroupStatus(
   }
 
   /** A group whose configuration is not joint. */
-  public GroupStatus(String role, @Nullable String leader, boolean serving, long term, long committedIndex, long appliedIndex, List<String> voters, long leaderContactMillis, boolean alive, String fault) {
-    this(role, leader, serving, term, committedIndex, appliedIndex, voters, leaderContactMillis, alive, fault, List.of(), List.of());
+  public GroupStatus(
+      String role,
+      @Nullable String leader,
+      boolean serving,
+      long term,
+      long committedIndex,
+      long appliedIndex,
+      List<String> voters,
+      long leaderContactMillis,
+      boolean alive,
+      String fault) {
+    this(
+        role,
+        leader,
+        serving,
+        term,
+        committedIndex,
+        appliedIndex,
+        voters,
+        leaderContactMillis,
+        alive,
+        fault,
+        List.of(),
+        List.of());
   }
 
   public boolean isJoint() {

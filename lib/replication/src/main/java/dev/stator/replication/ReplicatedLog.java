@@ -196,7 +196,8 @@ public interface ReplicatedLog<R> {
    * @param term as for {@link #propose}. No step starts in another term. {@link #ANY_TERM} means
    *     the current one
    */
-  CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers, VoterReplacement replacement);
+  CompletableFuture<Boolean> changeVoters(
+      long term, List<Peer> peers, VoterReplacement replacement);
 
   /** Changes the voters in the way that is safe with members of every release. */
   default CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers) {

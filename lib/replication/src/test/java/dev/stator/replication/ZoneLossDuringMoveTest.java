@@ -1,6 +1,4 @@
 package dev.stator.replication;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ConcurrentHashMap;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static dev.stator.replication.VoterReplacement.JOINT;
@@ -16,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,7 +108,9 @@ class ZoneLossDuringMoveTest {
     assertEquals(List.of("before", "after"), cluster.state(cluster.awaitServing()).entries());
   }
 
-  /** With only the new voters, leader and target would commit while the other two elect a leader. */
+  /**
+   * With only the new voters, leader and target would commit while the other two elect a leader.
+   */
   @Test
   void aNewLeaderKeepsTheJointConfiguration() throws IOException {
     moveUntil(Step.JOINT_ON_THE_TARGET);
@@ -143,7 +145,9 @@ class ZoneLossDuringMoveTest {
     cluster.await("the target has two more entries", () -> lastIndex(TARGET) > joint + 1);
     for (var node : List.of(LEADER, TARGET)) {
       assertEquals(Held.BOTH, held(node));
-      assertEquals(List.of(LEADER, FOLLOWER), cluster.log(node).status().voters().stream().sorted().toList());
+      assertEquals(
+          List.of(LEADER, FOLLOWER),
+          cluster.log(node).status().voters().stream().sorted().toList());
       assertTrue(cluster.log(node).status().committedIndex() < joint, cluster::statuses);
     }
   }
@@ -174,7 +178,8 @@ class ZoneLossDuringMoveTest {
     assertTrue(Futures.get(cluster.log("n3").changeVoters(ANY_TERM, wanted, JOINT)));
 
     cluster.put("after");
-    assertTrue(cluster.state("n3").configured().stream().allMatch(each -> each.voters().size() == 3));
+    assertTrue(
+        cluster.state("n3").configured().stream().allMatch(each -> each.voters().size() == 3));
   }
 
   /** Starts the move, and withholds from each member the configurations after the step's. */
@@ -190,7 +195,9 @@ class ZoneLossDuringMoveTest {
     hooks.onAppend(
         cluster,
         (node, request) -> {
-          request.getEntriesList().forEach(entry -> indexes.putIfAbsent(held(entry), entry.getIndex()));
+          request
+              .getEntriesList()
+              .forEach(entry -> indexes.putIfAbsent(held(entry), entry.getIndex()));
           for (var entry : request.getEntriesList()) {
             assertTrue(held(entry).compareTo(step.of(node)) <= 0, "dropped");
           }
@@ -198,7 +205,9 @@ class ZoneLossDuringMoveTest {
     var _ = cluster.log(LEADER).changeVoters(ANY_TERM, peers(MOVED), JOINT);
     for (var node : NODES) {
       var held = step.of(node);
-      cluster.await(node + " has reached the step", () -> held(node) == held && (held == Held.OLD || hasWritten(node, indexes.get(held))));
+      cluster.await(
+          node + " has reached the step",
+          () -> held(node) == held && (held == Held.OLD || hasWritten(node, indexes.get(held))));
     }
   }
 
@@ -229,7 +238,9 @@ class ZoneLossDuringMoveTest {
   /** Ratis adopts a configuration before it writes the entry. */
   private boolean hasWritten(String node, @Nullable Long index) throws IOException {
     var recovery = cluster.server(node).recovery();
-    return index != null && recovery.storedLogEnd(cluster.groupId(), cluster.state(node).position()).index() >= index;
+    return index != null
+        && recovery.storedLogEnd(cluster.groupId(), cluster.state(node).position()).index()
+            >= index;
   }
 
   private boolean isMoved(String node) {

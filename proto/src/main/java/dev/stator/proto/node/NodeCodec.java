@@ -1,8 +1,8 @@
 package dev.stator.proto.node;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ReplicasPerNode;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.recovery.FaultCause;
 import dev.stator.proto.cluster.WireBytes;
 import dev.stator.proto.upgrade.VersionCodec;
@@ -195,7 +195,7 @@ public final class NodeCodec {
             message.getVoteRestricted(),
             message.getAwaitedVotersList()),
         FaultCauseCodec.decode(message.getFaultCause(), message.getFault()),
-VoterTransition.of(message.getJoiningVotersList(), message.getLeavingVotersList()));
+        VoterTransition.of(message.getJoiningVotersList(), message.getLeavingVotersList()));
   }
 
   private static ReplicaStatus.Snapshot encode(SnapshotProgress snapshot) {

@@ -172,6 +172,6 @@ final class ReplicaList extends AbstractList<ReplicaReport> implements RandomAcc
         new ReplicaProgress(
             /* lagMillis= */ counters[1], progress.voteRestricted(), progress.awaitedVoters()),
         replica.cause(),
- replica.transition());
+        replica.transition());
   }
 }

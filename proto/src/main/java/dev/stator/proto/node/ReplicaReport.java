@@ -1,7 +1,7 @@
 package dev.stator.proto.node;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.recovery.FaultCause;
 import dev.stator.model.version.ClusterVersion;
 import java.util.List;
@@ -111,7 +111,7 @@ public record ReplicaReport(
         verifyingVectors,
         progress,
         FaultCause.OTHER,
- VoterTransition.NONE);
+        VoterTransition.NONE);
   }
 
   /** A replica of the oldest semantics version that is not receiving a snapshot. */

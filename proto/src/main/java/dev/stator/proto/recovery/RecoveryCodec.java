@@ -1,6 +1,6 @@
 package dev.stator.proto.recovery;
-import dev.stator.model.cluster.VoterTransition;
 
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.FaultCause;
@@ -125,8 +125,8 @@ public final class RecoveryCodec {
             .setConflict(conflict)
             .setFault(replica.fault())
             .addAllVoters(replica.voters())
-.addAllJoiningVoters(replica.transition().joining())
-.addAllLeavingVoters(replica.transition().leaving())
+            .addAllJoiningVoters(replica.transition().joining())
+            .addAllLeavingVoters(replica.transition().leaving())
             .setTerm(replica.term())
             .setLastTerm(replica.lastTerm())
             .setLastIndex(replica.lastIndex())
@@ -162,7 +162,7 @@ public final class RecoveryCodec {
         message.getRangeEpoch(),
         message.hasEnd() ? WireBytes.in(message.getEnd()) : null,
         FaultCauseCodec.decode(message.getFaultCause(), message.getFault()),
-VoterTransition.of(message.getJoiningVotersList(), message.getLeavingVotersList()));
+        VoterTransition.of(message.getJoiningVotersList(), message.getLeavingVotersList()));
   }
 
   public static AbandonedReplicasReply encode(AbandonedReplicas abandoned) {

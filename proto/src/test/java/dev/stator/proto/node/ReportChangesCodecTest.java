@@ -1,11 +1,11 @@
 package dev.stator.proto.node;
-import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.recovery.FaultCause;
 import java.util.Arrays;
 import java.util.Collections;
@@ -95,6 +95,6 @@ class ReportChangesCodecTest {
         values[20] == 0,
         new ReplicaProgress(values[1], values[21] == 0, List.of("n" + values[22])),
         values[22] == 0 ? FaultCause.OTHER : FaultCause.missingKey(7),
-values[22] == 0 ? VoterTransition.NONE : VoterTransition.of(List.of("n4"), List.of("n3")));
+        values[22] == 0 ? VoterTransition.NONE : VoterTransition.of(List.of("n4"), List.of("n3")));
   }
 }

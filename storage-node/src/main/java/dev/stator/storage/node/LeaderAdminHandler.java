@@ -1,5 +1,4 @@
 package dev.stator.storage.node;
-import dev.stator.replication.VoterReplacement;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.encryption.KeyUnavailableException;
@@ -13,6 +12,7 @@ import dev.stator.proto.node.OrderResult;
 import dev.stator.proto.node.PeerAddress;
 import dev.stator.proto.node.VersionedResult;
 import dev.stator.replication.Proposal;
+import dev.stator.replication.VoterReplacement;
 import dev.stator.rpc.node.NodeClient.Verification;
 import dev.stator.storage.range.StoredChild;
 import dev.stator.storage.read.ReplicaEmptyException;
@@ -99,7 +99,10 @@ public final class LeaderAdminHandler {
               }
               var peers = voters.stream().map(Replicas::peer).toList();
               return new Change(
-                  token, status.term(), voters, log.changeVoters(status.term(), peers, replacement()));
+                  token,
+                  status.term(),
+                  voters,
+                  log.changeVoters(status.term(), peers, replacement()));
             });
     if (!change.token.equals(token)) {
       return new OrderResult.Refused("A later change of the voters has been ordered");

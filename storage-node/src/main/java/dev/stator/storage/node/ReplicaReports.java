@@ -1,8 +1,8 @@
 package dev.stator.storage.node;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.node.ClockReport;
 import dev.stator.proto.node.LatencyReport;
@@ -148,7 +148,7 @@ public final class ReplicaReports {
         new ReplicaProgress(
             lag == null ? -1 : lag.toMillis(), log.isVoteRestricted(), log.awaitedVoters()),
         ReplicaFaults.causeOf(log.failure()),
-VoterTransition.of(status.joining(), status.leaving()));
+        VoterTransition.of(status.joining(), status.leaving()));
   }
 
   /** Reports a replica that is in the catalog but is not open. */

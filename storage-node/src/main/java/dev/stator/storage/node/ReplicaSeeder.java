@@ -1,5 +1,4 @@
 package dev.stator.storage.node;
-import dev.stator.storage.row.StoredVoters;
 
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.proto.node.FencingToken;
@@ -10,6 +9,7 @@ import dev.stator.runtime.file.DurableFile;
 import dev.stator.storage.partition.environment.SnapshotSource;
 import dev.stator.storage.replica.CatalogEntry;
 import dev.stator.storage.replica.Replicas;
+import dev.stator.storage.row.StoredVoters;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreResources;
 import java.io.IOException;

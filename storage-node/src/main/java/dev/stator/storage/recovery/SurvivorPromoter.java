@@ -1,7 +1,7 @@
 package dev.stator.storage.recovery;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.recovery.AbandonedReplicas;
 import dev.stator.model.recovery.PartitionRecovery;
@@ -175,7 +175,7 @@ public final class SurvivorPromoter {
         range == null ? 0 : range.rangeEpoch(),
         range == null ? null : range.end(),
         ReplicaFaults.causeOf(failure),
-VoterTransition.of(status.joining(), status.leaving()));
+        VoterTransition.of(status.joining(), status.leaving()));
   }
 
   private GroupRecovery.LogEnd logEnd(long partitionId, StoredPosition applied) {

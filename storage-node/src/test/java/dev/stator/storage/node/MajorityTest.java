@@ -1,11 +1,4 @@
 package dev.stator.storage.node;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.apache.ratis.util.CodeInjectionForTesting;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import java.util.concurrent.atomic.AtomicLong;
-import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.cluster.ClusterProperties;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.PartitionRecovery.Phase;
 import dev.stator.model.recovery.ReplicaState;
@@ -35,8 +29,14 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * INV-7: a majority decides which replica is correct, and a voter without a replica can complete
@@ -298,7 +298,8 @@ class MajorityTest extends StorageNodesFixture {
     changeVoters(peers().subList(0, 2));
     lead("na");
 
-    assertEquals(new OrderResult.Impossible("This node is not a voter of partition 1"), seedNc(peers()));
+    assertEquals(
+        new OrderResult.Impossible("This node is not a voter of partition 1"), seedNc(peers()));
   }
 
   @Test

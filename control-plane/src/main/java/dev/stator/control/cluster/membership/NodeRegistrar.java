@@ -220,7 +220,8 @@ public final class NodeRegistrar {
           leading.allVoters().stream()
               .filter(voter -> !voter.equals(absent) && runs(current, voter, id, waited))
               .toList();
-      if (running.contains(candidate) && leading.transition().hasMajority(leading.voters(), running::contains)) {
+      if (running.contains(candidate)
+          && leading.transition().hasMajority(leading.voters(), running::contains)) {
         return true;
       }
     }

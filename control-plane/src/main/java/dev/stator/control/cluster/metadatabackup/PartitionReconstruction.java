@@ -1,5 +1,4 @@
 package dev.stator.control.cluster.metadatabackup;
-import java.util.stream.Stream;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -16,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +111,10 @@ final class PartitionReconstruction {
           known.adopted(),
           known.automaticBoundary());
     }
-    var voters = Stream.concat(replica.voters().stream(), replica.transition().joining().stream()).filter(nodeIds::contains).toList();
+    var voters =
+        Stream.concat(replica.voters().stream(), replica.transition().joining().stream())
+            .filter(nodeIds::contains)
+            .toList();
     return new PartitionRecord(
         replica.partitionId(),
         replica.start(),

@@ -1,9 +1,9 @@
 package dev.stator.control.cluster.recovery;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.recovery.PartitionRecovery;
 import dev.stator.model.recovery.RecoveryOptions;
 import dev.stator.model.recovery.RecoveryPlan;

@@ -115,7 +115,9 @@ final class RefillPlanner {
           "No storage node can take the partition. Start one with an empty data directory.");
     }
     load.merge(target, 1, Integer::sum);
-    survey.replicas(id).forEach(replica -> holders.addAll(replica.transition().all(replica.voters())));
+    survey
+        .replicas(id)
+        .forEach(replica -> holders.addAll(replica.transition().all(replica.voters())));
     holders.remove(target);
     int archived =
         RefillSource.countArchived(

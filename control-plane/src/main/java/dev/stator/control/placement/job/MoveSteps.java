@@ -111,7 +111,8 @@ final class MoveSteps {
       return false;
     }
     if (leader.replica().transition().isJoint()) {
-      // The leader ends it without an order. Voters chosen from this report could drop a second one.
+      // The leader ends it without an order. Voters chosen from this report could drop a second
+      // one.
       return notYet(context, job, move, new OrderResult.Working("changes the voters"), "");
     }
     var voters = leader.replica().voters();
@@ -427,7 +428,8 @@ final class MoveSteps {
   }
 
   /** False if the node is unfit to lead, or its replica is stopped or missing. */
-  private boolean mayLead(ReconcileContext context, ClusterImage image, String nodeId, PartitionRecord partition) {
+  private boolean mayLead(
+      ReconcileContext context, ClusterImage image, String nodeId, PartitionRecord partition) {
     long partitionId = partition.partitionId();
     var replica = reports.replica(nodeId, partitionId);
     return !isDown(context, image, nodeId)

@@ -1,5 +1,4 @@
 package dev.stator.control.cluster.recovery;
-import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.encryption.KeyUnavailableException;
 import dev.stator.model.recovery.FaultCause;
 import dev.stator.model.recovery.PartitionRecovery;
@@ -76,7 +76,23 @@ class RecoveryPlannerTest {
   @Test
   void aJointConfigurationNeedsBothMajorities() {
     var transition = VoterTransition.of(List.of("n4"), List.of("n3"));
-    var newest = new ReplicaState("n1", 1, Condition.RUNNING, "", List.of("n1", "n2"), 1, 1, 9, 9, 0, 0, 1, null, FaultCause.OTHER, transition);
+    var newest =
+        new ReplicaState(
+            "n1",
+            1,
+            Condition.RUNNING,
+            "",
+            List.of("n1", "n2"),
+            1,
+            1,
+            9,
+            9,
+            0,
+            0,
+            1,
+            null,
+            FaultCause.OTHER,
+            transition);
     var source = running("n3", 1, 8);
     var target = running("n4", 1, 8);
     assertEquals(Verdict.HAS_MAJORITY, plan("", newest, running("n2", 1, 8)).verdict());

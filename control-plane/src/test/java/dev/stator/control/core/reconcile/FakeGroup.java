@@ -1,7 +1,7 @@
 package dev.stator.control.core.reconcile;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.model.table.TableSchema;
 import dev.stator.proto.log.FeedCommand;

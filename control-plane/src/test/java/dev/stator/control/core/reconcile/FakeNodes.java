@@ -1,11 +1,11 @@
 package dev.stator.control.core.reconcile;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.control.core.nodes.OrderClient;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.ReplicasPerNode;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.recovery.ResumeOrder;
 import dev.stator.model.version.ClusterVersion;
 import dev.stator.proto.log.CommandCodec;
@@ -572,29 +572,31 @@ public final class FakeNodes implements OrderClient {
       boolean leads = group != null && nodeId.equals(group.leader);
       statuses.add(
           new ReplicaReport(
-              partitionId,
-              leads ? "LEADER" : "FOLLOWER",
-              group == null || (withoutLeader.contains(nodeId) && !group.voters.contains(nodeId))
-                  ? null
-                  : group.leader,
-              leads,
-              term,
-              1,
-              hasNothing(nodeId, partitionId) ? -1 : 1,
-              group == null ? List.of() : List.copyOf(group.voters),
-              0,
-              !isStopped(nodeId, partitionId),
-              group == null ? 1 : group.rangeEpoch,
-              Bytes.EMPTY,
-              null,
-              0,
-              0,
-              0,
-              "",
-              SnapshotProgress.NONE,
-              ClusterVersion.OLDEST,
-              verifyingVectors.contains(nodeId),
-              ReplicaProgress.UNKNOWN).withTransition(group == null ? VoterTransition.NONE : group.transition));
+                  partitionId,
+                  leads ? "LEADER" : "FOLLOWER",
+                  group == null
+                          || (withoutLeader.contains(nodeId) && !group.voters.contains(nodeId))
+                      ? null
+                      : group.leader,
+                  leads,
+                  term,
+                  1,
+                  hasNothing(nodeId, partitionId) ? -1 : 1,
+                  group == null ? List.of() : List.copyOf(group.voters),
+                  0,
+                  !isStopped(nodeId, partitionId),
+                  group == null ? 1 : group.rangeEpoch,
+                  Bytes.EMPTY,
+                  null,
+                  0,
+                  0,
+                  0,
+                  "",
+                  SnapshotProgress.NONE,
+                  ClusterVersion.OLDEST,
+                  verifyingVectors.contains(nodeId),
+                  ReplicaProgress.UNKNOWN)
+              .withTransition(group == null ? VoterTransition.NONE : group.transition));
     }
     for (var partitionId : removed.getOrDefault(nodeId, Set.of())) {
       statuses.add(

@@ -1,7 +1,4 @@
 package dev.stator.control.placement.job;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +9,7 @@ import dev.stator.control.core.reconcile.ControlPlaneFixture;
 import dev.stator.model.cluster.JobRecord.State;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.proto.node.OrderResult;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Jobs release their partition, with the right voters, when a node is lost at an awkward moment.

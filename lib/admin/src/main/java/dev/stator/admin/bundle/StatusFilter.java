@@ -61,7 +61,7 @@ final class StatusFilter {
         replica.lag(),
         FreeText.filter(replica.fault()),
         replica.condition(),
- replica.vote());
+        replica.vote());
   }
 
   private static IndexBuild indexBuild(IndexBuild build) {

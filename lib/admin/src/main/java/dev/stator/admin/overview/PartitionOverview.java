@@ -1,10 +1,10 @@
 package dev.stator.admin.overview;
-import dev.stator.rpc.health.ReplicaVote;
 
 import dev.stator.admin.status.StatusReport;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.heat.HeatRates;
 import dev.stator.model.heat.PartitionHeat;
+import dev.stator.rpc.health.ReplicaVote;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,8 @@ public record PartitionOverview(
         case CURRENT -> {}
       }
     }
-    if (status.replicas().stream().filter(each -> each.vote() == ReplicaVote.VOTER).count() > record.replicas().size()) {
+    if (status.replicas().stream().filter(each -> each.vote() == ReplicaVote.VOTER).count()
+        > record.replicas().size()) {
       problems.add("Extra voter");
     }
     if (status.replicasMissing() > 0) {

@@ -1,5 +1,4 @@
 package dev.stator.admin.status;
-import dev.stator.rpc.health.ReplicaVote;
 
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.AdminException;
@@ -21,6 +20,7 @@ import dev.stator.rpc.health.ClusterSnapshot;
 import dev.stator.rpc.health.ClusterSurveyor;
 import dev.stator.rpc.health.HealthReport;
 import dev.stator.rpc.health.ReplicaCondition;
+import dev.stator.rpc.health.ReplicaVote;
 import dev.stator.rpc.health.Survey;
 import dev.stator.rpc.membership.MemberReport;
 import dev.stator.runtime.security.ProcessRole;
@@ -97,9 +97,11 @@ public record StatusReport(
       if (!active || leaderUnknown() || leader != null) {
         return false;
       }
-      var running = replicas.stream().filter(each -> each.condition().runs()).map(Replica::nodeId).toList();
+      var running =
+          replicas.stream().filter(each -> each.condition().runs()).map(Replica::nodeId).toList();
       return !ReplicaVote.hasMajority(
-          replicas.stream().collect(Collectors.toMap(Replica::nodeId, Replica::vote)), running::contains);
+          replicas.stream().collect(Collectors.toMap(Replica::nodeId, Replica::vote)),
+          running::contains);
     }
   }
 
@@ -116,7 +118,7 @@ public record StatusReport(
       long lag,
       String fault,
       ReplicaCondition condition,
- ReplicaVote vote) {
+      ReplicaVote vote) {
     static final String STOPPED = "STOPPED";
 
     public boolean stopped() {
@@ -301,7 +303,8 @@ public record StatusReport(
                   replica.appliedIndex(),
                   newest - replica.appliedIndex(),
                   replica.fault(),
-                  condition, vote.getValue()));
+                  condition,
+                  vote.getValue()));
     }
     return new Partition(
         id,

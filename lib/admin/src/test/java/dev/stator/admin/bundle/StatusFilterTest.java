@@ -1,5 +1,4 @@
 package dev.stator.admin.bundle;
-import dev.stator.rpc.health.ReplicaVote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +13,7 @@ import dev.stator.model.history.ClusterEvent;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.rpc.health.HealthReport;
 import dev.stator.rpc.health.ReplicaCondition;
+import dev.stator.rpc.health.ReplicaVote;
 import dev.stator.runtime.health.Finding;
 import dev.stator.runtime.health.Finding.Check;
 import dev.stator.runtime.health.FindingSources;
@@ -45,7 +45,8 @@ class StatusFilterTest {
                 finding(Check.LOAD, FindingSources.CHECK_FAILED),
                 Check.DISKS.failure(List.of("n2"), "Cannot write to /d: full.", "Free space.")));
     var replica =
-        new StatusReport.Replica("n1", "A", "STOPPED", 1, 0, KEY.hex(), ReplicaCondition.STOPPED, ReplicaVote.VOTER);
+        new StatusReport.Replica(
+            "n1", "A", "STOPPED", 1, 0, KEY.hex(), ReplicaCondition.STOPPED, ReplicaVote.VOTER);
     var report =
         new StatusReport(
             "cluster",

@@ -1,13 +1,12 @@
 package dev.stator.admin.doctor;
-import dev.stator.runtime.security.ProcessRole;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import dev.stator.model.cluster.VoterTransition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.status.StatusReport;
 import dev.stator.model.cluster.ClusterImage;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.proto.node.LatencyReport;
 import dev.stator.proto.node.ReplicaProgress;
 import dev.stator.rpc.diagnostics.DiagnosticsClient;
@@ -18,6 +17,7 @@ import dev.stator.rpc.health.ReplicaRules;
 import dev.stator.rpc.health.RouterRules;
 import dev.stator.rpc.relay.LinkProblem;
 import dev.stator.runtime.diagnostics.PortFacts;
+import dev.stator.runtime.security.ProcessRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +95,8 @@ class PartialFailureRulesTest {
   @Test
   void anExtraVoterIsShownAndCountsTowardsTheMajority() {
     cluster.add("n4", ProcessRole.STORAGE_NODE, "m4").az = "z1";
-    List.of("n1", "n2", "n4").forEach(id -> server(id).reportedVoters = List.of("n1", "n2", "n3", "n4"));
+    List.of("n1", "n2", "n4")
+        .forEach(id -> server(id).reportedVoters = List.of("n1", "n2", "n3", "n4"));
     assertStatus("WARNING partition 1: It has an extra voter, and needs 3 of n1, n2, n3, n4.");
 
     failWithoutLeader("n1", "n4");

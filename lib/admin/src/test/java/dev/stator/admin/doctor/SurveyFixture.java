@@ -1,5 +1,4 @@
 package dev.stator.admin.doctor;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
@@ -8,6 +7,7 @@ import dev.stator.model.cluster.NodeRecord;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.cluster.VoterTransition;
 import dev.stator.model.membership.ControlPlaneMember;
 import dev.stator.model.settings.TableScope;
 import dev.stator.model.version.VersionRange;
@@ -108,27 +108,28 @@ final class SurveyFixture {
 
     ReplicaReport replica(long id, List<String> voters, boolean later) {
       return new ReplicaReport(
-          id,
-          serves ? "LEADER" : followerRole,
-          knownLeader,
-          serves,
-          1,
-          appliedIndex,
-          appliedIndex + (later ? appliedLater : 0),
-          reportedVoters == null ? voters : reportedVoters,
-          leaderContactMillis,
-          fault.isEmpty(),
-          1,
-          Bytes.EMPTY,
-          null,
-          0,
-          0,
-          0,
-          fault,
-          SnapshotProgress.NONE,
-          1,
-          false,
-          progress).withTransition(transition);
+              id,
+              serves ? "LEADER" : followerRole,
+              knownLeader,
+              serves,
+              1,
+              appliedIndex,
+              appliedIndex + (later ? appliedLater : 0),
+              reportedVoters == null ? voters : reportedVoters,
+              leaderContactMillis,
+              fault.isEmpty(),
+              1,
+              Bytes.EMPTY,
+              null,
+              0,
+              0,
+              0,
+              fault,
+              SnapshotProgress.NONE,
+              1,
+              false,
+              progress)
+          .withTransition(transition);
     }
 
     TlsFacts tls() {

@@ -1,7 +1,7 @@
 package dev.stator.model.recovery;
-import dev.stator.model.cluster.VoterTransition;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.cluster.VoterTransition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public record ReplicaState(
     long rangeEpoch,
     @Nullable Bytes end,
     FaultCause cause,
- VoterTransition transition) {
+    VoterTransition transition) {
 
   /** Whether a replica runs, and if not, whether it will by itself. */
   public enum Condition {
@@ -84,7 +84,7 @@ public record ReplicaState(
         rangeEpoch,
         end,
         FaultCause.OTHER,
- VoterTransition.NONE);
+        VoterTransition.NONE);
   }
 
   public ReplicaState withCause(FaultCause other) {
@@ -103,7 +103,7 @@ public record ReplicaState(
         rangeEpoch,
         end,
         other,
- transition);
+        transition);
   }
 
   /** Describes a replica whose log and store are not open. */

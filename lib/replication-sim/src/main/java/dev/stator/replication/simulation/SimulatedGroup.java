@@ -1,8 +1,8 @@
 package dev.stator.replication.simulation;
-import dev.stator.replication.VoterReplacement;
 
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedState;
+import dev.stator.replication.VoterReplacement;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -341,7 +341,8 @@ final class SimulatedGroup {
     return hears;
   }
 
-  CompletableFuture<Boolean> changeVoters(SimulatedReplica<?> leader, List<Peer> wanted, VoterReplacement replacement) {
+  CompletableFuture<Boolean> changeVoters(
+      SimulatedReplica<?> leader, List<Peer> wanted, VoterReplacement replacement) {
     wanted.forEach(peer -> peers.putIfAbsent(peer.id(), peer));
     boolean may =
         leader.leads()
@@ -353,7 +354,8 @@ final class SimulatedGroup {
       return CompletableFuture.completedFuture(false);
     }
     change =
-        new SimulatedVoterChange(world, leader, wanted.stream().map(Peer::id).sorted().toList(), replacement);
+        new SimulatedVoterChange(
+            world, leader, wanted.stream().map(Peer::id).sorted().toList(), replacement);
     return change.start();
   }
 }

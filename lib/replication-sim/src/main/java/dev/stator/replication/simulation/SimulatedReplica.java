@@ -1,5 +1,4 @@
 package dev.stator.replication.simulation;
-import dev.stator.replication.VoterReplacement;
 
 import dev.stator.replication.GroupStatus;
 import dev.stator.replication.LogPosition;
@@ -9,6 +8,7 @@ import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
 import dev.stator.replication.ReplicatedState;
+import dev.stator.replication.VoterReplacement;
 import dev.stator.replication.replica.EntryLog;
 import dev.stator.replication.replica.Replica;
 import dev.stator.runtime.clock.Moment;
@@ -395,7 +395,8 @@ final class SimulatedReplica<R> implements ReplicatedLog<R>, EntryLog {
   }
 
   @Override
-  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers, VoterReplacement replacement) {
+  public CompletableFuture<Boolean> changeVoters(
+      long term, List<Peer> peers, VoterReplacement replacement) {
     return isInTerm(term)
         ? whileAlive(group.changeVoters(this, peers, replacement))
         : CompletableFuture.completedFuture(false);

@@ -1,6 +1,6 @@
 package dev.stator.replication.simulation;
-import dev.stator.replication.VoterReplacement;
 
+import dev.stator.replication.VoterReplacement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Those who join are <em>staged</em>: they are sent the log without having a vote. Only when
  * they hold the configuration that is in force is the joint one logged, which gives them a vote;
  * when that is committed, the new one alone. A {@link VoterReplacement#JOINT} replacement is then
- * complete, and starts only on a leader that stays. Otherwise the others leave in the same way: not before
- * the leader is one who stays, and all who stay hold the configuration in which all vote. After a
- * timeout a majority of them is enough, and a learner that has not caught up ends the change.
+ * complete, and starts only on a leader that stays. Otherwise the others leave in the same way: not
+ * before the leader is one who stays, and all who stay hold the configuration in which all vote.
+ * After a timeout a majority of them is enough, and a learner that has not caught up ends the
+ * change.
  */
 final class SimulatedVoterChange {
   private static final long TIMEOUT_NANOS = 500_000_000;
@@ -26,7 +27,11 @@ final class SimulatedVoterChange {
   private final boolean oneStep;
   private boolean timedOut;
 
-  SimulatedVoterChange(Simulation world, SimulatedReplica<?> leader, List<String> wanted, VoterReplacement replacement) {
+  SimulatedVoterChange(
+      Simulation world,
+      SimulatedReplica<?> leader,
+      List<String> wanted,
+      VoterReplacement replacement) {
     this.world = world;
     this.leader = leader;
     this.term = leader.term();

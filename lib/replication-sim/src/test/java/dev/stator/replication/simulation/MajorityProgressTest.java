@@ -1,5 +1,4 @@
 package dev.stator.replication.simulation;
-import dev.stator.replication.VoterReplacement;
 
 import static dev.stator.replication.ReplicatedLog.ANY_TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.replication.ListState;
 import dev.stator.replication.Peer;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.replication.VoterReplacement;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Tier;
 import java.io.IOException;
@@ -52,7 +52,9 @@ class MajorityProgressTest {
       var group = new Group(seed, 3);
       group.interruptMove();
       List.of("n1", "n4").forEach(group.world::keepDown);
-      List.of("n2", "n3").stream().filter(_ -> group.random.nextBoolean()).forEach(group.world::crashForAWhile);
+      List.of("n2", "n3").stream()
+          .filter(_ -> group.random.nextBoolean())
+          .forEach(group.world::crashForAWhile);
       group.commit();
     }
   }

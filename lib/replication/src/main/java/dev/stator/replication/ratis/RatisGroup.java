@@ -1,7 +1,4 @@
 package dev.stator.replication.ratis;
-import dev.stator.replication.ratis.election.VotingRules;
-import dev.stator.replication.VoterReplacement;
-import org.apache.ratis.server.impl.VoteBridge;
 
 import dev.stator.replication.DeferredRead;
 import dev.stator.replication.DiskNotice;
@@ -12,6 +9,8 @@ import dev.stator.replication.Proposal;
 import dev.stator.replication.ProposalOptions;
 import dev.stator.replication.Reading;
 import dev.stator.replication.ReplicatedLog;
+import dev.stator.replication.VoterReplacement;
+import dev.stator.replication.ratis.election.VotingRules;
 import dev.stator.replication.ratis.message.RatisCalls;
 import dev.stator.replication.replica.FaultHandler;
 import dev.stator.replication.replica.Replica;
@@ -35,6 +34,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.apache.ratis.server.impl.VoteBridge;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -427,7 +427,8 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
   }
 
   @Override
-  public CompletableFuture<Boolean> changeVoters(long term, List<Peer> peers, VoterReplacement replacement) {
+  public CompletableFuture<Boolean> changeVoters(
+      long term, List<Peer> peers, VoterReplacement replacement) {
     long pinnedTerm = term == ANY_TERM ? log.term() : term;
     if (!log.isInTerm(pinnedTerm)) {
       return CompletableFuture.completedFuture(false);

@@ -1,5 +1,4 @@
 package dev.stator.replication.ratis;
-import org.apache.ratis.server.impl.JointConfigurationBridge;
 
 import dev.stator.replication.DiskNotice;
 import dev.stator.replication.LogPosition;
@@ -39,6 +38,7 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.CommitBridge;
 import org.apache.ratis.server.impl.InlineReplyExecutor;
+import org.apache.ratis.server.impl.JointConfigurationBridge;
 import org.apache.ratis.server.impl.PollingBridge;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentBridge;

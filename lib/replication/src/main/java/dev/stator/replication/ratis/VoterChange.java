@@ -1,9 +1,6 @@
 package dev.stator.replication.ratis;
-import dev.stator.replication.VoterReplacement;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.util.function.Predicate;
 
+import dev.stator.replication.VoterReplacement;
 import dev.stator.replication.replica.Timers;
 import java.io.IOException;
 import java.util.Comparator;
@@ -14,9 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.impl.DivisionBridge;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the voters on the leader (decision 0012).
@@ -114,7 +114,8 @@ final class VoterChange {
     try {
       var division = log.division();
       var configuration = division.getRaftConf();
-      return DivisionBridge.hasCommittedVoters(division) && configuration.equals(division.getRaftConf())
+      return DivisionBridge.hasCommittedVoters(division)
+              && configuration.equals(division.getRaftConf())
           ? List.copyOf(configuration.getCurrentPeers())
           : null;
     } catch (IOException gone) {

@@ -1,7 +1,6 @@
 package dev.stator.rpc.health;
 
 import dev.stator.proto.node.ReplicaReport;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,4 @@
 package dev.stator.rpc.health;
-import java.util.Map;
 
 import static dev.stator.runtime.health.Finding.Check.REPLICAS;
 
@@ -12,6 +11,7 @@ import dev.stator.runtime.health.FindingLimits;
 import dev.stator.runtime.text.Figures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -120,7 +120,10 @@ public final class ReplicaRules {
   }
 
   private static Finding leaderless(
-      Survey survey, PartitionRecord partition, Map<String, ReplicaVote> votes, List<ReplicaCondition> conditions) {
+      Survey survey,
+      PartitionRecord partition,
+      Map<String, ReplicaVote> votes,
+      List<ReplicaCondition> conditions) {
     var subject = List.of("partition " + partition.partitionId());
     if (conditions.stream().allMatch(ReplicaCondition.OFFLINE::equals)
         && survey.servers().stream()
@@ -135,7 +138,8 @@ public final class ReplicaRules {
         ReplicaVote.hasMajority(
             votes, nodeId -> ReplicaCondition.of(survey.snapshot(), id, nodeId, null).runs());
     String needs =
-        ReplicaVote.VOTER.in(votes).equals(partition.replicas()) && votes.size() == partition.replicas().size()
+        ReplicaVote.VOTER.in(votes).equals(partition.replicas())
+                && votes.size() == partition.replicas().size()
             ? ""
             : " Its voters are changing: it needs " + ReplicaVote.describeMajority(votes) + ".";
     return partition.active() && !hasMajority

@@ -76,7 +76,9 @@ public enum ReplicaVote {
 
   private static String describeMajority(Map<String, ReplicaVote> votes, ReplicaVote half) {
     var voters =
-        votes.keySet().stream().filter(id -> votes.get(id) == VOTER || votes.get(id) == half).toList();
+        votes.keySet().stream()
+            .filter(id -> votes.get(id) == VOTER || votes.get(id) == half)
+            .toList();
     return (voters.size() / 2 + 1) + " of " + String.join(", ", voters);
   }
 

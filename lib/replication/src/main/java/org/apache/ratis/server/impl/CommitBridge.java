@@ -62,5 +62,4 @@ public final class CommitBridge {
     }
     server.getTransferLeadership().onFollowerAppendEntriesReply(follower);
   }
-
 }
