@@ -1,4 +1,7 @@
 package dev.stator.storage.heat;
+import dev.stator.model.cluster.PropertyChange;
+import java.util.ArrayList;
+import java.util.List;
 
 import dev.stator.model.definition.BillingMode;
 import dev.stator.model.definition.ReadWriteUnits;
@@ -23,6 +26,7 @@ final class DesignLoad {
   BillingMode billing = BillingMode.PAY_PER_REQUEST;
   Throughput throughput = Throughput.of(billing, ReadWriteUnits.NONE);
   Throughput indexThroughput = throughput;
+  final List<PropertyChange> settings = new ArrayList<>();
   long previousPeak;
   boolean localIndex;
   boolean afterSplits;
@@ -57,6 +61,11 @@ final class DesignLoad {
   /** Adds a global index whose sort key is the time of the write. */
   DesignLoad indexedBy(LongFunction<String> key) {
     indexKey = key;
+    return this;
+  }
+
+  DesignLoad with(PropertyChange setting) {
+    settings.add(setting);
     return this;
   }
 

@@ -1,4 +1,5 @@
 package dev.stator.storage.heat;
+import dev.stator.model.settings.CapacitySettings;
 
 import static dev.stator.storage.heat.DesignLoad.Kind.CONSISTENT_GET;
 import static dev.stator.storage.heat.DesignLoad.Kind.EVENTUAL_GET;
@@ -220,6 +221,19 @@ class DocumentedLimitsTest {
 
   private SimulatedLimits atAHundredth(DesignLoad load) {
     return new SimulatedLimits(replica, load, 100, 1, "10m");
+  }
+
+  @Test
+  void physicalPartitionsEachHaveTheLimit() {
+    var load = puts(2_000).with(CapacitySettings.PHYSICAL_PARTITIONS.set("true"));
+    assertEquals(Set.of(TABLE_PARTITION), reasons(load.afterSplits(), 100, 1, 20));
+    assertEquals(Set.of(), reasons(load, 100, 4, 20));
+  }
+
+  @Test
+  void anIndexOfATableWithoutEnforcementHasNoLimit() {
+    var load = puts(2_000).indexedBy(ONE).with(CapacitySettings.ENFORCE.set("false"));
+    assertEquals(Map.of(), atAHundredth(load).run(20));
   }
 
   @Test

@@ -217,6 +217,9 @@ final class SimulatedLimits {
             CapacitySettings.SPLIT_DELAY.set(splitDelay))) {
       properties = properties.with(change.key(), change.value());
     }
+    for (var change : load.settings) {
+      properties = properties.with(change.key(), change.value());
+    }
     return new ClusterImage("test", 1, Map.of(), new TreeMap<>(), Map.of(tableKey, table))
         .withProperties(properties);
   }
