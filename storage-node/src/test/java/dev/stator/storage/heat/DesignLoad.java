@@ -1,11 +1,11 @@
 package dev.stator.storage.heat;
-import dev.stator.model.cluster.PropertyChange;
-import java.util.ArrayList;
-import java.util.List;
 
+import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.definition.BillingMode;
 import dev.stator.model.definition.ReadWriteUnits;
 import dev.stator.model.definition.Throughput;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /** A table design and its load, at full scale. Keys are functions of the request's number. */

@@ -1,5 +1,4 @@
 package dev.stator.storage.heat;
-import dev.stator.model.settings.CapacitySettings;
 
 import static dev.stator.storage.heat.DesignLoad.Kind.CONSISTENT_GET;
 import static dev.stator.storage.heat.DesignLoad.Kind.EVENTUAL_GET;
@@ -12,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.stator.model.settings.CapacitySettings;
 import dev.stator.storage.fixture.TestReplica;
 import dev.stator.storage.store.StoreResources;
 import java.io.IOException;
