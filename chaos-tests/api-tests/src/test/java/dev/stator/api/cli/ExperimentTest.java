@@ -163,6 +163,7 @@ class ExperimentTest {
         timeline:
           - {at: 0s, fault: error-after, probability: 0.2}
           - {at: 0s, fault: index-delay, table: Bench, delay: 1s}
+        expect: {sent: 0%} # The retries can occupy all connections.
         """);
     var report = run("app", 1);
     assertTrue(report.at("/load/retries").asInt() > 0);

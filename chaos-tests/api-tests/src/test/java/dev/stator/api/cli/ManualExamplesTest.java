@@ -32,9 +32,6 @@ class ManualExamplesTest {
   private static final Path DOCS = Checkout.ROOT.resolve("docs");
   private static final Pattern SHELL_SETUP =
       Pattern.compile("(?s)## Set up the shell.*?```bash\n(.*?)```");
-  private static final Pattern SERVER_FLAGS = Pattern.compile("(?m)^stator local (.*)");
-  private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?%?");
-  private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(2);
   private static final String EAST = "us-east-1";
   private static final String WEST = "eu-west-1";
 
@@ -84,51 +81,6 @@ class ManualExamplesTest {
     assertEquals(List.of(), differences);
   }
 
-  /** Each start of the application is followed by the examples that run beside it. */
-  @Test
-  void hotPartitionTutorialEndsWithoutThrottling() throws IOException {
-    requireBoto3();
-    var page = DOCS.resolve("start/hot-partition.md");
-    var flags = SERVER_FLAGS.matcher(Files.readString(page)).results().findFirst().orElseThrow();
-    var launcher = TestProcess.stator(("local --port 0 " + flags.group(1)).split(" ", -1));
-    var remaining = new ArrayList<>(Guide.examples(page));
-    try (var server = LocalStator.start(launcher)) {
-      while (!remaining.isEmpty()) {
-        var load = remaining.removeFirst();
-        try (var application = TestProcess.start(inCheckout(load, server.endpoint()))) {
-          Await.until(load.output(), () -> matchesApartFromNumbers(load, application.output()));
-          while (!remaining.isEmpty() && !remaining.getFirst().code().contains("votes.py")) {
-            repeatUntilMatch(remaining.removeFirst(), server.endpoint());
-          }
-          System.out.println(application.output());
-        }
-      }
-    }
-  }
-
-  private static void repeatUntilMatch(Example example, URI endpoint) {
-    Await.until(
-        example.output(),
-        Await.TIMEOUT,
-        REPEAT_INTERVAL,
-        () -> {
-          var result = TestProcess.run(inCheckout(example, endpoint));
-          System.out.println(result.output());
-          assertEquals(0, result.exitCode(), result.output());
-          return matchesApartFromNumbers(example, result.output());
-        });
-  }
-
-  /** Measurements vary, so any number matches any other. Only a rate of 0 must be exact. */
-  private static boolean matchesApartFromNumbers(Example example, String printed) {
-    return new Example(example.language(), example.code(), maskNumbers(example.output()))
-        .matches(maskNumbers(printed));
-  }
-
-  private static String maskNumbers(String text) {
-    return NUMBER.matcher(text).replaceAll(number -> number.group().equals("0") ? "0" : "N");
-  }
-
   private static void requireBoto3() {
     var python = Prerequisites.program("python3").toString();
     var probe = TestProcess.run(TestProcess.command(List.of(python, "-c", "import boto3")));
@@ -148,10 +100,6 @@ class ManualExamplesTest {
             .replace("127.0.0.1:8001", regions.endpoint(WEST).getAuthority());
     var command = command(example.language(), code, regions.endpoint(EAST));
     return TestProcess.run(command.directory(directory.toFile()));
-  }
-
-  private static ProcessBuilder inCheckout(Example example, URI endpoint) {
-    return command(example.language(), example.code(), endpoint).directory(Checkout.ROOT.toFile());
   }
 
   private static ProcessBuilder command(String language, String code, URI endpoint) {

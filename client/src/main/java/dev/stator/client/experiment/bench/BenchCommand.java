@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.bench;
 
+import dev.stator.client.experiment.result.ResultFile;
+import java.util.function.Supplier;
+
 import static java.util.Objects.requireNonNullElse;
 
 import dev.stator.client.Guarded;
@@ -252,8 +255,11 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--report",
       paramLabel = "FILE.html",
       description =
-          "Write a page with throughput, throttling and latency over time, and with splits, merges, moves and faults marked.")
+          "Write a page with the causes of throttling, the cost, and charts of load and latency with splits, moves and faults marked.")
   private @Nullable Path reportPath;
+
+  @Option(names = "--results", paramLabel = "FILE.json", description = "Write the results, for 'stator results'.")
+  private @Nullable Path resultsPath;
 
   @Option(
       names = "--server-pid",
@@ -303,13 +309,17 @@ public final class BenchCommand implements Callable<Integer> {
       }
       var report = run.execute();
       System.out.print(json ? BenchJson.of(report) : report.text());
-      var file = report.plan().report();
-      if (file != null) {
-        file.write(report.html());
-        progress("wrote " + file.path());
-      }
+      write(report.plan().report(), report::html);
+      write(report.plan().results(), () -> ResultFile.json(report.result()));
       return report.passed() ? 0 : 1;
     });
+  }
+
+  private static void write(@Nullable ReportFile file, Supplier<String> content) {
+    if (file != null) {
+      file.write(content.get());
+      progress("wrote " + file.path());
+    }
   }
 
   private static void progress(String line) {
@@ -370,7 +380,8 @@ public final class BenchCommand implements Callable<Integer> {
             retryPolicy(burst != null)),
         timing,
         checked,
-        reportPath == null ? null : new ReportFile(reportPath));
+        reportPath == null ? null : new ReportFile(reportPath),
+ resultsPath == null ? null : new ReportFile(resultsPath));
   }
 
   private BenchPlan.Timing timing(List<Fault> faults) {

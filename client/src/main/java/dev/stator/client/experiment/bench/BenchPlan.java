@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param burst null without --burst
  * @param check whether to record the acknowledged writes and read them back at the end
  * @param report null unless an HTML report is requested
+ * @param results null unless a results file is requested
  */
 record BenchPlan(
     String workloadName,
@@ -47,7 +48,8 @@ record BenchPlan(
     Traffic traffic,
     Timing timing,
     boolean check,
-    @Nullable ReportFile report) {
+    @Nullable ReportFile report,
+ @Nullable ReportFile results) {
   /**
    * The running servers to test.
    *
@@ -217,7 +219,11 @@ record BenchPlan(
     return traffic.connections();
   }
 
-  int itemBytes() {
+  boolean writesReport() {
+ return report != null || results != null;
+}
+
+ int itemBytes() {
     return table.itemBytes();
   }
 

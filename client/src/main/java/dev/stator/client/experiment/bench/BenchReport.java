@@ -103,7 +103,7 @@ record BenchReport(
 
   /** A plain measurement of the highest throughput has no answer to give. */
   String text() {
-    boolean hasAnswer = load.paced() || throttledRequests > 0 || plan.report() != null;
+    boolean hasAnswer = load.paced() || throttledRequests > 0 || plan.writesReport();
     return (hasAnswer ? "\n" + new RunReport(result()).summary() : "") + details();
   }
 

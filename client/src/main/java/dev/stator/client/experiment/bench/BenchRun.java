@@ -75,7 +75,7 @@ final class BenchRun {
 
   /** {@code limitWork} lets a test end the measured phase by operation count instead of by time. */
   BenchRun(BenchPlan plan, Consumer<String> progress, UnaryOperator<Work> limitWork) {
-    this(plan, progress, limitWork, new TimelineRecorder(), plan.report() != null);
+    this(plan, progress, limitWork, new TimelineRecorder(), plan.writesReport());
   }
 
   BenchRun(
@@ -95,7 +95,7 @@ final class BenchRun {
     plan.target().serverPids().forEach(cpu::add);
     var routers = plan.target().routers();
     if (routers != null) {
-      try (var admin = plan.report() == null ? null : adminOf(routers)) {
+      try (var admin = plan.writesReport() ? adminOf(routers) : null) {
         return onTable(routers, null, admin);
       }
     }
@@ -324,7 +324,9 @@ final class BenchRun {
     faults.start(measureFrom);
     var latencies = follow(ticker, measureFrom, stopAt);
     double seconds = (System.nanoTime() - measuredFrom) / 1e9;
-    var usage = cpu.stop();
+    // The schedule began at measureFrom, also if this thread was late.
+ double scheduledSeconds = (Math.min(System.nanoTime(), stopAt) - measureFrom) / 1e9;
+ var usage = cpu.stop();
     long scanned = workload.scannedItems() - scannedBefore;
     var transactions =
         workload.generator() instanceof TransactWork transact
@@ -339,7 +341,7 @@ final class BenchRun {
         work instanceof BurstMeter meter
             ? meter.result(crew.timeouts(), crew.serverErrors())
             : null;
-    var result = recorded.finish(seconds, burst != null ? burst::offeredUntil : schedule(workload));
+    var result = recorded.finish(scheduledSeconds, burst != null ? burst::offeredUntil : schedule(workload));
     var info = RunInfo.of(title(), recorder.elapsedNanos() / 1e9, 1, plan.describe());
     return new Measurement(
         crew, seconds, latencies, scanned, transactions, usage, burst, result, info);

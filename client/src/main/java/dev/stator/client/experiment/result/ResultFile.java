@@ -16,7 +16,7 @@ public final class ResultFile {
   private static final int FORMAT = 1;
   private static final long BYTES_MAX = 256 << 20;
   private static final String REMEDY =
-      "Use a file from 'stator bench --results', or the results.json of an experiment.";
+      "Use a file that a run wrote with --results, or the results.json of an experiment.";
 
   private ResultFile() {}
 

@@ -1,5 +1,7 @@
 package dev.stator.client.experiment.application;
 
+import java.util.Map;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.client.experiment.traffic.ApiCall;
@@ -41,6 +43,21 @@ class RequestMeterTest {
         .collect(
             Collectors.joining(
                 ",", "{\"__type\":\"x#" + code + "\",\"CancellationReasons\":[", "]}"));
+  }
+
+  @Test
+  void throttlingIsRecordedForEachOperationAndTable() {
+    long now = System.nanoTime() / MILLI + 1;
+    attempt("a", now, now + 1, 400, "ThrottlingException");
+    attempt("a", now + 2, now + 3, 200, "");
+    attempt("b", now, now + 1, 400, "ValidationException");
+
+    var puts = meter.finish(1).result().pattern("PutItem Orders").orElseThrow();
+    assertEquals(
+        List.of(2L, 1L, 1L, 1L),
+        List.of(puts.sent().count(), puts.retries(), puts.completed().count(), puts.throttled().count()));
+    assertEquals(Map.of("ValidationException", 1L), puts.errors());
+    assertEquals("Orders", puts.throttling().getFirst().cause().resource().table());
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.stator.client.experiment.bench;
 
+import java.util.Map;
+import dev.stator.client.experiment.result.PatternRecorder;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -254,6 +257,12 @@ class BenchRunTest {
       assertEquals(8, report.throttledOperations());
       assertEquals(OPERATIONS - 8, report.acknowledged());
       assertTrue(report.html().contains("throttled      8 requests"), report.text());
+      var total = report.load().total();
+      assertEquals(Map.of(PatternRecorder.THROTTLED, 8L), total.errors());
+      assertEquals(8, total.throttling().getFirst().keyed());
+      assertEquals(
+          List.of(OPERATIONS, OPERATIONS - 8),
+          List.of((int) total.sent().count(), (int) total.completed().count()));
     }
   }
 
@@ -420,7 +429,7 @@ class BenchRunTest {
       assertEquals(server.writes() - report.acknowledged(), json.path("serverErrors").asLong());
       assertEquals(0, report.errors());
       assertFalse(report.passed());
-      assertTrue(report.html().contains("aria-label='offered'"));
+      assertTrue(report.html().contains("data-series='offered'"));
     }
   }
 

@@ -1,5 +1,9 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.CommandFailure;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import dev.stator.client.experiment.result.Runs;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -109,6 +113,17 @@ class ChecksTest {
   private static String writes(long acknowledged, long lost, long unreadable) {
     return statuses(
         Checks.ofWrites(EXPECTED, new Checks.Writes(acknowledged, lost, 0, 0, unreadable)));
+  }
+
+  @Test
+  void throttlingAndUnsentLoadAreChecked() {
+    var orders = Runs.orders("put", 10, "NEW").load();
+    var plain = load(1, 0, 0, 1L);
+    var load = new LoadMeasurement(1, plain.latencies(), plain.results(), List.of(), 0, 0, Map.of(), orders);
+    var expected = ExperimentFile.parse("x", "{load: {bench: put --rate 1}, expect: {throttled: 0}}").expected();
+
+    assertEquals("sent met, throttled missed", statuses(Checks.ofLoad(expected, load)));
+    assertThrows(CommandFailure.class, () -> ExperimentFile.parse("x", "{load: {bench: put}, expect: {sent: 50%}}"));
   }
 
   @Test

@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The file that {@code --report} names. */
+/** A file that {@code --report} or {@code --results} names. */
 public record ReportFile(Path path) {
   /** Rejects a file that cannot be written, so that a long run is not wasted. */
   public ReportFile {
     var directory = path.toAbsolutePath().getParent();
     if (directory == null || Files.isDirectory(path)) {
       throw CommandFailure.usage(
-          "--report names the directory " + path + ".", "Name a file, such as report.html.");
+          path + " is a directory.", "Name a file for the report or the results.");
     }
     if (!Files.isDirectory(directory) || !Files.isWritable(Files.exists(path) ? path : directory)) {
       throw CommandFailure.usage(
@@ -21,9 +21,9 @@ public record ReportFile(Path path) {
     }
   }
 
-  public void write(String html) {
+  public void write(String text) {
     try {
-      Files.writeString(path, html);
+      Files.writeString(path, text);
     } catch (IOException e) {
       throw new CommandFailure(
           "Cannot write the report to " + path + ": " + e.getMessage() + ".",

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
     subcommands = {ShowCommand.class, MergeCommand.class, CompareCommand.class},
     footer = {
       "",
-      "'stator bench --results FILE' writes a results file, and an experiment writes results.json.",
+      "'stator workload run' and 'stator bench' write a results file with --results. An experiment writes results.json.",
       "",
       "Examples:",
       "  stator results show run.json --report run.html",

@@ -79,7 +79,8 @@ final class Answer {
       return new Finding(Finding.Tone.WARNING, "No operation completed", List.of(), "");
     }
     var evidence = new ArrayList<String>();
-    double peak = total.completed().peakRate(CostEstimate.peakSeconds(run)) * run.info().scale();
+    double mean = total.completed().total() / run.load().seconds();
+double peak = Math.max(mean, total.completed().peakRate(CostEstimate.peakSeconds(run))) * run.info().scale();
     evidence.add("At its peak, the load completed " + Figures.rate(peak) + " operations a second.");
     if (!Boolean.parseBoolean(run.info().settings().get(CapacitySettings.ENFORCE.name()))) {
       evidence.add(

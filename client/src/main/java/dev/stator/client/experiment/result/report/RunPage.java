@@ -99,12 +99,12 @@ final class RunPage {
         () -> {
           chart.draw("Load", "operations per second", false, load());
           chart.draw(
-              "Throttling and failures",
+              "Throttling and errors",
               "per second",
               false,
               List.of(
                   Series.of("throttled", "second", timeline, each -> each.throttled() * scale),
-                  Series.of("failed", "third", timeline, each -> each.errors() * scale)));
+                  Series.of("errors", "third", timeline, each -> each.errors() * scale)));
           chart.draw(
               "Latency, including retries",
               "milliseconds (log scale)",

@@ -83,24 +83,39 @@ final class ThrottlingFinding {
         + key.text();
   }
 
-  /** The pattern's rate is its share of the whole load, which varies less than its own count. */
+  /**
+   * Burst capacity delays the first throttled request, so the rate at that time can be far above
+   * the limit. The rate that completes during continued throttling is then the better answer.
+   */
   private String onset(PatternResult pattern) {
     var attempts = attempts(pattern);
     var seconds = attempts.activeSeconds();
     int step = attempts.stepSeconds();
     double end = run.load().seconds();
+    double scale = run.info().scale();
     double from = Math.max(0, Math.min(seconds.getFirst(), end - step));
+    // The pattern's share of the whole load varies less than its own count in one second.
     var offered = TimeSeries.sum(run.load().patterns().stream().map(PatternResult::offered));
-    double all = offered.rate(from, Math.min(end, from + step)) * run.info().scale();
+    double all = offered.rate(from, Math.min(end, from + step)) * scale;
     double own = all * pattern.offered().total() / Math.max(1, offered.total());
-    double until = Math.min(end, seconds.getLast() + step);
-    return Figures.format(
-        "%s: from about %s/s%s, %s. While throttled, it completed %s/s.",
-        pattern.name(),
-        Figures.rate(own),
-        run.load().patterns().size() > 1 ? " (" + Figures.rate(all) + "/s in all)" : "",
-        seconds.getFirst() == 0 ? "from the start" : "after " + seconds.getFirst() + " s",
-        Figures.rate(pattern.completed().rate(from, until) * run.info().scale()));
+    String began =
+        Figures.format(
+            "%s/s%s, %s",
+            Figures.rate(own),
+            run.load().patterns().size() > 1 ? " (" + Figures.rate(all) + "/s in all)" : "",
+            seconds.getFirst() == 0 ? "in the first second" : "after " + seconds.getFirst() + " s");
+    double sustained =
+        seconds.stream()
+            .skip(1)
+            .filter(second -> second + step <= end + 0.05)
+            .mapToDouble(second -> pattern.completed().rate(second, second + step) * scale)
+            .average()
+            .orElse(0);
+    return sustained > 0 && sustained < 0.9 * own
+        ? Figures.format(
+            "%s: throttled above about %s/s, the rate that it sustained. Throttling began at %s.",
+            pattern.name(), Figures.rate(sustained), began)
+        : pattern.name() + ": throttled from about " + began + ".";
   }
 
   private String share(Throttling.KeyCount key) {

@@ -68,9 +68,9 @@ class RunReportTest {
     // The plot spans x from 80 to 940, and y from 258 up to 62.
     assertEquals(
         "M187.5 160.0h0L402.5 62.0L617.5 258.0L832.5 209.0",
-        select(html, "//path[@aria-label='completed']/@d"));
+        select(html, "//path[@data-series='completed']/@d"));
     assertEquals(
-        "M187.5 258.0h0L402.5 160.0M832.5 62.0h0", select(html, "//path[@aria-label='p99']/@d"));
+        "M187.5 258.0h0L402.5 160.0M832.5 62.0h0", select(html, "//path[@data-series='p99']/@d"));
     assertEquals("M510.0 58V258", select(html, "//g[@class='event split']/path/@d"));
     assertEquals("split", select(html, "//g/text"));
     assertEquals("3", select(html, "count(//g)"));
@@ -116,7 +116,7 @@ class RunReportTest {
     assertEquals(
         List.of(
             "place-order is throttled on index ByStatus of table Shop, key Status = \"NEW\"",
-            "  place-order: from about 1,200/s, after 5 s. While throttled, it completed 1,000/s.",
+            "  place-order: throttled above about 1,000/s, the rate that it sustained. Throttling began at 1,200/s, after 5 s.",
             "  Status = \"NEW\" is in 100% of the throttled operations.",
             "  30 throttled attempts: IndexWriteKeyRangeThroughputExceeded."),
         lines.subList(0, 4));
@@ -163,6 +163,13 @@ class RunReportTest {
 
   private static List<Finding> findings(LoadResult load) {
     return Answer.of(Runs.run("t", 1, load, new Timeline(List.of(), List.of())));
+  }
+
+  @Test
+  void briefThrottlingGivesTheOfferedRate() {
+    assertEquals(
+        "order: throttled from about 2,000/s, after 9 s.",
+        Answer.of(Runs.orders("order", 19, "NEW")).getFirst().evidence().getFirst());
   }
 
   @Test
