@@ -1,25 +1,25 @@
 package dev.stator.api.console;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.microsoft.playwright.options.AriaRole;
 import dev.stator.api.packaging.Guide;
-import org.junit.jupiter.api.Timeout;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.TestProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs load tests as a user does, and opens their reports. */
 @InBrowser
@@ -57,7 +57,8 @@ class LoadReportTest {
     }
     assertEquals(List.of(1, 0, 0), exitCodes);
 
-    String answer = "place-order is throttled on index ByStatus of table Shop, key GSI1PK = \"OPEN\"";
+    String answer =
+        "place-order is throttled on index ByStatus of table Shop, key GSI1PK = \"OPEN\"";
     var page = console.page();
     open(console, "before.html", "load-report");
     assertThat(console.heading(answer)).isInViewport();
@@ -100,8 +101,13 @@ class LoadReportTest {
     String theme = Files.readString(Checkout.ROOT.resolve("router/console/src/theme.css"));
     String report =
         Files.readString(
-            Checkout.ROOT.resolve("client/src/main/resources/dev/stator/client/experiment/result/report/report.css"));
-    var colours = Pattern.compile("(--[\\w-]+): light-dark\\((#\\w+), (#\\w+)\\)").matcher(report).results().toList();
+            Checkout.ROOT.resolve(
+                "client/src/main/resources/dev/stator/client/experiment/result/report/report.css"));
+    var colours =
+        Pattern.compile("(--[\\w-]+): light-dark\\((#\\w+), (#\\w+)\\)")
+            .matcher(report)
+            .results()
+            .toList();
 
     assertFalse(colours.isEmpty());
     for (var colour : colours) {

@@ -1,8 +1,5 @@
 package dev.stator.client.experiment.bench;
 
-import dev.stator.client.experiment.result.ResultFile;
-import java.util.function.Supplier;
-
 import static java.util.Objects.requireNonNullElse;
 
 import dev.stator.client.Guarded;
@@ -21,6 +18,7 @@ import dev.stator.client.experiment.bench.workload.OperationMix;
 import dev.stator.client.experiment.bench.workload.VectorSearches;
 import dev.stator.client.experiment.bench.workload.YcsbWorkload;
 import dev.stator.client.experiment.fault.Fault;
+import dev.stator.client.experiment.result.ResultFile;
 import dev.stator.client.support.cluster.StartupSettingOptions;
 import dev.stator.client.support.discovery.Routers;
 import dev.stator.client.support.discovery.SecurityOption;
@@ -29,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -258,7 +257,10 @@ public final class BenchCommand implements Callable<Integer> {
           "Write a page with the causes of throttling, the cost, and charts of load and latency with splits, moves and faults marked.")
   private @Nullable Path reportPath;
 
-  @Option(names = "--results", paramLabel = "FILE.json", description = "Write the results, for 'stator results'.")
+  @Option(
+      names = "--results",
+      paramLabel = "FILE.json",
+      description = "Write the results, for 'stator results'.")
   private @Nullable Path resultsPath;
 
   @Option(
@@ -381,7 +383,7 @@ public final class BenchCommand implements Callable<Integer> {
         timing,
         checked,
         reportPath == null ? null : new ReportFile(reportPath),
- resultsPath == null ? null : new ReportFile(resultsPath));
+        resultsPath == null ? null : new ReportFile(resultsPath));
   }
 
   private BenchPlan.Timing timing(List<Fault> faults) {

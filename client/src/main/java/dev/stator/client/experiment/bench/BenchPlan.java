@@ -49,7 +49,7 @@ record BenchPlan(
     Timing timing,
     boolean check,
     @Nullable ReportFile report,
- @Nullable ReportFile results) {
+    @Nullable ReportFile results) {
   /**
    * The running servers to test.
    *
@@ -220,10 +220,10 @@ record BenchPlan(
   }
 
   boolean writesReport() {
- return report != null || results != null;
-}
+    return report != null || results != null;
+  }
 
- int itemBytes() {
+  int itemBytes() {
     return table.itemBytes();
   }
 

@@ -325,8 +325,8 @@ final class BenchRun {
     var latencies = follow(ticker, measureFrom, stopAt);
     double seconds = (System.nanoTime() - measuredFrom) / 1e9;
     // The schedule began at measureFrom, also if this thread was late.
- double scheduledSeconds = (Math.min(System.nanoTime(), stopAt) - measureFrom) / 1e9;
- var usage = cpu.stop();
+    double scheduledSeconds = (Math.min(System.nanoTime(), stopAt) - measureFrom) / 1e9;
+    var usage = cpu.stop();
     long scanned = workload.scannedItems() - scannedBefore;
     var transactions =
         workload.generator() instanceof TransactWork transact
@@ -341,7 +341,8 @@ final class BenchRun {
         work instanceof BurstMeter meter
             ? meter.result(crew.timeouts(), crew.serverErrors())
             : null;
-    var result = recorded.finish(scheduledSeconds, burst != null ? burst::offeredUntil : schedule(workload));
+    var result =
+        recorded.finish(scheduledSeconds, burst != null ? burst::offeredUntil : schedule(workload));
     var info = RunInfo.of(title(), recorder.elapsedNanos() / 1e9, 1, plan.describe());
     return new Measurement(
         crew, seconds, latencies, scanned, transactions, usage, burst, result, info);

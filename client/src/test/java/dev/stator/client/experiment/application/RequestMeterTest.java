@@ -1,13 +1,12 @@
 package dev.stator.client.experiment.application;
 
-import java.util.Map;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.ResultCount;
 import dev.stator.client.experiment.traffic.TrafficLog;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,7 +54,11 @@ class RequestMeterTest {
     var puts = meter.finish(1).result().pattern("PutItem Orders").orElseThrow();
     assertEquals(
         List.of(2L, 1L, 1L, 1L),
-        List.of(puts.sent().count(), puts.retries(), puts.completed().count(), puts.throttled().count()));
+        List.of(
+            puts.sent().count(),
+            puts.retries(),
+            puts.completed().count(),
+            puts.throttled().count()));
     assertEquals(Map.of("ValidationException", 1L), puts.errors());
     assertEquals("Orders", puts.throttling().getFirst().cause().resource().table());
   }

@@ -1,8 +1,5 @@
 package dev.stator.client.experiment.bench;
 
-import java.util.Map;
-import dev.stator.client.experiment.result.PatternRecorder;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -18,6 +15,7 @@ import dev.stator.client.experiment.bench.driver.LaneOperation;
 import dev.stator.client.experiment.bench.driver.Pacer;
 import dev.stator.client.experiment.bench.driver.Result;
 import dev.stator.client.experiment.bench.driver.Work;
+import dev.stator.client.experiment.result.PatternRecorder;
 import dev.stator.testing.Await;
 import dev.stator.testing.Seeds;
 import dev.stator.testing.Slow;
@@ -26,6 +24,7 @@ import dev.stator.testing.TestPorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;

@@ -1,13 +1,11 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.CommandFailure;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import dev.stator.client.experiment.result.Runs;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
 import dev.stator.client.experiment.bench.timeline.Timeline;
@@ -16,6 +14,7 @@ import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.LoadResult;
 import dev.stator.client.experiment.result.RunInfo;
+import dev.stator.client.experiment.result.Runs;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.CallResult;
 import dev.stator.client.experiment.traffic.ResultCount;
@@ -119,11 +118,17 @@ class ChecksTest {
   void throttlingAndUnsentLoadAreChecked() {
     var orders = Runs.orders("put", 10, "NEW").load();
     var plain = load(1, 0, 0, 1L);
-    var load = new LoadMeasurement(1, plain.latencies(), plain.results(), List.of(), 0, 0, Map.of(), orders);
-    var expected = ExperimentFile.parse("x", "{load: {bench: put --rate 1}, expect: {throttled: 0}}").expected();
+    var load =
+        new LoadMeasurement(
+            1, plain.latencies(), plain.results(), List.of(), 0, 0, Map.of(), orders);
+    var expected =
+        ExperimentFile.parse("x", "{load: {bench: put --rate 1}, expect: {throttled: 0}}")
+            .expected();
 
     assertEquals("sent met, throttled missed", statuses(Checks.ofLoad(expected, load)));
-    assertThrows(CommandFailure.class, () -> ExperimentFile.parse("x", "{load: {bench: put}, expect: {sent: 50%}}"));
+    assertThrows(
+        CommandFailure.class,
+        () -> ExperimentFile.parse("x", "{load: {bench: put}, expect: {sent: 50%}}"));
   }
 
   @Test

@@ -80,7 +80,9 @@ final class Answer {
     }
     var evidence = new ArrayList<String>();
     double mean = total.completed().total() / run.load().seconds();
-double peak = Math.max(mean, total.completed().peakRate(CostEstimate.peakSeconds(run))) * run.info().scale();
+    double peak =
+        Math.max(mean, total.completed().peakRate(CostEstimate.peakSeconds(run)))
+            * run.info().scale();
     evidence.add("At its peak, the load completed " + Figures.rate(peak) + " operations a second.");
     if (!Boolean.parseBoolean(run.info().settings().get(CapacitySettings.ENFORCE.name()))) {
       evidence.add(

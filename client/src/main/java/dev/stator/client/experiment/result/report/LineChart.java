@@ -143,7 +143,8 @@ final class LineChart {
       }
       connected = !Double.isNaN(value);
     }
-    out.add("<path class='line %s' data-series='%s' d='%s'/>", series.style(), series.label(), path);
+    out.add(
+        "<path class='line %s' data-series='%s' d='%s'/>", series.style(), series.label(), path);
     out.add(
         "<path class='line %s' d='M%d 14h24'/><text x='%d' y='18'>%s</text>",
         series.style(), legendX, legendX + 30, series.label());
