@@ -4,7 +4,7 @@ import dev.stator.client.HostPort;
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.Ticker;
 import dev.stator.client.experiment.bench.driver.LoadCounters;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.runtime.retry.Poll;

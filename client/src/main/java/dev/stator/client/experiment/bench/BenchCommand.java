@@ -11,7 +11,7 @@ import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.RetryPolicy;
 import dev.stator.client.experiment.bench.keys.DistributionOptions;
 import dev.stator.client.experiment.bench.keys.KeyDistribution;
-import dev.stator.client.experiment.bench.timeline.ReportFile;
+import dev.stator.client.experiment.timeline.ReportFile;
 import dev.stator.client.experiment.bench.transact.TransactOptions;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.client.experiment.bench.workload.OperationMix;

@@ -2,8 +2,8 @@ package dev.stator.client.experiment.bench;
 
 import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.experiment.bench.check.AckViolations;
-import dev.stator.client.experiment.bench.timeline.EventKind;
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.EventKind;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.Expectations;

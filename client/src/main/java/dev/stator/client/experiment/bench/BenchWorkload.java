@@ -4,7 +4,7 @@ import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.check.AckViolations;
 import dev.stator.client.experiment.bench.check.Ledger;
 import dev.stator.client.experiment.bench.driver.Op;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.TrafficLog;

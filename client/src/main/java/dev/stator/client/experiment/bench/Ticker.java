@@ -2,7 +2,7 @@ package dev.stator.client.experiment.bench;
 
 import dev.stator.client.experiment.bench.driver.LoadCounters;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.runtime.text.Figures;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

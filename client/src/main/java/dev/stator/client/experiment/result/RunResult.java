@@ -1,6 +1,6 @@
 package dev.stator.client.experiment.result;
 
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.Timeline;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

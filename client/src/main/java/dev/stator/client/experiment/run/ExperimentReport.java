@@ -5,7 +5,7 @@ import dev.stator.client.Columns;
 import dev.stator.client.TerminalText;
 import dev.stator.client.experiment.bench.BenchJson;
 import dev.stator.client.experiment.bench.LoadMeasurement;
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.result.RunInfo;

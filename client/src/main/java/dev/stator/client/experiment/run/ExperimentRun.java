@@ -4,7 +4,7 @@ import dev.stator.client.HostPort;
 import dev.stator.client.experiment.application.Application;
 import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.bench.LoadMeasurement;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.Experiment.Load;
 import dev.stator.client.experiment.result.Check;

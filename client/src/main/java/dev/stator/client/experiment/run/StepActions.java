@@ -2,7 +2,7 @@ package dev.stator.client.experiment.run;
 
 import dev.stator.admin.jobs.JobPoller;
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.bench.timeline.EventKind;
+import dev.stator.client.experiment.timeline.EventKind;
 import dev.stator.client.experiment.fault.ApiFaultClient;
 import dev.stator.client.experiment.fault.TargetLookup;
 import dev.stator.client.experiment.plan.Step;

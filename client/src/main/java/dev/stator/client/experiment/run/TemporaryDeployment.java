@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.run;
 
-import dev.stator.client.experiment.bench.timeline.EventKind;
-import dev.stator.client.experiment.bench.timeline.JobWatcher;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.EventKind;
+import dev.stator.client.experiment.timeline.JobWatcher;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.lab.LabControl;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.support.cluster.ClusterSpec;

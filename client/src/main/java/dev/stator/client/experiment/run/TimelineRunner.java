@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.run;
 
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.plan.Step;
 import dev.stator.client.experiment.result.Check;

@@ -5,7 +5,7 @@ import static dev.stator.client.experiment.result.Runs.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.bench.timeline.EventKind;
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.EventKind;
+import dev.stator.client.experiment.timeline.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.stator.client.experiment.result;
 
-import dev.stator.client.experiment.bench.timeline.Timeline;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.Timeline;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

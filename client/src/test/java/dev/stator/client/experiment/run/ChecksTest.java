@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.bench.LoadMeasurement;
 import dev.stator.client.experiment.bench.driver.LoadDriverPool;
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.result.Check;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.plan.Step;
 import dev.stator.client.experiment.traffic.ApiCall;

@@ -2,7 +2,7 @@ package dev.stator.client.experiment.result.command;
 
 import dev.stator.admin.advisor.cost.PriceFile;
 import dev.stator.admin.advisor.cost.Prices;
-import dev.stator.client.experiment.bench.timeline.ReportFile;
+import dev.stator.client.experiment.timeline.ReportFile;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.stator.client.experiment.result.report;
 
 import dev.stator.admin.advisor.cost.Prices;
 import dev.stator.client.TerminalText;
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.PatternResult;
 import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.result.RunResult;

@@ -1,6 +1,6 @@
 package dev.stator.client.experiment.result.report;
 
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.Timeline;
 import java.util.List;
 import java.util.Locale;
 

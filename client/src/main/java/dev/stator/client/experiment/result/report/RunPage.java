@@ -1,6 +1,6 @@
 package dev.stator.client.experiment.result.report;
 
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.runtime.text.Figures;

@@ -11,7 +11,7 @@ import dev.stator.client.experiment.bench.driver.LoadDriverPool;
 import dev.stator.client.experiment.bench.driver.OpenConnections;
 import dev.stator.client.experiment.bench.driver.RequestTemplate;
 import dev.stator.client.experiment.bench.driver.RetryPolicy;
-import dev.stator.client.experiment.bench.timeline.TimelineRecorder;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.bench.workload.RetryThrottled;
 import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.result.LoadResult;

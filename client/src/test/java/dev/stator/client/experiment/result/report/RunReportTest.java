@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.advisor.cost.PriceFile;
-import dev.stator.client.experiment.bench.timeline.EventKind;
-import dev.stator.client.experiment.bench.timeline.Timeline;
+import dev.stator.client.experiment.timeline.EventKind;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.result.LoadResult;

@@ -1,4 +1,4 @@
-package dev.stator.client.experiment.bench.timeline;
+package dev.stator.client.experiment.timeline;
 
 import java.util.Comparator;
 import java.util.List;

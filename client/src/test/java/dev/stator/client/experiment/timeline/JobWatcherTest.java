@@ -1,4 +1,4 @@
-package dev.stator.client.experiment.bench.timeline;
+package dev.stator.client.experiment.timeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
