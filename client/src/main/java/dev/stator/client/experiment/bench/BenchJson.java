@@ -1,9 +1,9 @@
 package dev.stator.client.experiment.bench;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.client.experiment.result.LoadResult;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.proto.json.JsonText;
 import java.io.IOException;
 import java.util.List;

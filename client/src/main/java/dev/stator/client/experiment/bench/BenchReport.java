@@ -2,8 +2,6 @@ package dev.stator.client.experiment.bench;
 
 import dev.stator.client.experiment.bench.burst.BurstResult;
 import dev.stator.client.experiment.bench.check.AckViolations;
-import dev.stator.client.experiment.timeline.EventKind;
-import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.bench.transact.TransactionSettings;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.Expectations;
@@ -11,6 +9,8 @@ import dev.stator.client.experiment.result.LoadResult;
 import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.client.experiment.result.report.RunReport;
+import dev.stator.client.experiment.timeline.EventKind;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.runtime.text.Figures;
 import java.util.Arrays;
 import java.util.List;

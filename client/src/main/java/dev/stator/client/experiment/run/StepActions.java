@@ -2,11 +2,11 @@ package dev.stator.client.experiment.run;
 
 import dev.stator.admin.jobs.JobPoller;
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.timeline.EventKind;
 import dev.stator.client.experiment.fault.ApiFaultClient;
 import dev.stator.client.experiment.fault.TargetLookup;
 import dev.stator.client.experiment.plan.Step;
 import dev.stator.client.experiment.plan.Target;
+import dev.stator.client.experiment.timeline.EventKind;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRole;
 import dev.stator.client.support.discovery.Routers;

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.run;
 
+import dev.stator.client.experiment.lab.LabControl;
+import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.timeline.EventKind;
 import dev.stator.client.experiment.timeline.JobWatcher;
 import dev.stator.client.experiment.timeline.TimelineRecorder;
-import dev.stator.client.experiment.lab.LabControl;
-import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.support.cluster.ClusterSpec;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.SingleNodeServer;

@@ -1,10 +1,10 @@
 package dev.stator.client.experiment.run;
 
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.fault.FaultSchedule;
 import dev.stator.client.experiment.plan.Step;
 import dev.stator.client.experiment.result.Check;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.text.Figures;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
-import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.plan.Step;
+import dev.stator.client.experiment.timeline.TimelineRecorder;
 import dev.stator.client.experiment.traffic.ApiCall;
 import dev.stator.client.experiment.traffic.TrafficLog;
 import dev.stator.testing.Await;

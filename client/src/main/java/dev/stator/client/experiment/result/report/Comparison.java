@@ -2,11 +2,11 @@ package dev.stator.client.experiment.result.report;
 
 import dev.stator.admin.advisor.cost.Prices;
 import dev.stator.client.TerminalText;
-import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.PatternResult;
 import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.client.experiment.result.TimeSeries;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.runtime.text.Figures;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.result.report;
 
-import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.RunResult;
+import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.runtime.text.Figures;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.stator.client.experiment.result.report;
 
-import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.client.experiment.result.TimeSeries;
+import dev.stator.client.experiment.timeline.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.admin.advisor.cost.PriceFile;
-import dev.stator.client.experiment.timeline.EventKind;
-import dev.stator.client.experiment.timeline.Timeline;
 import dev.stator.client.experiment.result.Check;
 import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.result.LoadResult;
 import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.client.experiment.result.Runs;
+import dev.stator.client.experiment.timeline.EventKind;
+import dev.stator.client.experiment.timeline.Timeline;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
