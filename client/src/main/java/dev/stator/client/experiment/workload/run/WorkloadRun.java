@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One generator's run of a workload. Call {@link #check}, {@link #loadData} and {@link #send}. */
 public final class WorkloadRun {
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+  /** With a short timeout, an overloaded server would work only on abandoned attempts. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration BACKLOG_MAX = Duration.ofSeconds(5);
 
   /** Longer than the default retries of a throttled operation take. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
@@ -50,7 +53,7 @@ public final class WorkloadRun {
    * @param connections the most operations in flight
    */
   public record Generator(Share share, int connections, int threads) {
-    public static final Generator DEFAULT = new Generator(Share.WHOLE, 4_000, 1);
+    public static final Generator DEFAULT = new Generator(Share.WHOLE, 1_000, 1);
   }
 
   /**
@@ -185,7 +188,7 @@ public final class WorkloadRun {
         LoadDriverPool.start(
             settings(
                 RetryPolicy.SDK.withAttempts(plan.attempts()),
-                Arrivals.withBacklog(start, perSecond, ATTEMPT_TIMEOUT)),
+                Arrivals.withBacklog(start, perSecond, BACKLOG_MAX)),
             work,
             new LoadDriverPool.Crew(generator.connections(), generator.threads(), plan.seed()),
             gap::acknowledged,
