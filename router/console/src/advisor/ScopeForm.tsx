@@ -10,7 +10,8 @@ export function ScopeForm({ params }: { params: ScopeParams }): JSX.Element {
   const [from, setFrom] = useState(fieldValue(params.from));
   const [to, setTo] = useState(fieldValue(params.to));
   const [scale, setScale] = useState(positive(params.scale));
-  const apply = () => setSearchParams({ from: param(from), to: param(to), scale: scale?.toString() });
+  const apply = () =>
+    setSearchParams({ from: param(from, params.from), to: param(to, params.to), scale: scale?.toString() });
   return (
     <Card>
       <Form onSubmit={apply}>
@@ -47,6 +48,8 @@ function fieldValue(text: string): string {
   return millis === undefined ? '' : formatDateTime(millis).replace(' ', 'T');
 }
 
-function param(localTime: string): string | undefined {
-  return localTime === '' ? undefined : String(new Date(localTime).getTime());
+/** An unchanged field keeps its milliseconds. */
+function param(localTime: string, current: string): string | undefined {
+  if (localTime === '') return undefined;
+  return localTime === fieldValue(current) ? current : String(new Date(localTime).getTime());
 }

@@ -64,7 +64,7 @@ class AdvisorPeriodTest {
     assertThat(console.heading("Above the provisioned capacity").first()).isVisible();
     console.screenshot("advisor-period");
     console.role(AriaRole.TAB, "Cost on DynamoDB").click();
-    assertTrue(page.url().contains("scale=10") && page.url().contains("from="), page.url());
+    assertTrue(page.url().contains("scale=10") && page.url().contains("from=" + from), page.url());
     console.checkAccessibility();
   }
 

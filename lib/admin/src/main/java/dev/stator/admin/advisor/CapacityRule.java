@@ -81,6 +81,7 @@ final class CapacityRule {
   }
 
   private static Finding finding(Subject subject, Demand demand, Limit limit, long units) {
+    double ratio = demand.rates.peak() / units;
     double excess = (demand.rates.mean() - units) * subject.recentPeriod().toMillis() / 1e3;
     boolean throttles =
         limit == Limit.ON_DEMAND_MAXIMUM
@@ -95,12 +96,12 @@ final class CapacityRule {
     var text =
         new Finding.Text(
             "Above the " + limit.noun,
-            "At its peak, the %s used %s %s units a second, which is %s of its %s of %s. %s"
+            "At its peak, the %s used %s %s units a second, which is %s its %s of %s. %s"
                 .formatted(
                     subject.noun(),
                     Figures.amount(demand.rates.peak()),
                     demand.access,
-                    Figures.share(demand.rates.peak() / units),
+                    ratio < 2 ? Figures.share(ratio) + " of" : Figures.amount(ratio) + " times",
                     limit.noun,
                     Figures.count(units),
                     effect),
@@ -110,7 +111,7 @@ final class CapacityRule {
     return subject.finding(
         Finding.Kind.OVER_CAPACITY,
         throttles ? Severity.CRITICAL : Severity.WARNING,
-        demand.rates.peak() / units,
+        ratio,
         subject.recentPeriod(),
         text,
         List.of());

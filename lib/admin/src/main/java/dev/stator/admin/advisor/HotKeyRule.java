@@ -15,6 +15,9 @@ final class HotKeyRule {
   /** An item with this share of its partition key's load is named instead of the partition key. */
   private static final double ITEM_SHARE = 0.8;
 
+  /** About 30 write units in the six seconds of a peak. */
+  private static final double RELIABLE_LOAD_MIN = 15;
+
   private static final int KEYS_MAX = 3;
 
   private HotKeyRule() {}
@@ -36,7 +39,10 @@ final class HotKeyRule {
         new Finding.Text(
             item ? "Hot item" : "Hot partition key",
             "At its peak, one %s used %s of a DynamoDB partition's limit of 3,000 read units or 1,000 write units a second."
-                .formatted(item ? "item" : "partition key", Figures.share(subject.share(hottest))),
+                .formatted(item ? "item" : "partition key", Figures.share(subject.share(hottest)))
+                + (subject.all().scale() > 1 && hottest.perSecond() < RELIABLE_LOAD_MIN
+                    ? " So few requests can coincide by chance: confirm this at a smaller scale."
+                    : ""),
             advice(subject, item));
     return Optional.of(
         subject.finding(

@@ -62,7 +62,15 @@ class FindingsTest {
     cluster.scale = 100.0;
     cluster.hotKey(cluster.table("Posts"), ACCESSED_PARTITION_KEY, 21, "a");
 
-    only(WARNING, "Hot partition key", "70%");
+    assertFalse(only(WARNING, "Hot partition key", "70%").text().evidence().contains("by chance"));
+  }
+
+  @Test
+  void scaleDefaultsToTheClustersAndAKeyWithFewRequestsIsUncertain() {
+    cluster.properties = cluster.properties.with("setting/capacity.scale", "1000");
+    cluster.hotKey(cluster.table("Posts"), ACCESSED_PARTITION_KEY, 1.5, "a");
+
+    assertTrue(only(WARNING, "Hot partition key", "50%").text().evidence().contains("by chance"));
   }
 
   @Test
@@ -80,7 +88,7 @@ class FindingsTest {
     cluster.recent(table, "", writes(5 * 315));
     only(WARNING, "Above the provisioned capacity", "once its burst capacity is used up");
     cluster.recent(table, "", writes(15 * 375).withPeaks(9_000, 375));
-    only(CRITICAL, "Above the provisioned capacity", "375 write units a second, which is 7500%");
+    only(CRITICAL, "Above the provisioned capacity", "375 write units a second, which is 75 times its");
   }
 
   @Test

@@ -28,6 +28,9 @@ record HeatMapView(
   private static final int CHANGES_MAX = 500;
   private static final int KEYS_MAX = 10;
 
+  /** A key below this share of the hottest key's peak is omitted, unless it leads its section. */
+  private static final double KEY_SHARE_MIN = 0.05;
+
   record Section(
       int id,
       @Nullable String table,
@@ -92,6 +95,7 @@ record HeatMapView(
       HeatGrid grid, TableLookup tables, PartitionShare share, Predicate<TableRecord> showKeys) {
     record Ranked(int rank, Key key) {}
     var ranked = new ArrayList<Ranked>();
+ double least = grid.keyPeaks().isEmpty() ? 0 : KEY_SHARE_MIN * grid.keyPeaks().getFirst().perSecond();
     for (var section : grid.sections()) {
       var table = tables.table(section.id());
       if (table == null) {
@@ -113,7 +117,7 @@ record HeatMapView(
       }
     }
     var hottestFirst = Comparator.comparingDouble(Key::peak).reversed();
-    return ranked.stream()
+    return ranked.stream().filter(each -> each.rank == 0 || each.key.peak >= least)
         .sorted(Comparator.comparingInt(Ranked::rank).thenComparing(Ranked::key, hottestFirst))
         .limit(KEYS_MAX)
         .map(Ranked::key)
