@@ -39,7 +39,8 @@ final class HotKeyRule {
         new Finding.Text(
             item ? "Hot item" : "Hot partition key",
             "At its peak, one %s used %s of a DynamoDB partition's limit of 3,000 read units or 1,000 write units a second."
-                .formatted(item ? "item" : "partition key", Figures.share(subject.share(hottest)))
+                    .formatted(
+                        item ? "item" : "partition key", Figures.share(subject.share(hottest)))
                 + (subject.all().scale() > 1 && hottest.perSecond() < RELIABLE_LOAD_MIN
                     ? " So few requests can coincide by chance: confirm this at a smaller scale."
                     : ""),

@@ -88,7 +88,10 @@ class FindingsTest {
     cluster.recent(table, "", writes(5 * 315));
     only(WARNING, "Above the provisioned capacity", "once its burst capacity is used up");
     cluster.recent(table, "", writes(15 * 375).withPeaks(9_000, 375));
-    only(CRITICAL, "Above the provisioned capacity", "375 write units a second, which is 75 times its");
+    only(
+        CRITICAL,
+        "Above the provisioned capacity",
+        "375 write units a second, which is 75 times its");
   }
 
   @Test

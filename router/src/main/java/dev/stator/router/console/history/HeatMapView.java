@@ -95,7 +95,8 @@ record HeatMapView(
       HeatGrid grid, TableLookup tables, PartitionShare share, Predicate<TableRecord> showKeys) {
     record Ranked(int rank, Key key) {}
     var ranked = new ArrayList<Ranked>();
- double least = grid.keyPeaks().isEmpty() ? 0 : KEY_SHARE_MIN * grid.keyPeaks().getFirst().perSecond();
+    double least =
+        grid.keyPeaks().isEmpty() ? 0 : KEY_SHARE_MIN * grid.keyPeaks().getFirst().perSecond();
     for (var section : grid.sections()) {
       var table = tables.table(section.id());
       if (table == null) {
@@ -117,7 +118,8 @@ record HeatMapView(
       }
     }
     var hottestFirst = Comparator.comparingDouble(Key::peak).reversed();
-    return ranked.stream().filter(each -> each.rank == 0 || each.key.peak >= least)
+    return ranked.stream()
+        .filter(each -> each.rank == 0 || each.key.peak >= least)
         .sorted(Comparator.comparingInt(Ranked::rank).thenComparing(Ranked::key, hottestFirst))
         .limit(KEYS_MAX)
         .map(Ranked::key)

@@ -25,13 +25,16 @@ class HeatMapViewTest {
         DoubleStream.of(1_500, 75, 74)
             .mapToObj(load -> new HotKey(id, 0, HotKey.Kind.ACCESSED_KEY, row, load))
             .toList();
-    var grid = new HeatGrid(0, 2_000, List.of(new HeatGrid.Section(id, 32)), List.of(), List.of(), peaks);
+    var grid =
+        new HeatGrid(0, 2_000, List.of(new HeatGrid.Section(id, 32)), List.of(), List.of(), peaks);
 
     var shown = HeatMapView.of(grid, image, _ -> true);
     var hidden = HeatMapView.of(grid, image, _ -> false);
 
     assertTrue(ConsoleJson.of(shown).toString().contains("secret"));
     assertFalse(ConsoleJson.of(hidden).toString().contains("secret"));
-    assertEquals(List.of(0.5, 0.025), hidden.hottestKeys().stream().map(HeatMapView.Key::limitShare).toList());
+    assertEquals(
+        List.of(0.5, 0.025),
+        hidden.hottestKeys().stream().map(HeatMapView.Key::limitShare).toList());
   }
 }
