@@ -343,8 +343,7 @@ public final class OperationRunner {
     private Call read(Catalogue.Entry entry) {
       var caller = principal != null ? principal : authenticate(entry);
       boolean strict = mayHaveFaults && strictMode.isOn(services.properties().image());
-      var created =
-          new RequestContext(caller, request.memory(), () -> writeId(entry, caller, strict));
+      var created = new RequestContext(caller, request.memory(), () -> writeId(caller, strict));
       context = created;
       created.setStrict(strict);
       created.setAbandonmentCheck(() -> abandoned.check(request));
@@ -359,12 +358,15 @@ public final class OperationRunner {
       return new Call(services, request, parse(entry.input()), created);
     }
 
-    private WriteId writeId(Catalogue.Entry entry, Principal caller, boolean strict) {
+    private WriteId writeId(Principal caller, boolean strict) {
       if (strict && !RequestIds.isFromStatorCommand(request::header)) {
         return RequestIds.ofAttempt(request::header);
       }
       var id = RequestIds.of(caller, request::header, body, body.length);
-      return entry.isData() && !id.isNew() && attempt.hasNoEarlierEffect() ? id.asNew() : id;
+      if (!id.isNew() && attempt.hasNoEarlierEffect()) {
+        Objects.requireNonNull(context).markEarlierAttemptsThrottled();
+      }
+      return id;
     }
 
     private Members parse(Shape.Structure input) {

@@ -32,6 +32,7 @@ public final class RequestContext {
   private boolean admitted;
   private boolean cachesEveryTable;
   private boolean strict;
+  private volatile boolean earlierAttemptsThrottled;
   private @Nullable RequestFaults faults;
   private @Nullable UnparsedRequest unparsed;
   private Runnable abandonmentCheck = () -> {};
@@ -183,6 +184,16 @@ public final class RequestContext {
       writeId = id;
     }
     return id;
+  }
+
+  /** Records that this is an SDK's retry, and that every earlier attempt was throttled. */
+  public void markEarlierAttemptsThrottled() {
+    earlierAttemptsThrottled = true;
+  }
+
+  /** Whether an earlier attempt of the SDK's call may have been applied, or still may be. */
+  boolean mayFollowAppliedAttempt() {
+    return !writeId().isNew() && !earlierAttemptsThrottled;
   }
 
   /** Returns what the request has consumed in a table. */

@@ -27,21 +27,21 @@ final class RetriedWrites {
       RequestException error,
       RequestContext request,
       int position) {
-    return !error.throttlingReasons().isEmpty() && !request.writeId().isNew()
+    return !error.throttlingReasons().isEmpty() && request.mayFollowAppliedAttempt()
         ? data.findResult(plan, request, position)
         : null;
   }
 
   /**
    * Returns the error to report for one statement of a batch. An SDK does not repeat the batch, and
-   * the application sends a throttled statement again under a new ID.
+   * the application sends a throttled statement again under a new ID. Even if the partition has no
+   * result yet, an earlier attempt can still be on its way.
    */
   static RequestException statementError(
       DataPlan<?> plan, RequestException error, RequestContext request) {
     return plan instanceof WritePlan
             && error.code().isThrottling()
-            && error.throttlingReasons().isEmpty()
-            && !request.writeId().isNew()
+            && request.mayFollowAppliedAttempt()
         ? ItemWrites.unknownOutcome()
         : error;
   }

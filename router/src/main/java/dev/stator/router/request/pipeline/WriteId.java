@@ -27,11 +27,6 @@ public record WriteId(Bytes requestId, SdkAttempt attempt, boolean isNew) {
     return new WriteId(Bytes.wrap(id.array()), SdkAttempt.UNKNOWN, true);
   }
 
-  /** Returns this ID for a retry whose earlier attempts are known to have had no effect. */
-  public WriteId asNew() {
-    return new WriteId(requestId, attempt, true);
-  }
-
   /** Returns the ID of one write of a batch. A retry of the batch gets the same IDs. */
   public WriteId part(int position) {
     var bytes = requestId.toArray();

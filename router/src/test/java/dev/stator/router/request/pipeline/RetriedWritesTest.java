@@ -115,7 +115,6 @@ class RetriedWritesTest {
   void retryOfAWriteThatWasNotAppliedIsThrottled() {
     lookupReply = NOT_APPLIED;
     assertThrottled(send("PutItem", 2));
-    assertThrottled(send("BatchExecuteStatement", 2));
     lookupReply =
         new StorageReply.Written(new Outcome.Rejected(ErrorCode.TRANSACTION_CONFLICT, "locked"));
     assertThrottled(send("DeleteItem", 2));
@@ -165,9 +164,11 @@ class RetriedWritesTest {
   }
 
   @Test
-  void statementWhoseLookupIsRejectedHasAnUnknownOutcome() {
-    lookupReply = OVERLOADED;
-    String reply = send("BatchExecuteStatement", 2);
-    assertTrue(reply.contains("'Code':'InternalServerError'"), reply);
+  void statementWithoutARecordedResultHasAnUnknownOutcome() {
+    for (var lookup : List.of(OVERLOADED, NOT_APPLIED)) {
+      lookupReply = lookup;
+      String reply = send("BatchExecuteStatement", 2);
+      assertTrue(reply.contains("'Code':'InternalServerError'"), reply);
+    }
   }
 }

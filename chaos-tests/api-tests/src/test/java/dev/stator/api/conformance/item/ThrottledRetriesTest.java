@@ -98,7 +98,7 @@ class ThrottledRetriesTest {
 
     assertEquals(first.ok(), send("BatchExecuteStatement", batch, invocationId, 2).ok());
 
-    var other = send("BatchExecuteStatement", batch, UUID.randomUUID().toString(), 2);
+    var other = send("BatchExecuteStatement", batch, UUID.randomUUID().toString(), 1);
     assertTrue(other.text().contains(EXCEEDED), other.text());
     assertEquals("1", stored("new", "n").n());
   }
