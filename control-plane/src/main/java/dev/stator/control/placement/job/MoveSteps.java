@@ -33,7 +33,9 @@ import org.slf4j.LoggerFactory;
  * If the source node is down, the data is copied from the others and its replica is removed when it
  * returns.
  *
- * <p>The group's own configuration decides who votes. If the target is lost before the change that removes the source has begun, the target is removed and the move fails without changing anything. After that, the move cannot fail: the target is an ordinary voter, alive or not.
+ * <p>The group's own configuration decides who votes. If the target is lost before the change that
+ * removes the source has begun, the target is removed and the move fails without changing anything.
+ * After that, the move cannot fail: the target is an ordinary voter, alive or not.
  *
  * <p>The target builds its vector indexes after the copy, and the source cannot search once it has
  * left the group. A move therefore starts only when the replicas that remain can search. Keeping
