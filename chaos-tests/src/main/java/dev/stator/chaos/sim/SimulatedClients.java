@@ -1,4 +1,6 @@
 package dev.stator.chaos.sim;
+import java.util.function.ObjIntConsumer;
+import java.util.List;
 
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
@@ -27,6 +29,7 @@ final class SimulatedClients {
   private static final int TRIES_MAX = 6;
   private static final int PROBE_READS = 6;
   private static final int FORMER_HOLDER_ONE_IN = 6;
+  private static final int BATCH_READ_ONE_IN = 3;
 
   private final SimulatedNode.World world;
   private final ClusterHistory cluster;
@@ -59,8 +62,7 @@ final class SimulatedClients {
       probe =
           router.write(
               new ModelOperation.Add(
-                  table, generator.anyId(), 1, new ModelOperation.Precondition.Always()),
-              newRequestId());
+                  table, generator.anyId(), 1, new ModelOperation.Precondition.Always()));
       for (int i = 0; i < PROBE_READS; i++) {
         probe =
             probe.thenCombine(
@@ -69,12 +71,6 @@ final class SimulatedClients {
       }
     }
     return router.isIdle();
-  }
-
-  private Bytes newRequestId() {
-    var id = new byte[16];
-    random.nextBytes(id);
-    return Bytes.wrap(id);
   }
 
   int readsServed() {
@@ -94,7 +90,7 @@ final class SimulatedClients {
     if (invocation.operation() instanceof ModelOperation.Write write) {
       // The ID decides, so that the repetitions of a direct write are direct too.
       if (!invocation.requestId().isEmpty() && invocation.requestId().get(0) < 0) {
-        var _ = router.write(write, newRequestId());
+        var _ = router.write(write);
       } else {
         var _ = callLeader(owner(Invocation.rowKey(write)), invocation);
       }
@@ -178,36 +174,53 @@ final class SimulatedClients {
         });
   }
 
+  void writeBatch() {
+    router.writeBatch(generator.writeBatch(anyMember().nowMillis()));
+  }
+
   // --- Reads ---
 
   void read(boolean strong) {
     int table = generator.anyTable();
-    var key = SimulatedTables.rowKey(table, generator.anyId());
+    var ids = random.nextInt(BATCH_READ_ONE_IN) == 0 ? generator.someIds() : List.of(generator.anyId());
+    var keys = ids.stream().map(id -> SimulatedTables.rowKey(table, id)).toList();
     if (random.nextBoolean()) {
-      var _ = router.read(table, key, strong);
-      return;
+      readDirectly(table, keys, strong);
+    } else if (keys.size() > 1) {
+      router.readBatch(table, keys, strong);
+    } else {
+      var _ = router.read(table, keys.getFirst(), strong);
     }
-    long partitionId = owner(key).partitionId();
+  }
+
+  /** Asks any replica of the first key's partition, which may not own the other keys. */
+  private void readDirectly(int table, List<Bytes> keys, boolean strong) {
+    long partitionId = owner(keys.getFirst()).partitionId();
     var member = anyMember();
     var replica = member.replica(partitionId);
     if (replica == null) {
       return;
     }
-    long floor = cluster.floor(key);
+    var floors = keys.stream().map(cluster::floor).toList();
     var who = member.node() + " for partition " + partitionId;
+    ObjIntConsumer<StorageReply.Found> check =
+        (found, i) -> {
+          reads++;
+          if (strong) {
+            cluster.read(who, keys.get(i), found.version(), floors.get(i));
+          } else {
+            cluster.readEventually(who, keys.get(i), found.version());
+          }
+        };
+    var get = new StorageCall.GetMany(partitionId, table, keys, strong);
     replica
         .partition()
-        .call(new StorageCall.Get(partitionId, table, key, strong))
+        .call(keys.size() > 1 ? get : get.get(0))
         .thenAccept(reply -> {
           switch (reply) {
-            case StorageReply.Found found -> {
-              reads++;
-              if (strong) {
-                cluster.read(who, key, found.version(), floor);
-              } else {
-                cluster.readEventually(who, key, found.version());
-              }
-            }
+            case StorageReply.Found found -> check.accept(found, 0);
+            case StorageReply.FoundMany(var results) ->
+                results.forEach(result -> check.accept(result.found(), result.position()));
             case StorageReply.Moved(var known) -> {
               moved++;
               cluster.moved(who, known);

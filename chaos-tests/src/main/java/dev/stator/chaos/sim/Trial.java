@@ -231,7 +231,9 @@ public final class Trial {
       clockJumpMillis += random.nextLong(CLOCK_JUMP_MILLIS_MAX);
     }
     int drawn = random.nextInt(100);
-    if (drawn < 60) {
+    if (drawn < 3) {
+ clients.writeBatch();
+ } else if (drawn < 60) {
       clients.send(generator.next(clients.anyMember().nowMillis()));
     } else if (drawn < 98) {
       clients.read(drawn < 90);

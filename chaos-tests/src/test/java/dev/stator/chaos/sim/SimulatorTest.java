@@ -52,7 +52,10 @@ class SimulatorTest {
           "routed Applied",
           "routed ConditionFailed",
           "routed Found",
-          "routed THROTTLING",
+          "routed grouped reads",
+"routed batch writes",
+"routed not admitted",
+"routed THROTTLING",
           "routed INTERNAL_SERVER_ERROR",
           "crashes",
           "stalls",
@@ -119,6 +122,7 @@ class SimulatorTest {
     }
     System.out.println(counts + " " + background);
     assertTrue(background.keySet().containsAll(EXPECTED_BACKGROUND_COMMANDS), background::toString);
+    assertTrue(counts.containsKey("routed not admitted again"), counts::toString);
     for (var kind : FREQUENT_EVENTS) {
       assertTrue(
           counts.getOrDefault(kind, 0L) > seeds / 10, () -> "too few " + kind + ": " + counts);
@@ -155,6 +159,15 @@ class SimulatorTest {
   @Test
   void theLocalIndexCheckFindsItsBug() throws IOException {
     aFeatureCheckFindsItsBug(Defect.LOCAL_INDEX_ROW_LEFT, "wrong local index");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "BATCH_READ_NOT_CONSISTENT, batch answered with version",
+    "UNKNOWN_WRITE_THROTTLED, although its client received THROTTLING"
+  })
+  void aRouterCheckFindsItsBug(Defect defect, String message) throws IOException {
+    aFeatureCheckFindsItsBug(defect, message);
   }
 
   /** Each bug must be found by the check of its own feature, not by a side effect. */

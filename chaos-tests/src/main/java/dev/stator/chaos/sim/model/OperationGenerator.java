@@ -1,4 +1,5 @@
 package dev.stator.chaos.sim.model;
+import java.util.stream.Stream;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.key.ItemOrder;
@@ -21,6 +22,7 @@ public final class OperationGenerator {
   private static final int NEXT_TABLE = 4;
 
   private static final int KEYS = 6;
+  private static final int BATCH_KEYS_MAX = 4;
   private static final int NUMBERS = 8;
   private static final int RETRYABLE_MAX = 64;
   private static final long TIMEOUT_MILLIS = 60;
@@ -152,9 +154,16 @@ public final class OperationGenerator {
     return Invocation.of(new ModelOperation.DropTable(table));
   }
 
+  /** Returns writes of different items. Like PartiQL statements, they can have conditions. */
+  public List<ModelOperation.Write> writeBatch(long nowMillis) {
+    return someIds().stream().map(id -> write(anyTable(), id, nowMillis)).toList();
+  }
+
   private ModelOperation.Write write(long nowMillis) {
-    int table = anyTable();
-    var id = anyId();
+    return write(anyTable(), anyId(), nowMillis);
+  }
+
+  private ModelOperation.Write write(int table, String id, long nowMillis) {
     return switch (random.nextInt(5)) {
       case 0, 1 ->
           new ModelOperation.Put(
@@ -200,6 +209,11 @@ public final class OperationGenerator {
 
   public int anyTable() {
     return tables.get(random.nextInt(tables.size()));
+  }
+
+  /** Returns different IDs, usually several. */
+  public List<String> someIds() {
+    return Stream.generate(this::anyId).limit(BATCH_KEYS_MAX).distinct().toList();
   }
 
   public String anyId() {

@@ -39,12 +39,16 @@ public enum Defect {
   /** TTL deletes an item that was renewed after the scan. */
   RENEWED_ITEM_EXPIRED,
   /** The first change in a shard that a split opened has two records. */
-  RECORD_DOUBLED_AT_SPLIT;
+  RECORD_DOUBLED_AT_SPLIT,
+  /** The router sends a consistent batch read as an eventually consistent one. */
+  BATCH_READ_NOT_CONSISTENT,
+  /** The router takes an unknown outcome of a write for overload, and can throttle the write. */
+  UNKNOWN_WRITE_THROTTLED;
 
   /** Returns a node's features, with the bug if it is planted in one of them. */
   public Features features(boolean chosenReplica) {
     return switch (this) {
-      case NONE -> Features.STANDARD;
+      case NONE, BATCH_READ_NOT_CONSISTENT, UNKNOWN_WRITE_THROTTLED -> Features.STANDARD;
       case CHILD_STARTS_EMPTY -> with(PlantedBug.CHILD_STARTS_EMPTY);
       case CHILD_RESURRECTED -> with(PlantedBug.CHILD_RESURRECTED);
       case ACKNOWLEDGED_DROPPED -> with(PlantedBug.ACKNOWLEDGED_WRITE_DROPPED);

@@ -1,4 +1,11 @@
 package dev.stator.chaos.sim.router;
+import dev.stator.model.error.OverloadCause;
+import dev.stator.router.request.routing.GroupedReads;
+import dev.stator.chaos.sim.node.Defect;
+import dev.stator.runtime.concurrent.Parallel;
+import java.util.function.Function;
+import java.util.ArrayList;
+import java.util.List;
 
 import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.chaos.sim.model.ModelOperation;
@@ -37,7 +44,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * A router's production {@link StorageClient} and streams, with short timeouts and a cluster map
+ * A router's production {@link StorageClient}, streams and admission control, with short timeouts and a cluster map
  * that is often outdated. Each request has its own thread.
  */
 public final class SimulatedRouter {
@@ -52,12 +59,16 @@ public final class SimulatedRouter {
   private final RoutingLimits limits;
   private final Duration timeout;
   private final CallFaults faults;
+  private final SimulatedAdmission admission;
   private final StorageClient client;
   private final Map<String, ItemExchange> exchanges = new HashMap<>();
   private final Map<Bytes, RoutedWrite> writesByCommand = new LinkedHashMap<>();
   private final Map<String, Long> responses = new TreeMap<>();
   private ClusterImage map = ClusterImage.EMPTY;
   private int running;
+
+  /** One key of a read request. No consistent result may be older than {@code floor}. */
+  private record Read(int tableId, Bytes key, boolean strong, long floor) {}
 
   public SimulatedRouter(World world) {
     this.world = world;
@@ -67,6 +78,7 @@ public final class SimulatedRouter {
         new RoutingLimits(random.nextLong(400, 1_200), random.nextLong(10, 120), 5, 100, 12, 8_192);
     this.timeout = Duration.ofMillis(limits.deadlineMillis());
     this.faults = new CallFaults(world.simulation(), timeout);
+    this.admission = new SimulatedAdmission(world.simulation(), scheduler, timeout);
     this.client =
         new StorageClient(
             this::map,
@@ -103,46 +115,117 @@ public final class SimulatedRouter {
   }
 
   /** Starts a write. The future tells whether a partition has answered it. */
-  public CompletableFuture<Boolean> write(ModelOperation.Write operation, Bytes requestId) {
-    return start(() -> {
-      var write = new RoutedWrite(world.cluster(), world.violations(), scheduler, timeout);
-      WRITE_OF_THREAD.set(write);
-      LongFunction<Bytes> encoder =
-          notAfterMillis -> {
-            var command = Invocation.of(operation, requestId, notAfterMillis);
-            write.encoded(command);
-            writesByCommand.put(command.bytes(), write);
-            return command.bytes();
-          };
-      try {
-        var outcome =
-            anyView()
-                .write(
-                    SimulatedTables.schema(operation.tableId(), 1),
-                    Invocation.rowKey(operation),
-                    encoder,
-                    RequestMemory.unlimited());
-        write.answered(outcome);
-        return outcome;
-      } catch (RequestException e) {
-        write.failed(e.code());
-        throw e;
-      }
-    });
+  public CompletableFuture<Boolean> write(ModelOperation.Write operation) {
+    return start(operation.tableId(), memory -> write(operation, memory));
+  }
+
+  /** Starts concurrent writes that share one turn at the admission controller. */
+  public void writeBatch(List<ModelOperation.Write> operations) {
+    var _ =
+        start(
+            operations.getFirst().tableId(),
+            memory -> {
+              count("batch writes");
+              return runAll(operations, operation -> write(operation, memory));
+            });
+  }
+
+  private boolean write(ModelOperation.Write operation, RequestMemory memory) {
+    var write = new RoutedWrite(world.cluster(), world.violations(), scheduler, timeout);
+    WRITE_OF_THREAD.set(write);
+    var requestId = new byte[16];
+    random.nextBytes(requestId);
+    LongFunction<Bytes> encoder =
+        notAfterMillis -> {
+          var command = Invocation.of(operation, Bytes.wrap(requestId), notAfterMillis);
+          write.encoded(command);
+          writesByCommand.put(command.bytes(), write);
+          return command.bytes();
+        };
+    try {
+      var schema = SimulatedTables.schema(operation.tableId(), 1);
+      var outcome = anyView().write(schema, Invocation.rowKey(operation), encoder, memory);
+      write.answered(outcome);
+      count(outcome.getClass().getSimpleName());
+      return !(outcome instanceof Outcome.Expired);
+    } catch (RequestException e) {
+      write.failed(e.code());
+      failed(e);
+      return false;
+    }
   }
 
   /** Starts a read. The future tells whether a partition has answered it. */
   public CompletableFuture<Boolean> read(int tableId, Bytes key, boolean strong) {
-    return start(() -> {
-      long floor = world.cluster().floor(key);
-      var found = anyView().read(tableId, key, strong, RequestMemory.unlimited());
-      if (strong) {
-        world.cluster().read("the router", key, found.version(), floor);
-      } else {
-        world.cluster().readEventually("the router", key, found.version());
-      }
-      return found;
-    });
+    return start(tableId, memory -> read(beginRead(tableId, key, strong), memory));
+  }
+
+  /** Starts reads that are grouped by partition, as those of BatchGetItem are. */
+  public void readBatch(int tableId, List<Bytes> keys, boolean strong) {
+    var _ =
+        start(
+            tableId,
+            memory ->
+                readBatch(keys.stream().map(key -> beginRead(tableId, key, strong)).toList(), memory));
+  }
+
+  private boolean readBatch(List<Read> reads, RequestMemory memory) {
+    var grouped = new GroupedReads(client);
+    for (int i = 0; i < reads.size(); i++) {
+      var read = reads.get(i);
+      boolean strong = read.strong && world.defect() != Defect.BATCH_READ_NOT_CONSISTENT;
+      grouped.add(i, read.tableId, read.key, strong);
+    }
+    var unread = new ArrayList<>(reads);
+    grouped.run(
+        memory,
+        new GroupedReads.Listener() {
+          @Override
+          public void found(int i, StorageReply.Found found) {
+            unread.remove(reads.get(i));
+            check("the router's batch", reads.get(i), found);
+            count("grouped reads");
+          }
+
+          @Override
+          public void failed(int i, RequestException failure) {
+            unread.remove(reads.get(i));
+            SimulatedRouter.this.failed(failure);
+          }
+        });
+    return runAll(unread, read -> read(read, memory));
+  }
+
+  private Read beginRead(int tableId, Bytes key, boolean strong) {
+    return new Read(tableId, key, strong, world.cluster().floor(key));
+  }
+
+  private boolean read(Read read, RequestMemory memory) {
+    try {
+      check("the router", read, anyView().read(read.tableId, read.key, read.strong, memory));
+      count("Found");
+      return true;
+    } catch (RequestException e) {
+      failed(e);
+      return false;
+    }
+  }
+
+  private void check(String source, Read read, StorageReply.Found found) {
+    if (read.strong) {
+      world.cluster().read(source, read.key, found.version(), read.floor);
+    } else {
+      world.cluster().readEventually(source, read.key, found.version());
+    }
+  }
+
+  private static <T> boolean runAll(List<T> parts, Function<T, Boolean> run) {
+    try {
+      return !Parallel.map(parts, run).contains(false);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private StorageClient anyView() {
@@ -152,23 +235,36 @@ public final class SimulatedRouter {
             _ -> new RequestException(ErrorCode.PROVISIONED_THROUGHPUT_EXCEEDED, "Over the limit"));
   }
 
-  private CompletableFuture<Boolean> start(Supplier<Object> request) {
+  private CompletableFuture<Boolean> start(int tableId, Function<RequestMemory, Boolean> request) {
     var answered = new CompletableFuture<Boolean>();
     running++;
     scheduler.start(
         "request",
         () -> {
           try {
-            var response = request.get();
-            responses.merge(response.getClass().getSimpleName(), 1L, Long::sum);
-            answered.complete(!(response instanceof Outcome.Expired));
+            answered.complete(admission.run(tableId, request));
           } catch (RequestException e) {
-            responses.merge(e.code().name(), 1L, Long::sum);
+            admission.markOverloaded();
+            count("not admitted");
             answered.complete(false);
           }
           running--;
         });
     return answered;
+  }
+
+  private void failed(RequestException error) {
+    count(error.code().name());
+    if (error.code() == ErrorCode.THROTTLING) {
+      admission.markOverloaded();
+    }
+    if (error.overloadCause() == OverloadCause.ROUTER_BUSY) {
+      count("not admitted again");
+    }
+  }
+
+  private void count(String event) {
+    responses.merge(event, 1L, Long::sum);
   }
 
   /** Whether every request has ended. */
@@ -227,6 +323,9 @@ public final class SimulatedRouter {
     public CompletableFuture<StorageReply> call(StorageCall call, CallContext context) {
       var listener = writeOf(call).map(write -> write.sending(node, call.partitionId()));
       var reply = stream.call(call, context);
+      if (world.defect() == Defect.UNKNOWN_WRITE_THROTTLED) {
+        reply = reply.thenApply(each -> each instanceof StorageReply.Unknown ? new StorageReply.Overloaded() : each);
+      }
       return listener.map(reply::whenComplete).orElse(reply);
     }
 

@@ -69,7 +69,7 @@ public final class RequestPermit implements AutoCloseable {
     if (waits && admission.isOverloaded()) {
       admission.markReadingLate();
     }
-    long startNanos = waits ? System.nanoTime() : 0;
+    long startNanos = waits ? admission.nanoClock.getAsLong() : 0;
     boolean admitted = submitted.await();
     if (waits) {
       timeline.addWait(Stage.ADMISSION, startNanos);
