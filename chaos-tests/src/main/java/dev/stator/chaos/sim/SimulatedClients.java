@@ -1,6 +1,4 @@
 package dev.stator.chaos.sim;
-import java.util.function.ObjIntConsumer;
-import java.util.List;
 
 import dev.stator.chaos.sim.check.ClusterHistory;
 import dev.stator.chaos.sim.check.PartitionHistory;
@@ -14,9 +12,11 @@ import dev.stator.chaos.sim.router.SimulatedRouter;
 import dev.stator.model.Bytes;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Sends half of the reads and writes through a {@link SimulatedRouter}. The others go directly to a
@@ -182,7 +182,8 @@ final class SimulatedClients {
 
   void read(boolean strong) {
     int table = generator.anyTable();
-    var ids = random.nextInt(BATCH_READ_ONE_IN) == 0 ? generator.someIds() : List.of(generator.anyId());
+    var ids =
+        random.nextInt(BATCH_READ_ONE_IN) == 0 ? generator.someIds() : List.of(generator.anyId());
     var keys = ids.stream().map(id -> SimulatedTables.rowKey(table, id)).toList();
     if (random.nextBoolean()) {
       readDirectly(table, keys, strong);

@@ -232,8 +232,8 @@ public final class Trial {
     }
     int drawn = random.nextInt(100);
     if (drawn < 3) {
- clients.writeBatch();
- } else if (drawn < 60) {
+      clients.writeBatch();
+    } else if (drawn < 60) {
       clients.send(generator.next(clients.anyMember().nowMillis()));
     } else if (drawn < 98) {
       clients.read(drawn < 90);

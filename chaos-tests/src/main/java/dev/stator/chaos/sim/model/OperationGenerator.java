@@ -1,5 +1,4 @@
 package dev.stator.chaos.sim.model;
-import java.util.stream.Stream;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.key.ItemOrder;
@@ -12,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Generates client operations. It uses few keys, so that operations conflict. */
 public final class OperationGenerator {

@@ -64,7 +64,10 @@ final class SimulatedAdmission {
     var account = new MemoryAccount(64 << 20);
     try (var permit =
             new RequestPermit(
-                admission, () -> simulation.nowNanos() >= leavesNanos, false, RequestTimeline.NONE);
+                admission,
+                () -> simulation.nowNanos() >= leavesNanos,
+                false,
+                RequestTimeline.NONE);
         var memory = new RequestMemory(account, Duration.ZERO, RequestTimeline.NONE, permit)) {
       permit.setRetry(happens(RETRY_ONE_IN));
       permit.acquire(tableId, random.nextBoolean() ? Cost.CALL : LARGE_COST);

@@ -1,24 +1,20 @@
 package dev.stator.chaos.sim.router;
-import dev.stator.model.error.OverloadCause;
-import dev.stator.router.request.routing.GroupedReads;
-import dev.stator.chaos.sim.node.Defect;
-import dev.stator.runtime.concurrent.Parallel;
-import java.util.function.Function;
-import java.util.ArrayList;
-import java.util.List;
 
 import dev.stator.chaos.sim.model.Invocation;
 import dev.stator.chaos.sim.model.ModelOperation;
 import dev.stator.chaos.sim.model.SimulatedTables;
+import dev.stator.chaos.sim.node.Defect;
 import dev.stator.chaos.sim.node.SimulatedNode.World;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.error.OverloadCause;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.item.StorageCall;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.replication.simulation.SimulatedScheduler;
+import dev.stator.router.request.routing.GroupedReads;
 import dev.stator.router.request.routing.RoutingMetrics;
 import dev.stator.router.request.routing.StorageClient;
 import dev.stator.router.request.routing.exchange.ItemExchangeClient;
@@ -26,13 +22,16 @@ import dev.stator.router.request.routing.exchange.RoutingLimits;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.rpc.node.CallContext;
 import dev.stator.rpc.node.ItemExchange;
+import dev.stator.runtime.concurrent.Parallel;
 import dev.stator.runtime.concurrent.Scheduler;
 import dev.stator.runtime.memory.MemoryAccount;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,12 +39,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 
 /**
- * A router's production {@link StorageClient}, streams and admission control, with short timeouts and a cluster map
- * that is often outdated. Each request has its own thread.
+ * A router's production {@link StorageClient}, streams and admission control, with short timeouts
+ * and a cluster map that is often outdated. Each request has its own thread.
  */
 public final class SimulatedRouter {
   private static final long MAP_DELAY_NANOS_MAX = 1_000_000_000;
@@ -166,7 +165,8 @@ public final class SimulatedRouter {
         start(
             tableId,
             memory ->
-                readBatch(keys.stream().map(key -> beginRead(tableId, key, strong)).toList(), memory));
+                readBatch(
+                    keys.stream().map(key -> beginRead(tableId, key, strong)).toList(), memory));
   }
 
   private boolean readBatch(List<Read> reads, RequestMemory memory) {
@@ -324,7 +324,9 @@ public final class SimulatedRouter {
       var listener = writeOf(call).map(write -> write.sending(node, call.partitionId()));
       var reply = stream.call(call, context);
       if (world.defect() == Defect.UNKNOWN_WRITE_THROTTLED) {
-        reply = reply.thenApply(each -> each instanceof StorageReply.Unknown ? new StorageReply.Overloaded() : each);
+        reply =
+            reply.thenApply(each ->
+                each instanceof StorageReply.Unknown ? new StorageReply.Overloaded() : each);
       }
       return listener.map(reply::whenComplete).orElse(reply);
     }
