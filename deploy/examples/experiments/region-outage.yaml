@@ -3,7 +3,7 @@ name: Region outage
 cluster:
   regions: [us-east-1, eu-west-1]
 load:
-  bench: put --conns 16 --rate 100 --warmup 3 --seconds 12
+  bench: put --conns 16 --rate 100 --warmup 3 --seconds 25
 timeline:
   - {at: 2s, disconnect: regions, for: 6s}
   - {at: 5s, kill: region us-east-1}

@@ -3,7 +3,7 @@ name: Zone outage
 cluster:
   control-planes: 3
 load:
-  bench: put --partitions 3 --rate 200 --warmup 3 --seconds 15
+  bench: put --partitions 3 --rate 200 --warmup 3 --seconds 25
 timeline:
   - {at: 3s, kill: zone A, for: 6s}
 expect:

@@ -121,7 +121,7 @@ class WorkloadTest {
         patterns:
           place: {weight: 4, PutItem: {TableName: Shop, Item: *order}}
           view: {GetItem: {TableName: Shop, Key: {PK: O#<any-order>, SK: ORDER}}}
-        stages: [{rate: 3750, for: 4s}]
+        stages: [{rate: 3750, for: 12s}]
         scale: 100
         attempts: 1
         expect: {sent: 1%, failed: 100%, patterns: {place: {throttled: 0}, view: {throttled: 0}}}
@@ -135,7 +135,7 @@ class WorkloadTest {
 
     var result = ResultFile.read(directory.resolve("run.json"));
     assertEquals(100, result.info().scale());
-    assertEquals(150, result.load().total().offered().total(), 1);
+    assertEquals(450, result.load().total().offered().total(), 1);
     assertEquals(
         List.of("place throttled"),
         result.checks().stream().filter(check -> !check.met()).map(Check::name).toList());
@@ -240,6 +240,32 @@ class WorkloadTest {
     assertFalse(output.contains("reads of get-"), output);
   }
 
+  @Test
+  void anInterruptedLoadRestoresTheLimitsOfAKeptTable() throws Exception {
+    write("tables.json", TABLE.formatted("Kept"));
+    write(
+        "kept.yaml",
+        """
+        tables: tables.json
+        values: {n: {sequence: 1}}
+        data: [{table: Kept, count: 10000000, item: &item {PK: <n>, SK: A}}]
+        patterns: {put: {PutItem: {TableName: Kept, Item: *item}}}
+        stages: [{rate: 1, for: 1s}]
+        """);
+    try (var run = start("workload run kept.yaml --endpoint $URL --keep-tables")) {
+      run.awaitOutput("items into Kept");
+      assertEquals(1, tags("Kept").size());
+      run.terminate();
+      run.awaitExit(TIMEOUT);
+    }
+    assertEquals(0, tags("Kept").size());
+  }
+
+  private static JsonNode tags(String table) {
+    var arn = call("DescribeTable", "{\"TableName\":\"" + table + "\"}").at("/Table/TableArn");
+    return call("ListTagsOfResource", "{\"ResourceArn\":" + arn + "}").path("Tags");
+  }
+
   /** A slow machine can miss the start. The generators then say so, and get more time. */
   @Test
   void twoGeneratorsShareTheRateAndTheSequence() throws Exception {
@@ -273,6 +299,9 @@ class WorkloadTest {
           List.of(38L, 37L), totals.stream().map(total -> total.offered().count()).toList());
       assertEquals(
           7 + totals.stream().mapToLong(total -> total.completed().count()).sum(), count(table));
+      stator(0, "results show 1.json", "covers 1 of 2 generators");
+      String merged = stator(0, "results merge 1.json 2.json", "75 operations offered");
+      assertFalse(merged.contains("of 2 generators"), merged);
       return;
     }
   }

@@ -52,9 +52,10 @@ class AdvisorConsoleTest {
       ConsolePage console, ConsoleCluster cluster, Tables tables, @TempDir Path directory)
       throws IOException {
     var dynamo = cluster.dynamo();
+    // The default period extends from the heavy load to the throttling, so it includes the scans.
+    String hot = hotTable(dynamo, tables);
     String scanned = scannedTableWithUnusedIndex(dynamo, tables);
     throttledTable(dynamo, tables);
-    String hot = hotTable(dynamo, tables);
     console.open("#/advisor");
     awaitFindings(cluster);
 

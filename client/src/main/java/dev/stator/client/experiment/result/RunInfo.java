@@ -29,8 +29,15 @@ public record RunInfo(
    *
    * @param id is random, so that a merge can detect a repeated file
    * @param startedMillis the start of its measurement, since the epoch
+   * @param number from 1 to {@code count}, which is the number of processes that share the rate
    */
-  public record Generator(String id, long startedMillis) {}
+  public record Generator(String id, long startedMillis, int number, int count) {
+    public Generator {
+      if (number < 1 || number > count) {
+        throw new IllegalArgumentException("a generator's number is from 1 to their count");
+      }
+    }
+  }
 
   public RunInfo {
     if (generators.isEmpty() || !(scale > 0 && Double.isFinite(scale))) {
@@ -49,7 +56,28 @@ public record RunInfo(
         BuildInfo.current().describe(),
         scale,
         settings,
-        List.of(new Generator(UUID.randomUUID().toString(), started)));
+        List.of(new Generator(UUID.randomUUID().toString(), started, 1, 1)));
+  }
+
+  /** Describes this process as one of several that share the rate. */
+  public RunInfo asGenerator(int number, int count) {
+    var own = generators.getFirst();
+    return new RunInfo(
+        name,
+        version,
+        scale,
+        settings,
+        List.of(new Generator(own.id, own.startedMillis, number, count)));
+  }
+
+  /** Returns the number of generators that share the rate. */
+  public int sharedBy() {
+    return generators.getFirst().count;
+  }
+
+  /** Whether the result lacks a part of the shared rate. */
+  public boolean isPartial() {
+    return generators.size() < sharedBy();
   }
 
   public Instant started() {

@@ -45,6 +45,12 @@ public record RunResult(
     require(expectations.equals(other.expectations), "it has other expectations");
     require(
         Collections.disjoint(info.generators(), other.info.generators()), "it is already included");
+    require(
+        info.sharedBy() == other.info.sharedBy(),
+        "it is from a run with another number of generators");
+    require(
+        info.sharedBy() == 1 || Collections.disjoint(numbers(), other.numbers()),
+        "a generator with its number is already included");
     var merged =
         new RunInfo(
             info.name(),
@@ -62,6 +68,10 @@ public record RunResult(
         concat(otherChecks, other.otherChecks),
         timeline.plus(other.timeline),
         (details.strip() + "\n\n" + other.details.strip()).strip());
+  }
+
+  private List<Integer> numbers() {
+    return info.generators().stream().map(RunInfo.Generator::number).toList();
   }
 
   private Map<String, String> mergedSettings(Map<String, String> others) {

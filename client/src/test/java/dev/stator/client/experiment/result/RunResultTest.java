@@ -82,9 +82,31 @@ class RunResultTest {
     assertFalse(merged.passed());
   }
 
+  private static RunResult generator(int number, int count) {
+    var run = Runs.orders("order", 10, "NEW");
+    return new RunResult(
+        run.info().asGenerator(number, count),
+        run.load(),
+        run.expectations(),
+        List.of(),
+        run.timeline(),
+        "");
+  }
+
+  @Test
+  void aSharedRunIsPartialUntilItHasEachGeneratorOnce() {
+    var two = generator(1, 3).merge(generator(3, 3));
+
+    assertTrue(two.info().isPartial());
+    assertFalse(two.merge(generator(2, 3)).info().isPartial());
+    assertThrows(IllegalArgumentException.class, () -> two.merge(generator(3, 3)));
+    assertThrows(IllegalArgumentException.class, () -> two.merge(generator(2, 4)));
+  }
+
   @Test
   void onlyOtherGeneratorsOfTheSameRunCanBeMerged() {
-    var late = new RunInfo("order", "1", 100, Map.of(), List.of(new RunInfo.Generator("b", 0)));
+    var late =
+        new RunInfo("order", "1", 100, Map.of(), List.of(new RunInfo.Generator("b", 0, 1, 1)));
     for (var other :
         List.of(
             first,

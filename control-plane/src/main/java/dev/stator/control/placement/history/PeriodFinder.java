@@ -24,9 +24,17 @@ final class PeriodFinder {
   private static final double INTERVAL_SHARE_MIN = 0.05;
 
   /**
+   * A run at a larger scale is small too. It counts if it has this length and load, between idle
+   * times.
+   */
+  private static final long RUN_MILLIS_MIN = 10_000;
+
+  private static final double RUN_DEMAND_MIN = 100;
+
+  /**
    * @param demand see {@link dev.stator.model.history.Usage#demand}
    */
-  record Step(TimeSpan active, double demand) {}
+  record Step(TimeSpan active, double demand, boolean throttled) {}
 
   private PeriodFinder() {}
 
@@ -36,8 +44,9 @@ final class PeriodFinder {
   static TimeSpan find(LoadPeriod.Query query, List<Step> steps, TimeSpan kept) {
     var limits =
         new TimeSpan(query.fromMillis(), query.toMillis() == 0 ? Long.MAX_VALUE : query.toMillis());
-    var intervals =
-        intervals(steps.stream().filter(step -> step.active.shareIn(limits) > 0).toList());
+    var candidates =
+        sinceLatestRun(steps.stream().filter(step -> step.active.shareIn(limits) > 0).toList());
+    var intervals = atLeast(INTERVAL_SHARE_MIN, intervals(withoutBackground(candidates)));
     if (intervals.isEmpty()) {
       return kept.intersection(limits);
     }
@@ -55,19 +64,35 @@ final class PeriodFinder {
     return steps.isEmpty() ? 0 : outside / total(steps);
   }
 
+  /** Drops the load before the latest run, so that its size does not hide that run. */
+  private static List<Step> sinceLatestRun(List<Step> steps) {
+    long startMillis =
+        intervals(steps).reversed().stream()
+            .filter(run ->
+                run.demand >= RUN_DEMAND_MIN && run.active.length().toMillis() >= RUN_MILLIS_MIN)
+            .mapToLong(run -> run.active.startMillis())
+            .findFirst()
+            .orElse(0);
+    return steps.stream().filter(step -> step.active.startMillis() >= startMillis).toList();
+  }
+
   private static List<Step> intervals(List<Step> steps) {
     var intervals = new ArrayList<Step>();
-    for (var step : withoutBackground(steps)) {
+    for (var step : steps) {
       if (!intervals.isEmpty()
           && step.active.startMillis() - intervals.getLast().active.endMillis()
               < PAUSE_MILLIS_MIN) {
         var last = intervals.removeLast();
-        intervals.add(new Step(last.active.union(step.active), last.demand + step.demand));
+        intervals.add(
+            new Step(
+                last.active.union(step.active),
+                last.demand + step.demand,
+                last.throttled || step.throttled));
       } else {
         intervals.add(step);
       }
     }
-    return atLeast(INTERVAL_SHARE_MIN, intervals);
+    return intervals;
   }
 
   private static List<Step> withoutBackground(List<Step> steps) {
@@ -75,9 +100,10 @@ final class PeriodFinder {
     return total(busy) >= (1 - BACKGROUND_TOTAL_SHARE) * total(steps) ? busy : steps;
   }
 
+  /** Also keeps the steps with throttling, which the advisor must report. */
   private static List<Step> atLeast(double shareOfLargest, List<Step> steps) {
     double least = shareOfLargest * steps.stream().mapToDouble(Step::demand).max().orElse(0);
-    return steps.stream().filter(step -> step.demand >= least).toList();
+    return steps.stream().filter(step -> step.demand >= least || step.throttled).toList();
   }
 
   private static double total(List<Step> steps) {

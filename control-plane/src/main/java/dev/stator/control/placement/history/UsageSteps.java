@@ -86,7 +86,11 @@ final class UsageSteps {
                 .map(Map.Entry::getValue)
                 .reduce(Usage.NONE, Usage::plus))
         .filter(usage -> usage.demand() > 0)
-        .map(usage -> new PeriodFinder.Step(usage.active(), usage.demand()))
+        .map(usage ->
+            new PeriodFinder.Step(
+                usage.active(),
+                usage.demand(),
+                usage.throttledReads().total() + usage.throttledWrites().total() > 0))
         .toList();
   }
 

@@ -152,6 +152,28 @@ class LoadPeriodTest {
   }
 
   @Test
+  void aRunAtAHundredthOfTheEarlierLoadIsTheLatestLoad() {
+    run(3, 0);
+    run(30, 2_000);
+    run(60, 0);
+    var scaled = run(30, 20);
+    run(10, 0);
+
+    assertEquals(new Answer(scaled, 600, 20, 20), answer(0, 0));
+  }
+
+  @Test
+  void throttlingIsNeverBackgroundLoad() {
+    var throttled = new PeriodFinder.Step(new TimeSpan(1_000, 5_000), 10, true);
+    var busy = new PeriodFinder.Step(new TimeSpan(5_000, 10_000), 20_000, false);
+
+    assertEquals(
+        new TimeSpan(1_000, 10_000),
+        PeriodFinder.find(
+            new LoadPeriod.Query(0, 0, 0), List.of(throttled, busy), new TimeSpan(0, 60_000)));
+  }
+
+  @Test
   void backgroundLoadIsIdleTimeUnlessItAddsUp() {
     run(100, 1);
     var load = run(20, 200);

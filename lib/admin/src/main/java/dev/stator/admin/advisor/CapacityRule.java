@@ -20,6 +20,9 @@ final class CapacityRule {
   /** DynamoDB keeps up to this much unused provisioned capacity for bursts. */
   private static final int BURST_SECONDS = 300;
 
+  /** With fewer requests, a scaled peak depends on single ones. */
+  private static final int RELIABLE_REQUESTS_MIN = 30;
+
   private enum Limit {
     PROVISIONED(ThrottleCause.PROVISIONED, "provisioned capacity"),
     ON_DEMAND_MAXIMUM(ThrottleCause.ON_DEMAND_MAXIMUM, "on-demand maximum"),
@@ -39,6 +42,7 @@ final class CapacityRule {
    */
   private record Demand(
       String access,
+      long requests,
       Workload.Units rates,
       Throttles throttles,
       ToLongFunction<ReadWriteUnits> unitsOf) {}
@@ -54,9 +58,18 @@ final class CapacityRule {
     var findings = new ArrayList<Finding>();
     for (var demand :
         List.of(
-            new Demand("read", subject.reads(), usage.throttledReads(), ReadWriteUnits::read),
             new Demand(
-                "write", subject.writes(), usage.throttledWrites(), ReadWriteUnits::write))) {
+                "read",
+                usage.get().count() + usage.query().count() + usage.scan().count(),
+                subject.reads(),
+                usage.throttledReads(),
+                ReadWriteUnits::read),
+            new Demand(
+                "write",
+                usage.write().count(),
+                subject.writes(),
+                usage.throttledWrites(),
+                ReadWriteUnits::write))) {
       for (var limit : Limit.values()) {
         long units = demand.unitsOf.applyAsLong(units(subject, limit));
         if (units > 0 && demand.rates.peak() > units && limit.cause.count(demand.throttles) == 0) {
@@ -93,6 +106,10 @@ final class CapacityRule {
             : throttles
                 ? "DynamoDB would throttle this load."
                 : "DynamoDB throttles this load once its burst capacity is used up.";
+    if (subject.all().scale() > 1 && demand.requests < RELIABLE_REQUESTS_MIN) {
+      effect += " So few requests can coincide by chance: confirm this at a smaller scale.";
+      throttles = false;
+    }
     var text =
         new Finding.Text(
             "Above the " + limit.noun,

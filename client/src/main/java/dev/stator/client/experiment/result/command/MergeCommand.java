@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         "Adds the results of generators that shared a run, and checks the expectations on the sum.",
     footer = {
       "",
-      "Exit codes: 0 if every check is met; 1 if not; 2 for an invalid file, or files of different runs.",
+      "Exit codes: 0 if every check is met; 1 if not; 2 for an invalid or missing file, or files of different runs.",
       "",
       "Examples:",
       "  stator results merge host1.json host2.json --results run.json --report run.html"
@@ -45,6 +45,15 @@ final class MergeCommand implements Callable<Integer> {
       var merged = ResultFile.read(files.getFirst());
       for (var file : files.subList(1, files.size())) {
         merged = merge(merged, file);
+      }
+      if (merged.info().isPartial()) {
+        throw CommandFailure.usage(
+            "The files hold "
+                + merged.info().generators().size()
+                + " of "
+                + merged.info().sharedBy()
+                + " generators.",
+            "Name one file for each generator of the run.");
       }
       var report = new RunReport(merged, options.prices());
       options.output(report.text(), report::html);

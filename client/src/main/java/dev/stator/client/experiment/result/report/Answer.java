@@ -3,6 +3,7 @@ package dev.stator.client.experiment.result.report;
 import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.result.PatternRecorder;
 import dev.stator.client.experiment.result.PatternResult;
+import dev.stator.client.experiment.result.RunInfo;
 import dev.stator.client.experiment.result.RunResult;
 import dev.stator.model.settings.CapacitySettings;
 import dev.stator.runtime.text.Figures;
@@ -35,7 +36,18 @@ final class Answer {
     if (!throttled) {
       findings.add(notThrottled(run, total, findings.isEmpty()));
     }
+    if (run.info().isPartial()) {
+      findings.addFirst(partial(run.info()));
+    }
     return findings;
+  }
+
+  private static Finding partial(RunInfo info) {
+    return new Finding(
+        Finding.Tone.WARNING,
+        "This report covers " + info.generators().size() + " of " + info.sharedBy() + " generators",
+        List.of("Its rates, units and costs are only that part of the run's."),
+        "Add the results of all generators with 'stator results merge'.");
   }
 
   private static Finding shortfall(PatternResult total, boolean throttled) {

@@ -262,9 +262,8 @@ final class RunCommand implements Callable<Integer> {
     var created = new CreatedTables(routers, System.err::println);
     // Another generator may still be sending.
     boolean keeps = keepTables || job.generator().share().count() > 1;
-    if (!keeps) {
-      Runtime.getRuntime().addShutdownHook(new Thread(created::delete));
-    }
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(keeps ? created::restoreLimitsAtExit : created::delete));
     try {
       return onEndpoint(job, routers, created);
     } finally {
@@ -289,6 +288,9 @@ final class RunCommand implements Callable<Integer> {
     var run = WorkloadRun.check(job.plan(), routers, job.generator(), this::progress);
     var settings = new TreeMap<>(preparation.checkSettings(job.plan().scale()));
     settings.put("--endpoint", routers.first().url());
+    if (first) { // The others could see the tag while the first loads its data.
+      created.warnOfExemptTables(requests.tables().keySet());
+    }
     boolean loads = first && !loaded;
     var foreign = requests.writtenTables(loads);
     foreign.removeAll(created.names());
@@ -312,7 +314,9 @@ final class RunCommand implements Callable<Integer> {
     if (start != null) {
       SharedRunOptions.await(start, this::progress);
     }
-    var info = RunInfo.of(plan.name(), 0, plan.scale(), settings);
+    var info =
+        RunInfo.of(plan.name(), 0, plan.scale(), settings)
+            .asGenerator(share.index() + 1, share.count());
     var timeline = new TimelineRecorder();
     var outcome = run.send(FaultSchedule.NONE, timeline, null);
     var expectations = plan.expectations();

@@ -32,6 +32,7 @@ public final class CreatedTables {
   private final Consumer<String> progress;
   private final Map<String, JsonNode> descriptions = new ConcurrentHashMap<>();
 
+  private final Map<String, String> tagsToRestore = new HashMap<>();
   private final Set<String> deleted = new HashSet<>();
 
   public CreatedTables(Routers routers, Consumer<String> progress) {
@@ -56,25 +57,84 @@ public final class CreatedTables {
 
   /** Runs a task without the capacity limits of those tables that the run has created. */
   void withoutLimits(List<String> tables, Task task) throws InterruptedException {
-    var before = new HashMap<String, String>();
     try {
       for (String table : tables) {
         if (descriptions.containsKey(table)) {
-          before.put(table, enforceTag(routers, resource(table)));
-          setEnforceTag(table, "false");
+          liftLimits(table);
         }
       }
       task.run();
     } finally {
-      for (var table : before.entrySet()) {
-        setEnforceTag(table.getKey(), table.getValue());
+      restoreLimits();
+    }
+  }
+
+  /** Another DynamoDB-compatible server may have no tags, or the caller no permission for them. */
+  private synchronized void liftLimits(String table) throws InterruptedException {
+    String before;
+    try {
+      before = enforceTag(routers, resource(table));
+      requestEnforceTag(table, "false");
+    } catch (CommandFailure e) {
+      progress.accept(
+          "warning: " + table + " is loaded within its capacity limits. " + e.getMessage());
+      return;
+    }
+    tagsToRestore.put(table, before);
+    awaitEnforceTag(table, "false");
+  }
+
+  private synchronized void restoreLimits() throws InterruptedException {
+    for (var table : Map.copyOf(tagsToRestore).entrySet()) {
+      requestEnforceTag(table.getKey(), table.getValue());
+      tagsToRestore.remove(table.getKey());
+      awaitEnforceTag(table.getKey(), table.getValue());
+    }
+  }
+
+  /** Restores the limits of tables that outlive a run that is interrupted while it loads data. */
+  public synchronized void restoreLimitsAtExit() {
+    try {
+      restoreLimits();
+    } catch (CommandFailure | InterruptedException e) {
+      progress.accept(
+          "warning: remove the tag "
+              + TableLimits.ENFORCE_TAG
+              + " from "
+              + String.join(", ", tagsToRestore.keySet())
+              + " yourself.");
+    }
+  }
+
+  /** Warns of tables that cannot throttle, as after a run that was killed while it loaded data. */
+  public void warnOfExemptTables(Set<String> tables) {
+    for (String table : tables) {
+      try {
+        var client = new TableClient(routers, table, TIMEOUT, TIMEOUT);
+        var description =
+            client.require("DescribeTable", client.request().toString()).path("Table");
+        if (enforceTag(routers, resource(description)).equals("false")) {
+          progress.accept(
+              "warning: "
+                  + table
+                  + " is never throttled, because it has the tag "
+                  + TableLimits.ENFORCE_TAG
+                  + "=false");
+        }
+      } catch (CommandFailure withoutTags) {
+        return;
       }
     }
   }
 
   private ObjectNode resource(String table) {
-    var arn = Objects.requireNonNull(descriptions.get(table)).path("TableArn");
-    return JsonMappers.items().createObjectNode().put("ResourceArn", arn.asText());
+    return resource(Objects.requireNonNull(descriptions.get(table)));
+  }
+
+  private static ObjectNode resource(JsonNode description) {
+    return JsonMappers.items()
+        .createObjectNode()
+        .put("ResourceArn", description.path("TableArn").asText());
   }
 
   /** Returns the value of the tag, or an empty string. */
@@ -91,19 +151,22 @@ public final class CreatedTables {
         .orElse("");
   }
 
-  /** Waits until every router has the change. An empty value removes the tag. */
-  private void setEnforceTag(String table, String value) throws InterruptedException {
-    var client = new TableClient(routers, table);
-    var resource = resource(table);
-    var request = resource.deepCopy();
+  /** An empty value removes the tag. */
+  private void requestEnforceTag(String table, String value) throws InterruptedException {
+    var request = resource(table);
     if (value.isEmpty()) {
       request.putArray("TagKeys").add(TableLimits.ENFORCE_TAG);
     } else {
       request.putArray("Tags").addObject().put("Key", TableLimits.ENFORCE_TAG).put("Value", value);
     }
-    client.awaitActive();
+    new TableClient(routers, table).awaitActive();
     String operation = value.isEmpty() ? "UntagResource" : "TagResource";
     routers.client(TIMEOUT, TIMEOUT).call(operation, request.toString()).require(operation);
+  }
+
+  /** Waits until every router has the change. */
+  private void awaitEnforceTag(String table, String value) throws InterruptedException {
+    var resource = resource(table);
     for (var endpoint : routers.endpoints()) {
       var router = new Routers(List.of(endpoint), routers.security());
       var seen =
@@ -114,7 +177,7 @@ public final class CreatedTables {
             "Check the cluster with: stator cluster status");
       }
     }
-    client.awaitActive();
+    new TableClient(routers, table).awaitActive();
   }
 
   /** Deletes the tables. It only warns if that fails, so that the results are still reported. */
