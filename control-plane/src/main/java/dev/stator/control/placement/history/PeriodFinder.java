@@ -45,7 +45,7 @@ final class PeriodFinder {
     var limits =
         new TimeSpan(query.fromMillis(), query.toMillis() == 0 ? Long.MAX_VALUE : query.toMillis());
     var candidates =
-        sinceLatestRun(steps.stream().filter(step -> step.active.shareIn(limits) > 0).toList());
+        latestRun(steps.stream().filter(step -> step.active.shareIn(limits) > 0).toList());
     var intervals = atLeast(INTERVAL_SHARE_MIN, intervals(withoutBackground(candidates)));
     if (intervals.isEmpty()) {
       return kept.intersection(limits);
@@ -64,16 +64,21 @@ final class PeriodFinder {
     return steps.isEmpty() ? 0 : outside / total(steps);
   }
 
-  /** Drops the load before the latest run, so that its size does not hide that run. */
-  private static List<Step> sinceLatestRun(List<Step> steps) {
-    long startMillis =
-        intervals(steps).reversed().stream()
-            .filter(run ->
-                run.demand >= RUN_DEMAND_MIN && run.active.length().toMillis() >= RUN_MILLIS_MIN)
-            .mapToLong(run -> run.active.startMillis())
-            .findFirst()
-            .orElse(0);
-    return steps.stream().filter(step -> step.active.startMillis() >= startMillis).toList();
+  /**
+   * Returns the steps of the latest load between idle times, so that a larger one cannot hide it.
+   */
+  private static List<Step> latestRun(List<Step> steps) {
+    var runs = intervals(steps);
+    var large = atLeast(INTERVAL_SHARE_MIN, runs);
+    for (var run : runs.reversed()) {
+      if (large.contains(run)
+          || (run.demand >= RUN_DEMAND_MIN && run.active.length().toMillis() >= RUN_MILLIS_MIN)) {
+        return steps.stream()
+            .filter(step -> run.active.union(step.active).equals(run.active))
+            .toList();
+      }
+    }
+    return steps;
   }
 
   private static List<Step> intervals(List<Step> steps) {

@@ -101,9 +101,10 @@ class FindingsTest {
     cluster.definition.throughput = onDemand;
     cluster.recent(cluster.table("Orders"), "", writes(1).withPeaks(120, 50));
     only(WARNING, "Above the warm throughput", "5,000 write units a second, which is 125%");
+    only(WARNING, "Above the warm throughput", "confirm this at a smaller scale");
 
     cluster.definition.throughput = onDemand.withCaps(new ReadWriteUnits(10_000, 0));
-    cluster.recent(cluster.table("Orders"), "", writes(1).withPeaks(120, 50));
+    cluster.recent(cluster.table("Orders"), "", gets(30).withPeaks(120, 50));
     only(CRITICAL, "Above the on-demand maximum", "120% of its on-demand maximum of 10,000");
   }
 
