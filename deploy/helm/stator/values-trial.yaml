@@ -1,5 +1,6 @@
 # A secure cluster on one Kubernetes node, such as kind or minikube. It requests 4.4 GiB of memory.
 placement: none
+dnsCacheSeconds: 5
 controlPlane:
   memory: 384Mi
   cpu: 50m

@@ -9,11 +9,18 @@ placement: zones
 zones: []
 zoneLabel: topology.kubernetes.io/zone
 
-# These four cannot change after the installation: addresses and tables are stored under them.
+# These four cannot change after the installation, because addresses and tables are stored under them. A hook checks that.
 fullnameOverride: ""
 clusterDomain: cluster.local
 region: us-east-1
 account: "000000000000"
+
+# A PriorityClass above that of your applications, for all pods. Preemption can ignore the disruption budgets.
+priorityClassName: ""
+
+# How long the cluster's DNS caches an answer; CoreDNS usually does for 30 seconds. A member or storage node is not ready
+# sooner after its start, so that every process knows its new address before a rollout or drain stops the next one.
+dnsCacheSeconds: 30
 
 image:
   repository: stator
@@ -83,7 +90,7 @@ settings:
 
 # Always three members.
 controlPlane:
-  # A member whose volume was lost copies the metadata from the other two. Set it only for that recovery.
+  # A member whose volume was lost rejoins by itself. With an image before 0.5.0, set this for that recovery only.
   rejoin: false
   # Members with empty volumes wait for "stator metadata restore" instead of forming a new cluster. It must be false
   # for the first installation.
@@ -163,11 +170,19 @@ admin:
   cpu: 50m
 
 rollout:
-  # Wait between a ready pod and the next restart, so that cached DNS answers with its old address expire.
-  # CoreDNS usually caches them for 30 seconds.
-  pauseSeconds: 30
-  # How long a rollout waits for one pod to be ready.
+  # Wait between a ready pod and the next restart.
+  pauseSeconds: 10
+  # How long an installation or rollout waits for one pod to be ready.
   timeoutSeconds: 1800
+
+# For local disks: a pod that deletes the claim of a volume whose machine no longer exists, if other servers have its data.
+# It uses the values of admin, and needs a ClusterRole that reads nodes and persistent volumes.
+volumeReplacer:
+  enabled: false
+  # The label that ties a volume to one machine in its node affinity, such as topology.topolvm.io/node or openebs.io/nodename.
+  nodeLabel: kubernetes.io/hostname
+  # How long the machine's Node object must have been absent.
+  delaySeconds: 300
 
 networkPolicy:
   enabled: true
@@ -193,7 +208,8 @@ monitoring:
     labels:
       grafana_dashboard: "1"
 
-# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+# Omits runAsUser, runAsGroup and fsGroup from podSecurityContext, because OpenShift assigns them.
+openShift: false
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001

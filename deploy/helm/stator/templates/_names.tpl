@@ -39,6 +39,24 @@ labels:
 {{- . | lower | replace "_" "-" | replace "." "-" -}}
 {{- end -}}
 
+{{/* Returns the names of the storage pods as a JSON array. */}}
+{{- define "stator.storagePods" -}}
+{{- $pods := list -}}
+{{- range $zone := include "stator.zones" . | fromJsonArray -}}
+{{- $set := printf "%s-storage-%s" (include "stator.name" $) (include "stator.zoneName" $zone) -}}
+{{- range $ordinal := until (int $.Values.storage.nodesPerZone) -}}
+{{- $pods = append $pods (printf "%s-%d" $set $ordinal) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $pods -}}
+{{- end -}}
+
+{{/* Returns the values that cannot change as a JSON object. Do not add a key: the ConfigMap that stores them is immutable. */}}
+{{- define "stator.permanentValues" -}}
+{{- dict "fullnameOverride" (include "stator.name" .) "clusterDomain" .Values.clusterDomain "region" .Values.region
+  "account" .Values.account "security.enabled" (toString .Values.security.enabled) | toJson -}}
+{{- end -}}
+
 {{- define "stator.domain" -}}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}

@@ -24,7 +24,7 @@ annotations:
 {{- end -}}
 {{- end -}}
 
-{{/* Also takes account (a hook's service account, which replaces the role's) and scratchData. */}}
+{{/* Also takes account (a service account with API rights, which replaces the role's) and scratchData. */}}
 {{- define "stator.podSpec" -}}
 {{- $all := .root.Values -}}
 enableServiceLinks: false
@@ -35,7 +35,7 @@ serviceAccountName: {{ . | quote }}
 serviceAccount: {{ . | quote }}
 {{- end }}
 securityContext:
-  {{- toYaml $all.podSecurityContext | nindent 2 }}
+  {{- ternary (omit $all.podSecurityContext "runAsUser" "runAsGroup" "fsGroup") $all.podSecurityContext (not (empty $all.openShift)) | toYaml | nindent 2 }}
 {{- with $all.imagePullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
@@ -52,7 +52,7 @@ nodeSelector:
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with .values.priorityClassName }}
+{{- with .values.priorityClassName | default $all.priorityClassName }}
 priorityClassName: {{ . | quote }}
 {{- end }}
 volumes:
@@ -146,6 +146,12 @@ env:
   - {name: STATOR_SECURITY_DIR, value: /security}
   {{- end }}
   {{- if .server }}
+  {{- if ne .component "control-plane" }}
+  {{- range $key := ternary (list "account" "region") (list "region") (eq .component "router") }}
+  - name: INSTALLED_{{ upper $key }}
+    valueFrom: {configMapKeyRef: {name: {{ include "stator.name" $.root }}-permanent-values, key: {{ $key }}}}
+  {{- end }}
+  {{- end }}
   {{- /* A variable, because the image of an earlier release would reject the flag. Kubernetes allows a request of 0. */}}
   {{- if regexMatch "[1-9]" (toString .values.cpu) }}
   - {name: STATOR_CPU, value: {{ .values.cpu | quote }}}

@@ -39,6 +39,10 @@ startupProbe:
   failureThreshold: 900
 readinessProbe:
   httpGet: {path: /ready, port: metrics, scheme: {{ $scheme }}}
+  {{- if ne .component "router" }}
+  {{- /* The budget must hold the next eviction until every process can resolve this pod's new address. */}}
+  initialDelaySeconds: {{ ternary .root.Values.dnsCacheSeconds 30 (hasKey .root.Values "dnsCacheSeconds") | int }}
+  {{- end }}
   periodSeconds: 2
   timeoutSeconds: 5
   failureThreshold: 2
@@ -113,7 +117,7 @@ metadata:
 spec:
   {{- if eq .component "storage-node" }}
   {{- /* Kubernetes computes maxUnavailable from the StatefulSets of existing pods, so it would ignore a zone that has no pod. */}}
-  minAvailable: {{ sub (mul (include "stator.zones" .root | fromJsonArray | len) .replicas) 1 }}
+  minAvailable: {{ sub (include "stator.storagePods" .root | fromJsonArray | len) 1 }}
   {{- else }}
   maxUnavailable: 1
   {{- end }}
@@ -123,4 +127,9 @@ spec:
   selector:
     matchLabels:
       {{- include "stator.selector" $component | nindent 6 }}
+    {{- if eq .component "storage-node" }}
+    {{- /* The budget names the pods that it counts, so it is right even if the StatefulSets were not changed with it. */}}
+    matchExpressions:
+      - {key: statefulset.kubernetes.io/pod-name, operator: In, values: {{ include "stator.storagePods" .root }}}
+    {{- end }}
 {{- end -}}

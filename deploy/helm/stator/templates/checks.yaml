@@ -50,6 +50,12 @@
 {{- end -}}
 {{- end -}}
 
+{{- with ($values.volumeReplacer | default dict).nodeLabel -}}
+{{- if or (regexMatch "/(zone|region)$" .) (and (eq . $values.zoneLabel) (ne . "kubernetes.io/hostname")) -}}
+{{- fail "volumeReplacer.nodeLabel must identify one machine. A volume that is tied to a zone outlives its machines, and must not be deleted." -}}
+{{- end -}}
+{{- end -}}
+
 {{- with $values.security -}}
 {{- if and (.webIdentity | default dict).issuer (not .enabled) -}}
 {{- fail "security.webIdentity needs security.enabled=true." -}}

@@ -17,9 +17,9 @@
 {{- $args := list
   "--host=$(POD_IP)"
   (printf "--control-plane=%s" (include "stator.controlPlane" $))
-  (printf "--region=%s" $.Values.region)
+  "--region=$(INSTALLED_REGION)"
   (and $regions.enabled $regions.address (printf "--region-address=%s" $regions.address) | default "")
-  (printf "--account=%s" $.Values.account)
+  "--account=$(INSTALLED_ACCOUNT)"
   (printf "--advertised-endpoint=%s" ($router.advertisedEndpoint | default (include "stator.apiAddress" $)))
   (and $router.daxPort $router.daxAdvertisedEndpoint (printf "--dax-advertised-endpoint=%s" $router.daxAdvertisedEndpoint) | default "")
   ($webIdentity.arg | default "")

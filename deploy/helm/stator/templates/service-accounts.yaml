@@ -1,6 +1,7 @@
 {{- $roles := dict "control-plane" .Values.controlPlane "storage-node" .Values.storage "router" .Values.router }}
 {{- if .Values.admin.enabled }}{{ $_ := set $roles "admin" .Values.admin }}{{ end }}
 {{- $taken := list (printf "%s-prepare" (include "stator.name" .)) (printf "%s-rollout" (include "stator.name" .)) }}
+{{- if (.Values.volumeReplacer | default dict).enabled }}{{ $taken = append $taken (printf "%s-volume-replacer" (include "stator.name" .)) }}{{ end }}
 {{- range $component, $values := $roles }}
 {{- $account := $values.serviceAccount | default dict }}
 {{- $role := dict "root" $ "name" $component "component" $component "values" $values }}

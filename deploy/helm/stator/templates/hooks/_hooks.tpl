@@ -1,4 +1,4 @@
-{{/* Takes root, name, rules (a list), and optionally annotations. */}}
+{{/* Takes root, name, rules (a list), and optionally annotations and labels. */}}
 {{- define "stator.account" -}}
 {{- $name := printf "%s-%s" (include "stator.name" .root) .name -}}
 {{- range $kind := list "ServiceAccount" "Role" "RoleBinding" }}
@@ -32,10 +32,11 @@ argocd.argoproj.io/sync-wave: {{ .weight | quote }}
 argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded
 {{- end -}}
 
-{{/* A Job that runs "stator kubernetes NAME". Takes root, name, events, phase, weight, account (a suffix), role and args. */}}
+{{/* A Job that runs "stator kubernetes NAME". Takes root, name, events, phase, weight, account (a suffix), role, args, and optionally command. */}}
 {{- define "stator.hookJob" -}}
 {{- $account := printf "%s-%s" (include "stator.name" .root) .account -}}
-{{- $pod := dict "root" .root "name" .name "component" "hook" "role" .role "values" .root.Values.admin "account" $account -}}
+{{- $pod := dict "root" .root "name" .name "component" "hook" "role" .role "values" .root.Values.admin "account" $account
+  "labels" (dict "stator-hook" .name) -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -58,5 +59,8 @@ spec:
       restartPolicy: Never
       containers:
         - {{ include "stator.container" $pod | indent 10 | trim }}
+          {{- with .command }}
+          command: {{ toJson . }}
+          {{- end }}
           args: {{ concat (list "kubernetes" .name (printf "--release=%s" .root.Release.Name)) .args | toJson }}
 {{- end -}}

@@ -6,7 +6,11 @@
 {{- /*
 Argo CD would start a PostSync hook only when all pods are ready, so the Job could never replace a broken pod. Within the
 Sync phase and one wave, it creates Jobs after it has applied the StatefulSets and Deployments.
+
+Helm does not wait for StatefulSets with the OnDelete strategy, so the Job also runs after an installation, unless the
+members wait for a restore.
 */}}
+{{- $events := ternary "post-upgrade,post-rollback" "post-install,post-upgrade,post-rollback" .Values.controlPlane.awaitRestore }}
 ---
-{{ include "stator.hookJob" (dict "root" . "name" "rollout" "events" "post-upgrade,post-rollback" "phase" "Sync" "weight" 0 "account" "rollout" "role" "admin"
+{{ include "stator.hookJob" (dict "root" . "name" "rollout" "events" $events "phase" "Sync" "weight" 0 "account" "rollout" "role" "admin"
   "args" (list (printf "--pause=%d" (int .Values.rollout.pauseSeconds)) (printf "--timeout=%d" (int .Values.rollout.timeoutSeconds)))) }}

@@ -16,7 +16,7 @@ spec:
         - bash
         - -ec
         - |
-          # "helm install --wait" does not wait for StatefulSets that have the OnDelete strategy.
+          # Without --wait, Helm does not wait for the routers.
           until stator cluster status >/tmp/status 2>&1; do
             ((SECONDS < 120)) || { cat /tmp/status; exit 1; }
             sleep 2

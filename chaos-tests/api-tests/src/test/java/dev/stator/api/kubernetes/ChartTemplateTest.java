@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,9 @@ class ChartTemplateTest {
     String pom = Files.readString(Checkout.ROOT.resolve("pom.xml"));
     String version = pom.split("</?version>", -1)[1];
     assertContains(render(), "image: \"stator:" + version + "\"");
+    assertContains(
+        Files.readString(Checkout.ROOT.resolve("deploy/kubernetes/stator-local.yaml")),
+        "image: stator:" + version + "\n");
     assertContains(Files.readString(CHART.resolve("Chart.yaml")), "\nversion: " + version + "\n");
   }
 
@@ -57,6 +62,7 @@ class ChartTemplateTest {
           security.enabled=false,security.webIdentity.issuer=https://k8s.example | security.enabled=true
           router.ingress.enabled=true                       | router.ingress.hosts
           objectStore.url=s3://b,objectStore.volumeClaim=c  | only one of
+          volumeReplacer.nodeLabel=topology.ebs.csi.aws.com/zone | must identify one machine
           router.autoscaling.minPerZone=9                   | must not exceed
           security.enabled=false,router.service.type=NodePort | networkPolicy.clients
           router.service.externalTrafficPolicy=Local        | type LoadBalancer or NodePort
@@ -179,8 +185,8 @@ class ChartTemplateTest {
     assertEquals(2, count(text, "eks.amazonaws.com/role-arn"));
     assertEquals(1, count(text, "Token: true\\s+serviceAccountName: \"stator-control-plane\""));
     assertEquals(3, count(text, "Token: true\\s+serviceAccountName: \"stator-storage-node\""));
-    assertEquals(4 + 3, count(text, "serviceAccountName"), "with the three hooks");
-    assertEquals(3, count(render(eks), "automountServiceAccountToken: true"), "only the hooks");
+    assertEquals(4 + 4, count(text, "serviceAccountName"), "with the four hooks");
+    assertEquals(4, count(render(eks), "automountServiceAccountToken: true"), "only the hooks");
   }
 
   @Test
@@ -194,8 +200,81 @@ class ChartTemplateTest {
     assertEquals(1, count(text, "serviceAccountName: \"mine\""));
     assertEquals(3, count(text, "type: ContainerResource"));
     assertEquals(3, count(text, "safe-to-evict-local-volumes: tmp,data"));
-    assertEquals(5, count(text, "argocd.argoproj.io/hook: PreSync"));
+    assertEquals(6, count(text, "argocd.argoproj.io/hook: PreSync"));
     assertEquals(1, count(text, "argocd.argoproj.io/hook: Sync\\s+\\S+/sync-wave: \"0\""));
+  }
+
+  @Test
+  void theFirstHookGetsThePermanentValuesAndNeedsNoSecret() {
+    String text =
+        render(
+            "--set-string=account=111122223333",
+            "--set=storage.nodesPerZone=2,storage.volume.storageClass=ssd");
+    String check =
+        Stream.of(text.split("\n---\n"))
+            .filter(object -> object.contains("name: stator-check\n"))
+            .findAny()
+            .orElseThrow();
+    assertContains(
+        check.replace("\\\"", "'"),
+        "helm.sh/hook: pre-upgrade,pre-rollback",
+        "helm.sh/hook-weight: \"1\"",
+        "'stator-control-plane':{'replicas':3,'size':'10Gi','storageClass':''}",
+        "'stator-storage-c':{'replicas':2,'size':'100Gi','storageClass':'ssd','zone':'c'}",
+        "{'account':'111122223333','clusterDomain':'cluster.local','fullnameOverride':'stator','region':'us-east-1','security.enabled':'true'}");
+    assertFalse(check.contains("secret"), check);
+    assertEquals(1, count(text, "hook-weight: \"1\""), "the other hooks come later");
+  }
+
+  @Test
+  void anotherAccountOrRegionChangesOnlyAnImmutableObjectOfTheServers() {
+    String changed = "--set-string=account=111122223333,region=eu-west-1";
+    String routers = "--show-only=templates/routers.yaml";
+    String storage = "--show-only=templates/storage.yaml";
+    assertEquals(render(routers, storage), render(routers, storage, changed));
+    assertContains(render(changed), "immutable: true\ndata:\n  account: \"111122223333\"");
+  }
+
+  @Test
+  void everyStoragePodHasExactlyOneBudget() {
+    String text = render("--set=storage.nodesPerZone=2", "--show-only=templates/storage.yaml");
+    String pods =
+        Stream.of("a-0", "a-1", "b-0", "b-1", "c-0", "c-1")
+            .map(pod -> "\"stator-storage-" + pod + "\"")
+            .collect(Collectors.joining(",", "values: [", "]"));
+    var budgets =
+        Stream.of(text.split("\n---\n")).filter(each -> each.contains("minAvailable")).toList();
+    assertEquals(2, budgets.size());
+    assertContains(budgets.get(0), "minAvailable: 100%", "operator: NotIn, " + pods);
+    assertContains(budgets.get(1), "minAvailable: 5\n", "operator: In, " + pods);
+  }
+
+  @Test
+  void anInstallationWaitsForTheServersUnlessTheyAwaitARestore() {
+    assertContains(render(), "helm.sh/hook: post-install,post-upgrade,post-rollback");
+    assertFalse(render("--set=controlPlane.awaitRestore=true").contains("post-install"));
+  }
+
+  @Test
+  void onlyTheVolumeReplacerNeedsClusterRights() {
+    assertFalse(render().contains("ClusterRole"));
+    String text =
+        render(
+            "--set=volumeReplacer.enabled=true,volumeReplacer.delaySeconds=0",
+            "--show-only=templates/volume-replacer.yaml");
+    assertContains(
+        text, "--delay=0", "resources: [nodes], verbs: [list]", "- data-stator-control-plane-2");
+    assertEquals(2, count(text, "- delete"));
+    assertEquals(2, count(text, "resourceNames"));
+  }
+
+  @Test
+  void everyPodGetsThePriorityClassAndOpenShiftAssignsTheUser() {
+    String text = render("--set=priorityClassName=high,admin.priorityClassName=low,openShift=true");
+    assertEquals(1 + 3 + 3, count(text, "priorityClassName: \"high\""));
+    assertEquals(count(text, "runAsNonRoot: true"), count(text, "priorityClassName"));
+    assertEquals(0, count(text, "runAsUser|runAsGroup|fsGroup:"));
+    assertContains(render(), "runAsUser: 10001");
   }
 
   /** "helm upgrade --reuse-values" renders the templates with the earlier chart's defaults. */
@@ -221,6 +300,8 @@ class ChartTemplateTest {
     assertContains(notes, "accepts every source", "Set router.service.externalTrafficPolicy=Local");
     assertEquals(3 + 3, count(notes, "STATOR_CPU, value: \"1\""));
     assertEquals(3 + 3, count(notes, "STATOR_CPU"));
+    assertEquals(1 + 3, count(notes, "initialDelaySeconds: 30"));
+    assertContains(notes, "Set priorityClassName");
   }
 
   static List<String> releasesWithAChart() throws IOException {

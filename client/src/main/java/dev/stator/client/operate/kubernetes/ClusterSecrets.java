@@ -65,8 +65,7 @@ final class ClusterSecrets {
   private void requireNoVolumes() throws IOException, InterruptedException {
     var claims =
         api.list(
-            "persistentvolumeclaims",
-            release.selector(Workloads.CONTROL_PLANE, Workloads.STORAGE_NODE));
+            Workloads.CLAIMS, release.selector(Workloads.CONTROL_PLANE, Workloads.STORAGE_NODE));
     if (!claims.isEmpty()) {
       throw new CommandFailure(
           "This release has volumes, such as %s, but no Secret %s. No keys were generated."

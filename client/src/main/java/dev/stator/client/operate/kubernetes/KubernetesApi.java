@@ -23,8 +23,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the Kubernetes API server for the objects of this pod's namespace, as the pod's service
- * account. A {@code kind} is a plural resource name, such as {@code pods}.
+ * Calls the Kubernetes API server as this pod's service account. A {@code kind} is a plural
+ * resource name, such as {@code pods}. Namespaced objects are those of the pod's namespace.
  */
 final class KubernetesApi {
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
@@ -37,6 +37,7 @@ final class KubernetesApi {
 
   private final HttpClient http;
   private final String server;
+  private final Path account;
   private final String namespace;
 
   private record Response(int status, String body) {
@@ -45,10 +46,14 @@ final class KubernetesApi {
     }
   }
 
-  private KubernetesApi(HttpClient http, String server, String namespace) {
+  /**
+   * @param account a directory with the files {@code token} and {@code namespace}
+   */
+  KubernetesApi(HttpClient http, String server, Path account) throws IOException {
     this.http = http;
     this.server = server;
-    this.namespace = namespace;
+    this.account = account;
+    this.namespace = Files.readString(account.resolve("namespace")).strip();
   }
 
   static KubernetesApi ofPod() throws IOException {
@@ -69,11 +74,20 @@ final class KubernetesApi {
             .formatted(
                 host.contains(":") ? "[" + host + "]" : host,
                 System.getenv().getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
-    return new KubernetesApi(http, server, Files.readString(ACCOUNT.resolve("namespace")).strip());
+    return new KubernetesApi(http, server, ACCOUNT);
   }
 
   List<JsonNode> list(String kind, String selector) throws IOException, InterruptedException {
-    String query = "?labelSelector=" + URLEncoder.encode(selector, StandardCharsets.UTF_8);
+    return list(kind, selector, "");
+  }
+
+  List<JsonNode> list(String kind, String selector, String fieldSelector)
+      throws IOException, InterruptedException {
+    String query =
+        "?labelSelector=%s&fieldSelector=%s"
+            .formatted(
+                URLEncoder.encode(selector, StandardCharsets.UTF_8),
+                URLEncoder.encode(fieldSelector, StandardCharsets.UTF_8));
     var response = call("GET", kind + query, null, Set.of());
     return JsonMappers.standard().readTree(response.body()).path("items").valueStream().toList();
   }
@@ -153,13 +167,17 @@ final class KubernetesApi {
 
   private Response send(String method, String path, @Nullable Map<String, ?> body)
       throws IOException, InterruptedException {
-    String group = path.startsWith("statefulsets") ? "apis/apps/v1" : "api/v1";
+    String prefix =
+        switch (path.split("[/?]", 2)[0]) {
+          case "nodes", "persistentvolumes" -> "api/v1";
+          case "deployments", "statefulsets" -> "apis/apps/v1/namespaces/" + namespace;
+          default -> "api/v1/namespaces/" + namespace;
+        };
     var request =
-        HttpRequest.newBuilder(
-                URI.create("%s/%s/namespaces/%s/%s".formatted(server, group, namespace, path)))
+        HttpRequest.newBuilder(URI.create("%s/%s/%s".formatted(server, prefix, path)))
             .timeout(REQUEST_TIMEOUT)
             // The kubelet replaces the token before it expires, so it is read for every request.
-            .header("Authorization", "Bearer " + Files.readString(ACCOUNT.resolve("token")).strip())
+            .header("Authorization", "Bearer " + Files.readString(account.resolve("token")).strip())
             .header(
                 "Content-Type",
                 method.equals("PATCH") ? "application/merge-patch+json" : "application/json")

@@ -8,9 +8,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kubernetes",
     mixinStandardHelpOptions = true,
-    description = "Runs a step of the Helm chart. The chart's hooks call these commands in a pod.",
+    description = "Runs a step of the Helm chart. The chart calls these commands in a pod.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {SecretsCommand.class, ScaleInCommand.class, RolloutCommand.class})
+    subcommands = {
+      CheckCommand.class,
+      SecretsCommand.class,
+      ScaleInCommand.class,
+      RolloutCommand.class,
+      ReplaceVolumesCommand.class
+    })
 public final class KubernetesCommand implements Runnable {
   @Spec private CommandSpec spec;
 

@@ -1,5 +1,8 @@
 package dev.stator.client.operate.kubernetes;
 
+import static dev.stator.client.operate.kubernetes.Workloads.CLAIMS;
+import static dev.stator.client.operate.kubernetes.Workloads.CLAIM_PREFIX;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.stator.admin.AdminClient;
 import dev.stator.admin.jobs.JobPoller;
@@ -22,8 +25,6 @@ import java.util.TreeMap;
  * that uses up the disruption budget. Both steps can be repeated.
  */
 final class ScaleIn {
-  private static final String CLAIMS = "persistentvolumeclaims";
-  private static final String CLAIM_PREFIX = "data-";
   private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(2);
 
   private final KubernetesApi api;

@@ -18,6 +18,10 @@ record Workloads(List<StatefulSet> sets, List<Pod> pods, List<Pod> routers) {
   static final String CONTROL_PLANE = "control-plane";
   static final String STORAGE_NODE = "storage-node";
   static final String ROUTER = "router";
+  static final String CLAIMS = "persistentvolumeclaims";
+
+  /** A pod's volume claim has this prefix and the pod's name. */
+  static final String CLAIM_PREFIX = "data-";
 
   /**
    * @param revision the revision of the current pod template
@@ -89,7 +93,7 @@ record Workloads(List<StatefulSet> sets, List<Pod> pods, List<Pod> routers) {
         set.at("/status/observedGeneration").asLong() >= set.at("/metadata/generation").asLong());
   }
 
-  private static State state(JsonNode pod) {
+  static State state(JsonNode pod) {
     if (pod.path("metadata").has("deletionTimestamp")) {
       return State.TERMINATING;
     }
