@@ -176,6 +176,7 @@ public final class ControlPlane implements AutoCloseable {
             member.leadership(),
             directory::current,
             member.state(),
+            member.probe(),
             folder::clusterId,
             () -> restore.waiting() || foundingCheck.callingCluster() != null,
             log::seesLeader);
@@ -279,11 +280,12 @@ public final class ControlPlane implements AutoCloseable {
     if (log.damage() != null) {
       return "this member rejoins when the others have a leader. " + log.damage();
     }
+    String waiting = log.waitsBecause();
+    if (waiting != null) {
+      return waiting;
+    }
     if (member.folder().rejoining()) {
       return "this member is rejoining, which needs a majority of the others";
-    }
-    if (log.listConflict() != null) {
-      return log.listConflict();
     }
     String onHold = foundingCheck.notReadyBecause();
     if (onHold != null) {
@@ -317,8 +319,8 @@ public final class ControlPlane implements AutoCloseable {
 
   /** Returns the control plane that this member must rejoin, or null. */
   @Nullable Rejoin rejoin() {
-    var afterDamage = log.rejoin();
-    return afterDamage == null ? foundingCheck.rejoin() : afterDamage;
+    var forLog = log.rejoin();
+    return forLog == null ? foundingCheck.rejoin() : forLog;
   }
 
   /** Prepares for {@link #close}: transfers leadership, for at most {@code timeout}. */

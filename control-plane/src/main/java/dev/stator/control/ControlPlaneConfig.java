@@ -26,6 +26,8 @@ import java.util.Set;
  * @param members all members, this one included, the same everywhere; empty for a single member
  * @param join service addresses of a running control plane that an empty directory joins, or empty
  * @param rejoins this member's data is lost, so it joins again with an empty data directory
+ * @param autoRejoins with an empty data directory, this member starts a {@link Rejoin} if the other
+ *     {@code members} have a leader
  * @param initialNodes how many storage nodes must have registered before the keyspace is cut into
  *     partitions
  * @param initialZones in how many availability zones these nodes must be
@@ -52,6 +54,7 @@ public record ControlPlaneConfig(
     List<Peer> members,
     List<String> join,
     boolean rejoins,
+    boolean autoRejoins,
     int initialNodes,
     int initialZones,
     int initialPartitions,

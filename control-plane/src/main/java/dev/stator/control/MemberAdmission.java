@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * counts as a first start only if the leader has never known this member, or no other member has
  * ever seen a cluster and no process of a cluster calls them. An operator who knows that the disk
  * is lost passes --rejoin: the member is removed from the voters, joins as a learner, and votes
- * again once it has caught up.
+ * again once it has caught up. With --auto-rejoin, an empty member that finds a leader starts a
+ * {@link Rejoin} instead; docs/internals/rejoin.md explains why that is safe.
  *
  * <p>The first members stay in a directory for good. A member therefore neither forms nor enters a
  * group while another member lists different ones, so that a restart can correct the wrong list.
@@ -40,8 +41,9 @@ final class MemberAdmission {
   private final MemberDirectory directory;
   private final MemberClient client;
   private final boolean rejoins;
+  private final boolean autoRejoins;
   private final Founding founding;
-  private volatile @Nullable String listConflict;
+  private volatile @Nullable String waitsBecause;
 
   /**
    * What keeps empty members from forming a cluster.
@@ -54,12 +56,14 @@ final class MemberAdmission {
 
   /**
    * @param rejoins whether this member enters a running group as a learner
+   * @param autoRejoins whether it starts a {@link Rejoin} on finding a leader, or else forms a group
    */
   MemberAdmission(
       MemberFolder folder,
       MemberDirectory directory,
       MemberClient client,
       boolean rejoins,
+      boolean autoRejoins,
       Founding founding) {
     this.founding = founding;
     this.folder = folder;
@@ -67,6 +71,7 @@ final class MemberAdmission {
     this.directory = directory;
     this.client = client;
     this.rejoins = (rejoins || folder.joins()) && !folder.started();
+    this.autoRejoins = autoRejoins && !this.rejoins;
   }
 
   /** Whether {@link #await} returns at once. */
@@ -78,21 +83,24 @@ final class MemberAdmission {
   }
 
   /**
-   * Waits until this member may vote.
+   * Waits until this member may open its log, or must rejoin first.
    *
+   * @return the control plane to rejoin, or null
    * @throws IOException if it must not vote because its disk was lost
    */
-  void await() throws IOException, InterruptedException {
+  @Nullable Rejoin await() throws IOException, InterruptedException {
     if (rejoins) {
       // Record this before contacting the others, so that this directory can never bootstrap a
       // group.
       folder.noteJoins();
     }
-    if (founding.awaitsRestore().getAsBoolean()) {
-      awaitRestore();
-      return;
-    }
-    long startNanos = System.nanoTime();
+    var rejoin = founding.awaitsRestore().getAsBoolean() ? awaitRestore() : awaitOthers();
+    waitsBecause = null;
+    return rejoin;
+  }
+
+  private @Nullable Rejoin awaitOthers() throws IOException, InterruptedException {
+    long delayStartNanos = System.nanoTime();
     for (int round = 0; !granted(); round++) {
       var others = directory.others();
       if (others.isEmpty()) {
@@ -103,10 +111,7 @@ final class MemberAdmission {
       var replies = replies(false);
       var greetings = replies.values();
       String conflict = findListConflict(replies);
-      if (conflict != null && (!conflict.equals(listConflict) || round % 300 == 0)) {
-        LOG.warn("{} cannot start: {}", memberId, conflict);
-      }
-      listConflict = conflict;
+      report(conflict == null ? findObstacle(greetings) : conflict, round);
       for (var greeting : greetings) {
         if (!(rejoins && greeting.leads() && knows(greeting))) {
           refuseLost(greeting);
@@ -114,26 +119,21 @@ final class MemberAdmission {
         if (greeting.leads()
             && !listsOthers(greeting)
             && (!folder.rejoining() || isLearner(greeting))) {
-          listConflict = null;
-          folder.noteAdmitted(greeting.generation());
-          return;
+          return enter(greeting);
         }
       }
-      String calling = founding.callingCluster().get();
+      if (autoRejoins && greetings.size() < others.size()) {
+        // A member that this one cannot reach yet may not have been reached by the nodes either.
+        delayStartNanos = System.nanoTime();
+      }
       if (!rejoins
-          && conflict == null
-          && calling == null
-          && System.nanoTime() - startNanos >= founding.delay().toNanos()
+          && waitsBecause == null
+          && System.nanoTime() - delayStartNanos >= founding.delay().toNanos()
           && greetings.size() == others.size()
           && greetings.stream().allMatch(Greeting::fresh)) {
-        return;
+        return null;
       }
-      if (round % 50 == 0 && round > 0 && calling != null) {
-        LOG.warn(
-            "{} has no data, and forms no cluster while processes of cluster {} call it. Mount the members' disks, and start the other members. If most members have lost their data, see docs/operate/recovery/metadata.md. To start a new cluster, stop those processes.",
-            memberId,
-            calling);
-      } else if (round % 50 == 0 && conflict == null) {
+      if (round % 50 == 0 && waitsBecause == null) {
         LOG.info(
             "{} waits for the other members to admit it: {} of {} answer{}",
             memberId,
@@ -146,13 +146,63 @@ final class MemberAdmission {
       }
       Thread.sleep(POLL_INTERVAL);
     }
+    return null;
   }
 
   /**
-   * Returns how the list of members differs from another member's while this one waits, or null.
+   * Follows a leader's reply. An automatic rejoin does not rely on the leader's record, because a
+   * founding member votes before its directory is recorded. After a restore, no member does.
    */
-  @Nullable String listConflict() {
-    return listConflict;
+  private @Nullable Rejoin enter(Greeting leader) throws IOException {
+    if (autoRejoins && (leader.generation() == 0 || !knows(leader))) {
+      LOG.info("{} has no data, and joins cluster {} as a learner", memberId, leader.clusterId());
+      return new Rejoin(leader.clusterId(), leader.generation(), directory.current());
+    }
+    folder.noteAdmitted(leader.generation());
+    return null;
+  }
+
+  /** Returns why this member, whose log is not open, may need an operator, or null. */
+  @Nullable String waitsBecause() {
+    return waitsBecause;
+  }
+
+  private void report(@Nullable String reason, int round) {
+    if (reason != null && (!reason.equals(waitsBecause) || round % 300 == 0)) {
+      LOG.warn("{} cannot start: {}", memberId, reason);
+    }
+    waitsBecause = reason;
+  }
+
+  /** Returns why this member can neither enter a cluster nor form one, or null. */
+  private @Nullable String findObstacle(Collection<Greeting> greetings) {
+    String refusal = findRefusal(greetings);
+    if (refusal != null || greetings.stream().anyMatch(Greeting::leads)) {
+      return refusal;
+    }
+    String cluster =
+        greetings.stream()
+            .map(Greeting::clusterId)
+            .filter(id -> !id.isEmpty())
+            .findFirst()
+            .orElse(null);
+    if (cluster != null) {
+      return "this member has no data, and needs a leader of cluster %s. Start the other members, and mount their disks. If most members have lost their data, see docs/operate/recovery/metadata.md."
+          .formatted(cluster);
+    }
+    String calling = founding.callingCluster().get();
+    return calling == null
+        ? null
+        : "this member has no data, and forms no cluster while processes of cluster %s call it. Mount the members' disks, and start the other members. If most members have lost their data, see docs/operate/recovery/metadata.md. To start a new cluster, stop those processes."
+            .formatted(calling);
+  }
+
+  private static @Nullable String findRefusal(Collection<Greeting> greetings) {
+    return greetings.stream()
+        .map(Greeting::refusal)
+        .filter(refusal -> !refusal.isEmpty())
+        .findFirst()
+        .orElse(null);
   }
 
   private @Nullable String findListConflict(Map<Peer, Greeting> replies) {
@@ -185,18 +235,20 @@ final class MemberAdmission {
   }
 
   /** Waits until this member receives restored metadata, or a leader admits it. */
-  private void awaitRestore() throws IOException, InterruptedException {
+  private @Nullable Rejoin awaitRestore() throws IOException, InterruptedException {
     LOG.info("{} has no data and waits for 'stator metadata restore'", memberId);
-    while (!folder.restored()) {
-      for (var greeting : greetings(false)) {
-        if (greeting.leads()) {
+    for (int round = 0; !folder.restored(); round++) {
+      var greetings = greetings(false);
+      report(findRefusal(greetings), round);
+      for (var greeting : greetings) {
+        if (greeting.leads() && !(autoRejoins && listsOthers(greeting))) {
           refuseLost(greeting);
-          folder.noteAdmitted(greeting.generation());
-          return;
+          return enter(greeting);
         }
       }
       Thread.sleep(POLL_INTERVAL);
     }
+    return null;
   }
 
   /** A leader of an earlier release can record a new directory without taking the vote away. */
@@ -208,10 +260,16 @@ final class MemberAdmission {
     return greeting.knownFolderId().equals(folder.folderId());
   }
 
-  /** Asks the leader for a vote until this member has one. */
-  void awaitVote(BooleanSupplier leads) throws InterruptedException {
+  /**
+   * Asks the leader for a vote until this member has one.
+   *
+   * @param followsAsVoter whether this member's own log agrees, so that the leader has not given the
+   *     vote to another process with this ID
+   */
+  void awaitVote(BooleanSupplier leads, BooleanSupplier followsAsVoter) throws InterruptedException {
     while (!leads.getAsBoolean()
-        && greetings(true).stream().noneMatch(greeting -> greeting.leads() && greeting.votes())) {
+        && !(greetings(true).stream().anyMatch(greeting -> greeting.leads() && greeting.votes())
+            && followsAsVoter.getAsBoolean())) {
       Thread.sleep(POLL_INTERVAL);
     }
   }
@@ -225,7 +283,10 @@ final class MemberAdmission {
     for (var other : directory.others()) {
       try {
         greetings.put(
-            other, client.greet(other, folder.folderId(), rejoins, folder.rejoining(), wantsVote));
+            other,
+            autoRejoins
+                ? client.askToRejoin(other, folder.folderId())
+                : client.greet(other, folder.folderId(), rejoins, folder.rejoining(), wantsVote));
       } catch (IOException e) {
         LOG.debug("No greeting from {}: {}", other.id(), e.getMessage());
       }
@@ -234,7 +295,7 @@ final class MemberAdmission {
   }
 
   private void refuseLost(Greeting greeting) throws IOException {
-    if (greeting.knownFolderId().isEmpty() || knows(greeting) || folder.rejoining()) {
+    if (greeting.knownFolderId().isEmpty() || knows(greeting) || folder.rejoining() || autoRejoins) {
       return;
     }
     if (directory.current().recorded()) {

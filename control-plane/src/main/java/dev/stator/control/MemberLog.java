@@ -114,7 +114,10 @@ final class MemberLog {
         return;
       }
       if (!joined.isDone()) {
-        startup.awaitAdmission(member.self());
+        rejoin = startup.awaitAdmission(member.self());
+        if (rejoin != null) {
+          return;
+        }
         open();
       }
       if (startup.awaitWhetherReplaced()) {
@@ -248,10 +251,10 @@ final class MemberLog {
     return joined;
   }
 
-  /** See {@link MemberAdmission#listConflict}. */
-  @Nullable String listConflict() {
+  /** See {@link MemberAdmission#waitsBecause}. */
+  @Nullable String waitsBecause() {
     var started = startup;
-    return started == null ? null : started.listConflict();
+    return started == null ? null : started.waitsBecause();
   }
 
   /** Returns the damage that keeps the log from opening, or null. */
@@ -259,7 +262,7 @@ final class MemberLog {
     return damage;
   }
 
-  /** Returns the control plane that can replace the damaged log, or null. */
+  /** Returns the control plane that can replace the damaged or lost log, or null. */
   @Nullable Rejoin rejoin() {
     return rejoin;
   }

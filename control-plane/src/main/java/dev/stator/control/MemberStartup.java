@@ -77,6 +77,7 @@ final class MemberStartup {
                 config.memberId(),
                 address -> folder.rejoining() ? ownChannel(address) : channels.to(address)),
             config.rejoins() || !config.join().isEmpty(),
+            config.autoRejoins(),
             founding);
   }
 
@@ -86,9 +87,9 @@ final class MemberStartup {
         ClusterHeader.attach(channels.to(address), folder.clusterId()), folder.generation());
   }
 
-  /** See {@link MemberAdmission#listConflict}. */
-  @Nullable String listConflict() {
-    return admission.listConflict();
+  /** See {@link MemberAdmission#waitsBecause}. */
+  @Nullable String waitsBecause() {
+    return admission.waitsBecause();
   }
 
   /** Whether the log may be opened without {@link #awaitAdmission}. */
@@ -151,14 +152,15 @@ final class MemberStartup {
   /**
    * Waits until this member, whose directory is empty, may open its log.
    *
+   * @return null if it may, or the control plane that it must rejoin first
    * @throws IOException or {@link RefusedException} if it never may
    */
-  void awaitAdmission(Peer self) throws IOException, InterruptedException {
+  @Nullable Rejoin awaitAdmission(Peer self) throws IOException, InterruptedException {
     refuseIfRunningElsewhere(self);
     if (!config.join().isEmpty() && !folder.rejoining()) {
       join(self);
     }
-    admission.await();
+    return admission.await();
   }
 
   /** With a copied config file, this process would take the vote of the member that it names. */
@@ -233,7 +235,7 @@ final class MemberStartup {
   void finish(Runnable wakeReconcilers) throws IOException, InterruptedException {
     boolean joins = folder.joins();
     if (folder.rejoining()) {
-      admission.awaitVote(leadership::serving);
+      admission.awaitVote(leadership::serving, this::followsAsVoter);
       folder.noteRejoined();
     } else if (joins) {
       recordDirectory();
@@ -250,6 +252,10 @@ final class MemberStartup {
       recordDirectory();
     }
     warnOfOtherCluster();
+  }
+
+  private boolean followsAsVoter() {
+    return leadership.inTouch() && leadership.status().voters().contains(config.memberId());
   }
 
   /** Only a warning, because the member at the other address may be the misconfigured one. */

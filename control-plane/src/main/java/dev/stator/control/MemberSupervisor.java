@@ -40,6 +40,7 @@ public final class MemberSupervisor implements AutoCloseable {
   private final BackgroundLoop loop = new BackgroundLoop("member-supervisor", this::check);
   private final Backoff backoff = new Backoff(CHECK_INTERVAL, DELAY_MAX);
   private final CompletableFuture<Void> rejected = new CompletableFuture<>();
+  private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private volatile ControlPlane member;
   private volatile @Nullable String stoppedBecause;
   private volatile boolean gaveUp;
@@ -59,10 +60,11 @@ public final class MemberSupervisor implements AutoCloseable {
     this.config = config;
     this.start = start;
     this.member = start.run();
-    forwardRejection(member);
+    forwardOutcome(member);
   }
 
-  private void forwardRejection(ControlPlane started) {
+  private void forwardOutcome(ControlPlane started) {
+    started.joined().thenRun(() -> joined.complete(null));
     for (var stage : List.of(started.joined(), started.rejected())) {
       stage.whenComplete((_, failure) -> {
         if (failure != null && started.equals(member) && stoppedBecause == null) {
@@ -104,7 +106,7 @@ public final class MemberSupervisor implements AutoCloseable {
       }
       member = start.run();
       stoppedBecause = null;
-      forwardRejection(member);
+      forwardOutcome(member);
       LOG.info("Member {} has started again", config.memberId());
       return CHECK_INTERVAL;
     } catch (DamagedFileException e) {
@@ -128,6 +130,11 @@ public final class MemberSupervisor implements AutoCloseable {
   /** Returns the member that was started last. It may be closed, so do not keep it. */
   public ControlPlane member() {
     return member;
+  }
+
+  /** Completes when the member first opens its log, which may be after a restart. */
+  public CompletionStage<Void> joined() {
+    return joined.minimalCompletionStage();
   }
 
   /** Fails if the cluster rejects the member, or its data is damaged and has no other copy. */

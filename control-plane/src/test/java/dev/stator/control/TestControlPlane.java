@@ -72,6 +72,20 @@ final class TestControlPlane implements AutoCloseable {
 
   static ControlPlaneConfig config(
       Peer self, Path data, List<Peer> founders, List<String> join, boolean rejoins) {
+    return config(self, data, founders, join, rejoins, /* autoRejoins= */ false);
+  }
+
+  static ControlPlaneConfig autoRejoinConfig(Peer self, Path data, List<Peer> founders) {
+    return config(self, data, founders, List.of(), /* rejoins= */ false, /* autoRejoins= */ true);
+  }
+
+  private static ControlPlaneConfig config(
+      Peer self,
+      Path data,
+      List<Peer> founders,
+      List<String> join,
+      boolean rejoins,
+      boolean autoRejoins) {
     return new ControlPlaneConfig(
         data,
         self.id(),
@@ -83,6 +97,7 @@ final class TestControlPlane implements AutoCloseable {
         founders,
         join,
         rejoins,
+        autoRejoins,
         3,
         3,
         3,

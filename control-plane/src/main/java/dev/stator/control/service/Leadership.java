@@ -97,6 +97,12 @@ public final class Leadership implements TriggerAssignor.TriggerLog, ControlPlan
     }
   }
 
+  /** See {@link ReplicatedLog#isResponding}. */
+  boolean isResponding(String memberId) {
+    var joined = log;
+    return joined != null && joined.isResponding(memberId);
+  }
+
   /** See {@link ReplicatedLog#lag}. */
   public @Nullable Duration lag() {
     var joined = log;

@@ -38,6 +38,7 @@ public final class MemberClient implements StateSource {
    * @param generation of that member's control plane; 0 if it was never restored
    * @param listedMembers the member IDs that it was started with; empty after a change of members,
    *     and in earlier releases
+   * @param refusal why the leader does not let this member rejoin yet, or empty
    */
   public record Greeting(
       boolean fresh,
@@ -46,7 +47,8 @@ public final class MemberClient implements StateSource {
       String knownFolderId,
       boolean votes,
       long generation,
-      List<String> listedMembers) {}
+      List<String> listedMembers,
+      String refusal) {}
 
   /**
    * @param rejoins this member's previous folder is lost
@@ -60,6 +62,11 @@ public final class MemberClient implements StateSource {
         member,
         request(folderId).setRejoins(rejoins).setAutomatic(automatic).setWantsVote(wantsVote),
         GREET_DEADLINE);
+  }
+
+  /** Asks whether an empty folder may start an automatic rejoin. It never takes a vote away. */
+  public Greeting askToRejoin(Peer member, String folderId) throws IOException {
+    return greet(member, request(folderId).setMayRejoin(true), GREET_DEADLINE);
   }
 
   /** Asks which folder is recorded for this member. It never replaces a recorded folder. */
@@ -87,7 +94,8 @@ public final class MemberClient implements StateSource {
           reply.getKnownFolderId(),
           reply.getVotes(),
           reply.getGeneration(),
-          reply.getListedMembersList());
+          reply.getListedMembersList(),
+          reply.getRefusal());
     } catch (StatusRuntimeException e) {
       throw new IOException("Member " + member.id() + " does not answer", e);
     }

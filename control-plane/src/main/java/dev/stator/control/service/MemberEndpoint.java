@@ -13,6 +13,7 @@ import dev.stator.proto.wire.MemberSeesLeaderReply;
 import dev.stator.proto.wire.MemberSeesLeaderRequest;
 import dev.stator.proto.wire.MemberServiceGrpc;
 import dev.stator.proto.wire.StateChunk;
+import dev.stator.rpc.membership.MemberProbe;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -26,6 +27,7 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
   private final Leadership leadership;
   private final Supplier<ControlPlaneMembers> members;
   private final MetadataState state;
+  private final MemberProbe probe;
   private final Supplier<String> clusterSeen;
   private final BooleanSupplier knowsOfCluster;
   private final BiPredicate<UUID, String> seesLeader;
@@ -41,12 +43,14 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
       Leadership leadership,
       Supplier<ControlPlaneMembers> members,
       MetadataState state,
+      MemberProbe probe,
       Supplier<String> clusterSeen,
       BooleanSupplier knowsOfCluster,
       BiPredicate<UUID, String> seesLeader) {
     this.leadership = leadership;
     this.members = members;
     this.state = state;
+    this.probe = probe;
     this.clusterSeen = clusterSeen;
     this.knowsOfCluster = knowsOfCluster;
     this.seesLeader = seesLeader;
@@ -98,6 +102,29 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
             && leadership.setVoter(term, id, /* votes= */ true, members.get()));
   }
 
+  /**
+   * Returns why a rejoin without an operator must wait, or an empty string. The caller may be a
+   * second process with the member's ID, which must not take the place of the first.
+   */
+  private String rejoinRefusal(GreetRequest request) {
+    var id = request.getMemberId();
+    var member = members.get().find(id);
+    if (member == null
+        || !(request.getMayRejoin() || request.getAutomatic())
+        || request.getFolderId().equals(state.metadata().members().get(id))) {
+      return "";
+    }
+    if (leadership.isResponding(id)) {
+      return "the leader has just heard from another process as member %s. If that still runs, stop it, or give this member its own --id"
+          .formatted(id);
+    }
+    var reached = probe.describe(member.serviceAddress());
+    return reached != null && reached.folderId().equals(request.getFolderId())
+        ? ""
+        : "the leader does not reach this process at %s, the address of member %s. Check --id, --host, DNS and the firewall"
+            .formatted(member.serviceAddress(), id);
+  }
+
   private boolean stays(String memberId) {
     var member = members.get().find(memberId);
     return member != null && member.stays();
@@ -109,7 +136,10 @@ public final class MemberEndpoint extends MemberServiceGrpc.MemberServiceImplBas
     var reply = GreetReply.newBuilder();
     try {
       if (leadership.serving() && !state.metadata().image().clusterId().isEmpty()) {
-        reply.setVotes(admit(request)).setLeads(true);
+        reply.setRefusal(rejoinRefusal(request));
+        if (reply.getRefusal().isEmpty()) {
+          reply.setVotes(admit(request)).setLeads(true);
+        }
       }
     } catch (DeposedException e) {
       // This member does not lead, so it cannot admit the caller.

@@ -45,6 +45,9 @@ import java.util.regex.Pattern;
 final class ControlPlaneRole implements Role {
   private static final Pattern MEMBER = Pattern.compile("([^=]+)=([^:]+|\\[[^]]+]):(\\d+):(\\d+)");
 
+  /** Surviving nodes need time to resolve the new addresses of replaced machines. */
+  private static final Duration UNATTENDED_FOUNDING_DELAY = Duration.ofSeconds(10);
+
   static final Setting<String> ID =
       Setting.of("id", "ID", Values::text, "ID of this member.").withDefault("c1");
   private static final Setting<String> AZ =
@@ -69,6 +72,10 @@ final class ControlPlaneRole implements Role {
       Setting.ofSwitch(
           "rejoin",
           "Rejoin the other two members with an empty --data after losing this member's data.");
+  private static final Setting<Boolean> AUTO_REJOIN =
+      Setting.ofSwitch(
+          "auto-rejoin",
+          "Whenever --data is empty and the other two members have a leader, rejoin them. It can stay on.");
   static final Setting<Boolean> AWAIT_RESTORE =
       Setting.ofSwitch(
           "await-restore",
@@ -122,6 +129,7 @@ final class ControlPlaneRole implements Role {
                 MEMBERS,
                 JOIN,
                 REJOIN,
+                AUTO_REJOIN,
                 AWAIT_RESTORE,
                 memberRecord,
                 INITIAL_NODES,
@@ -177,7 +185,8 @@ final class ControlPlaneRole implements Role {
   @Override
   public Startup prepare(Settings settings, RoleProcess process, Consumer<String> warnings)
       throws IOException {
-    var member = prepareMember(settings, Duration.ZERO, process, warnings);
+    var foundingDelay = settings.get(AUTO_REJOIN) ? UNATTENDED_FOUNDING_DELAY : Duration.ZERO;
+    var member = prepareMember(settings, foundingDelay, process, warnings);
     return () -> {
       var controlPlane = member.run();
       process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
@@ -212,7 +221,7 @@ final class ControlPlaneRole implements Role {
     }
     return () -> {
       var supervisor = start(settings, config, awaitsRestore, foundingDelay, process);
-      record.ifPresent(each -> each.writeOnceUsed(supervisor.member().joined()));
+      record.ifPresent(each -> each.writeOnceUsed(supervisor.joined()));
       return supervisor;
     };
   }
@@ -229,6 +238,7 @@ final class ControlPlaneRole implements Role {
         settings.find(MEMBERS).orElse(List.of()),
         settings.find(JOIN).orElse(List.of()),
         settings.get(REJOIN),
+        settings.get(AUTO_REJOIN),
         settings.get(INITIAL_NODES),
         settings.find(INITIAL_ZONES).orElse(Math.min(3, settings.get(INITIAL_NODES))),
         settings.get(INITIAL_PARTITIONS),
@@ -254,7 +264,7 @@ final class ControlPlaneRole implements Role {
     var inheritance =
         new SettingsInheritance(ProcessRole.CONTROL_PLANE, schema(), settings, given.data());
     var running =
-        given.rejoins()
+        given.rejoins() || given.autoRejoins()
             ? given.members().stream().map(Peer::serviceAddress).toList()
             : given.join();
     var config =

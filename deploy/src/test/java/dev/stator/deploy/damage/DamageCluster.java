@@ -118,6 +118,7 @@ final class DamageCluster implements AutoCloseable {
             peers,
             List.of(),
             /* rejoins= */ false,
+            /* autoRejoins= */ false,
             /* initialNodes= */ 3,
             /* initialZones= */ 3,
             /* initialPartitions= */ partitions,

@@ -180,6 +180,9 @@ class ServerRoleTest {
       loseDisks(2);
       awaitReady(List.of(server(2, "--rejoin")));
       write(client(2));
+      loseDisks(1);
+      awaitReady(List.of(server(1, "--auto-rejoin")));
+      write(client(1));
 
       stop("server3");
       awaitReady(List.of(server(3, "--id c4 --join " + join() + "," + address(3))));

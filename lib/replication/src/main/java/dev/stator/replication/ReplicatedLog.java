@@ -182,6 +182,11 @@ public interface ReplicatedLog<R> {
     return true;
   }
 
+  /** On the leader: returns whether another voter has recently replied to this replica. */
+  default boolean isResponding(String peer) {
+    return false;
+  }
+
   /** On the leader: returns the voters whose lack of disk space restricts writes. */
   default Map<String, DiskNotice> followerDisks() {
     return Map.of();

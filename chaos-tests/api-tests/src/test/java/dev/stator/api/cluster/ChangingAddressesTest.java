@@ -117,6 +117,33 @@ class ChangingAddressesTest {
     }
   }
 
+  @Test
+  void machinesThatVanishAndReturnEmptyAtNewAddressesFailNoRequest() {
+    try (var cluster = new NamedCluster(directory, 3, 1)) {
+      cluster.start();
+      var bench = cluster.stator("bench", "put", "--endpoint=" + cluster.endpoints(), "--rate=20");
+      try (var load = CheckedLoad.start(bench)) {
+        for (int i = 0; i < 3; i++) {
+          var member = cluster.members.get(i);
+          var node = cluster.nodes.get(i);
+          var machine = List.of(member, node);
+          machine.forEach(server -> cluster.network.drop(server.ip()));
+          for (var server : machine) {
+            server.kill();
+            server.replaceDisk();
+            server.moveTo(cluster.newIp());
+          }
+          member.start("--auto-rejoin");
+          node.start();
+          member.process().awaitOutput("cannot start: ");
+          machine.forEach(Server::publish);
+          machine.forEach(Server::awaitReady);
+        }
+        load.assertNoErrorAndNothingLost();
+      }
+    }
+  }
+
   /** DNS follows only after the process has started, as it does for a pod. */
   private static void restartAtNewAddress(NamedCluster cluster, Server server) {
     server.moveTo(cluster.newIp());

@@ -1,6 +1,7 @@
 package dev.stator.control.service.metadata;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -38,6 +39,7 @@ import dev.stator.model.trigger.TriggerTarget;
 import dev.stator.proto.cluster.TableChange;
 import dev.stator.replication.LogPosition;
 import dev.stator.replication.Peer;
+import dev.stator.rpc.membership.MemberProbe;
 import dev.stator.runtime.grpc.GrpcChannels;
 import dev.stator.runtime.grpc.GrpcServer;
 import io.grpc.Status;
@@ -46,6 +48,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -157,6 +160,7 @@ class LargeMetadataTest {
             new Leadership(_ -> false, () -> Metadata.EMPTY),
             () -> ControlPlaneMembers.NONE,
             state,
+            new MemberProbe(_ -> fail("no member is probed"), Duration.ZERO),
             () -> "",
             () -> false,
             (group, leader) -> false);

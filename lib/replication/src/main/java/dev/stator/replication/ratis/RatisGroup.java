@@ -405,6 +405,11 @@ final class RatisGroup<R> implements ReplicatedLog<R>, FaultHandler {
         && !log.notices().disks().isPaused(peer);
   }
 
+  @Override
+  public boolean isResponding(String peer) {
+    return status().voters().contains(peer) && !isSilent(peer);
+  }
+
   private boolean isSilent(String peer) {
     try {
       return DivisionBridge.silentFollowers(log.division(), 2 * contactLimitMillis())
