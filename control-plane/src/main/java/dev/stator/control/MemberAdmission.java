@@ -56,7 +56,8 @@ final class MemberAdmission {
 
   /**
    * @param rejoins whether this member enters a running group as a learner
-   * @param autoRejoins whether it starts a {@link Rejoin} on finding a leader, or else forms a group
+   * @param autoRejoins whether it starts a {@link Rejoin} on finding a leader, or else forms a
+   *     group
    */
   MemberAdmission(
       MemberFolder folder,
@@ -263,10 +264,11 @@ final class MemberAdmission {
   /**
    * Asks the leader for a vote until this member has one.
    *
-   * @param followsAsVoter whether this member's own log agrees, so that the leader has not given the
-   *     vote to another process with this ID
+   * @param followsAsVoter whether this member's own log agrees, so that the leader has not given
+   *     the vote to another process with this ID
    */
-  void awaitVote(BooleanSupplier leads, BooleanSupplier followsAsVoter) throws InterruptedException {
+  void awaitVote(BooleanSupplier leads, BooleanSupplier followsAsVoter)
+      throws InterruptedException {
     while (!leads.getAsBoolean()
         && !(greetings(true).stream().anyMatch(greeting -> greeting.leads() && greeting.votes())
             && followsAsVoter.getAsBoolean())) {
@@ -295,7 +297,10 @@ final class MemberAdmission {
   }
 
   private void refuseLost(Greeting greeting) throws IOException {
-    if (greeting.knownFolderId().isEmpty() || knows(greeting) || folder.rejoining() || autoRejoins) {
+    if (greeting.knownFolderId().isEmpty()
+        || knows(greeting)
+        || folder.rejoining()
+        || autoRejoins) {
       return;
     }
     if (directory.current().recorded()) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.stator.api.harness.CheckedLoad;
-import dev.stator.testing.cluster.TestAdmin;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.lifecycle.Closing;
@@ -13,6 +12,7 @@ import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
+import dev.stator.testing.cluster.TestAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
