@@ -156,6 +156,10 @@ env:
   {{- if regexMatch "[1-9]" (toString .values.cpu) }}
   - {name: STATOR_CPU, value: {{ .values.cpu | quote }}}
   {{- end }}
+  {{- if eq .component "control-plane" }}
+  {{- /* A variable for the same reason. */}}
+  - {name: STATOR_AUTO_REJOIN, value: "true"}
+  {{- end }}
   {{- if and (eq .component "control-plane") (contains "balancer.leader-zone" (toJson .values.settings)) }}
   {{- /* The members share a StatefulSet, so only a pod's label has its zone. */}}
   - name: STATOR_AZ

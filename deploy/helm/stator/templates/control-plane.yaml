@@ -3,7 +3,6 @@
   "--id=$(POD_NAME)"
   (printf "--host=$(POD_NAME).%s-control-plane.%s" $name (include "stator.domain" .))
   (printf "--members=%s" (include "stator.members" (dict "root" . "format" "%[1]s=%[2]s:7101:7100")))
-  "--auto-rejoin"
   (ternary "--rejoin" "" .Values.controlPlane.rejoin)
   (ternary "--await-restore" "" .Values.controlPlane.awaitRestore) }}
 {{- $pod := dict "root" . "component" "control-plane" "role" "control-plane" "values" .Values.controlPlane
