@@ -51,55 +51,55 @@
     <stator.test.finalFields/>
 
     <antlr.version>4.13.2</antlr.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <tls-channel.version>0.10.1</tls-channel.version>
     <awssdk.version>2.35.0</awssdk.version>
     <axe.version>4.11.3</axe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <pcollections.version>5.0.0</pcollections.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <dax-client.version>2.0.10</dax-client.version>
     <dax-client-v1.version>1.0.230341.0</dax-client-v1.version>
-    <dax-client-v1.awssdk.version>1.12.780</dax-client-v1.awssdk.version>
+    <dax-client-v1.awssdk.version>1.12.797</dax-client-v1.awssdk.version>
     <datasketches.version>9.1.0</datasketches.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <errorprone.version>2.50.0</errorprone.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <flink.version>1.20.5</flink.version>
     <flink-connector.version>4.3.0-1.19</flink-connector.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <grpc.version>1.81.0</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helidon.version>4.5.0</helidon.version>
     <event-ruler.version>2.1.0</event-ruler.version>
     <quartz.version>2.5.2</quartz.version>
     <ion.version>1.12.1</ion.version>
-    <jackson-annotations.version>2.22</jackson-annotations.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
+    <jackson.version>2.23.1</jackson.version>
     <jacoco.version>0.8.15</jacoco.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.0</jline.version>
     <jmh.version>1.37</jmh.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <lucene.version>10.6.0</lucene.version>
-    <lz4.version>1.10.1</lz4.version>
-    <netty.version>4.1.137.Final</netty.version>
+    <lucene.version>10.6.1</lucene.version>
+    <lz4.version>1.17.1</lz4.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <simpleclient.version>0.16.0</simpleclient.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <streams-adapter.version>2.0.1</streams-adapter.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <zstd.version>1.6.0-1</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -109,9 +109,8 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-bom</artifactId><version>${testcontainers.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Precedes Helidon's BOM, which would select an older Netty. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.helidon</groupId><artifactId>helidon-dependencies</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.helidon</groupId><artifactId>helidon-bom</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <dependency><groupId>dev.stator</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
@@ -197,6 +196,15 @@
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+
+      <!-- Only other libraries depend on these. -->
+      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.85.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.54.0</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.23.0</version></dependency>
+      <dependency><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId><version>1.4.0</version></dependency>
+      <dependency><groupId>org.apache.httpcomponents</groupId><artifactId>httpclient</artifactId><version>4.5.14</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -209,9 +217,9 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>${dependency-plugin.version}</version></plugin>
         <plugin>
           <groupId>org.antlr</groupId>
@@ -229,11 +237,11 @@
         <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>0.6.1</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.6.1</version>
           <configuration>
             <argLine>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xmx1g ${stator.test.finalFields} ${stator.test.jvm}</argLine>
             <environmentVariables><STATOR_MEMORY>small</STATOR_MEMORY></environmentVariables>
@@ -249,7 +257,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -262,6 +270,8 @@
                 </requireJavaVersion>
                 <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
                 <banDuplicatePomDependencyVersions/>
+                <!-- Fails if a library is older than another requires. Raise its version in dependencyManagement. -->
+                <requireUpperBoundDeps/>
               </rules>
             </configuration>
           </execution>
@@ -269,7 +279,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <!-- Without a class file for each package-info.java, Maven recompiles unchanged modules. -->
@@ -279,7 +289,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes><include>src/main/java/**/*.java</include><include>src/test/java/**/*.java</include></includes>

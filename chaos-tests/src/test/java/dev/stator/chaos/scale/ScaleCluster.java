@@ -12,7 +12,6 @@ import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestAdmin;
 import io.netty.channel.EventLoop;
-import io.netty.channel.nio.NioEventLoopGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,7 +50,7 @@ final class ScaleCluster implements AutoCloseable {
   private final SimulatedPartitions partitions = new SimulatedPartitions();
   private final HttpClient http =
       closing.add(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
-  private final EventLoop loop = new NioEventLoopGroup(1).next();
+  private final EventLoop loop = GrpcChannels.newEventLoops(1, "scale-cluster").next();
   private int routerPort;
   private boolean measured;
 

@@ -11,9 +11,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.local.LocalIoHandler;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -42,8 +44,12 @@ public final class GrpcChannels implements AutoCloseable {
   private final Map<Key, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Set<ManagedChannel> tunnels = ConcurrentHashMap.newKeySet();
   private final Map<PeerSocket, String> addressBySocket = new ConcurrentHashMap<>();
-  private final EventLoopGroup events =
-      new NioEventLoopGroup(eventLoops(), new DefaultThreadFactory("grpc-client", true));
+  private final EventLoopGroup events = newEventLoops(eventLoops(), "grpc-client");
+
+  /** A tunnel's local channels cannot use the event loops of sockets. Starts on first use. */
+  private final EventLoopGroup tunnelEvents =
+      new MultiThreadIoEventLoopGroup(
+          eventLoops(), new DefaultThreadFactory("grpc-tunnel", true), LocalIoHandler.newFactory());
 
   private final Security security;
   private final BiConsumer<String, String> tlsFailures;
@@ -104,6 +110,12 @@ public final class GrpcChannels implements AutoCloseable {
     return Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 2, 16);
   }
 
+  /** Creates event loops for sockets, on daemon threads. The caller shuts them down. */
+  public static EventLoopGroup newEventLoops(int count, String threadName) {
+    return new MultiThreadIoEventLoopGroup(
+        count, new DefaultThreadFactory(threadName, true), NioIoHandler.newFactory());
+  }
+
   /**
    * Names the cluster of this process in all later calls, unless it is empty. See {@link
    * CallTarget}.
@@ -142,12 +154,13 @@ public final class GrpcChannels implements AutoCloseable {
   public Tunnel tunnel(String address, Tunnel.Dialer dialer) {
     var tunnel =
         new Tunnel(
-            events,
+            tunnelEvents,
             dialer,
             local ->
                 build(
                     NettyChannelBuilder.forAddress(local)
                         .overrideAuthority("stator")
+                        .eventLoopGroup(tunnelEvents)
                         .channelFactory(() -> guarded(new LocalChannel()), LocalAddress.class)
                         .withOption(ChannelOption.SO_KEEPALIVE, null),
                     address));
@@ -190,6 +203,7 @@ public final class GrpcChannels implements AutoCloseable {
     var builder =
         NettyChannelBuilder.forTarget(PeerNameResolver.TARGET)
             .nameResolverFactory(PeerNameResolver.factory(address, resolver))
+            .eventLoopGroup(events)
             .channelFactory(() -> newSocket(address, stale), InetSocketAddress.class)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis)
             .withOption(ChannelOption.TCP_NODELAY, true)
@@ -199,7 +213,6 @@ public final class GrpcChannels implements AutoCloseable {
 
   private ManagedChannel build(NettyChannelBuilder builder, String address) {
     builder
-        .eventLoopGroup(events)
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(2, TimeUnit.SECONDS)
         .keepAliveWithoutCalls(true)
@@ -252,6 +265,7 @@ public final class GrpcChannels implements AutoCloseable {
       Thread.currentThread().interrupt();
     } finally {
       events.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      tunnelEvents.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 }

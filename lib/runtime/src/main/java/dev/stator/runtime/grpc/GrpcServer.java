@@ -9,9 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -83,7 +81,7 @@ public final class GrpcServer implements AutoCloseable {
         nonBlockingMethods.isEmpty()
             ? GrpcChannels.eventLoops()
             : Math.max(2, Runtime.getRuntime().availableProcessors());
-    var events = new NioEventLoopGroup(loops, new DefaultThreadFactory("grpc-server", true));
+    var events = GrpcChannels.newEventLoops(loops, "grpc-server");
     var executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
     var builder =

@@ -11,9 +11,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -40,9 +38,7 @@ final class RegionServer implements AutoCloseable {
       throws IOException {
     var inbound = new InboundConnections(directory, audit, refused);
     connections = inbound;
-    events =
-        new NioEventLoopGroup(
-            GrpcChannels.eventLoops(), new DefaultThreadFactory("region-server", true));
+    events = GrpcChannels.newEventLoops(GrpcChannels.eventLoops(), "region-server");
     ChannelFactory<NioServerSocketChannel> listeners =
         () -> {
           var listener = new NioServerSocketChannel();

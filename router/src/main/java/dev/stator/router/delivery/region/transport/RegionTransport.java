@@ -17,8 +17,6 @@ import io.grpc.Channel;
 import io.grpc.HandlerRegistry;
 import io.grpc.ServerMethodDefinition;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -95,9 +93,7 @@ public final class RegionTransport
 
   private synchronized void startUpdates() {
     if (updates == null && !closed) {
-      var group =
-          new NioEventLoopGroup(
-              GrpcChannels.eventLoops(), new DefaultThreadFactory("region-client", true));
+      var group = GrpcChannels.newEventLoops(GrpcChannels.eventLoops(), "region-client");
       events = group;
       var loop = new BackgroundLoop("region-connections", () -> update(group));
       updates = loop;
