@@ -102,6 +102,7 @@ final class MemberAdmission {
 
   private @Nullable Rejoin awaitOthers() throws IOException, InterruptedException {
     long delayStartNanos = System.nanoTime();
+    boolean allAnswered = false;
     for (int round = 0; !granted(); round++) {
       var others = directory.others();
       if (others.isEmpty()) {
@@ -123,14 +124,15 @@ final class MemberAdmission {
           return enter(greeting);
         }
       }
-      if (autoRejoins && greetings.size() < others.size()) {
-        // A member that this one cannot reach yet may not have been reached by the nodes either.
+      if (autoRejoins && !allAnswered) {
+        // A member that this one could not reach may not have been reached by the nodes either.
         delayStartNanos = System.nanoTime();
       }
+      allAnswered = greetings.size() == others.size();
       if (!rejoins
           && waitsBecause == null
           && System.nanoTime() - delayStartNanos >= founding.delay().toNanos()
-          && greetings.size() == others.size()
+          && allAnswered
           && greetings.stream().allMatch(Greeting::fresh)) {
         return null;
       }

@@ -7,15 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.proto.node.Registration;
+import dev.stator.proto.wire.GreetReply;
+import dev.stator.proto.wire.GreetRequest;
+import dev.stator.proto.wire.MemberServiceGrpc;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.control.ControlPlaneClient;
 import dev.stator.rpc.control.ControlPlaneUnavailableException;
 import dev.stator.rpc.membership.MemberProbe;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.grpc.GrpcChannels;
+import dev.stator.runtime.grpc.GrpcServer;
+import dev.stator.runtime.net.Hosts;
 import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import dev.stator.testing.TestPorts;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,7 +78,7 @@ class AutoRejoinTest {
       }
       awaitReady(id);
       assertEquals(ALL, member(id).voters().stream().sorted().toList());
-      assertEquals("true", MemberFile.read(folder.resolve(id)).get("started"));
+      assertTrue(isStarted(id));
       assertTrue(supervisor(id).joined().toCompletableFuture().isDone());
     }
     for (String id : ALL) {
@@ -131,11 +138,7 @@ class AutoRejoinTest {
   /** The first two members cannot tell whether the third has voted with an earlier directory. */
   @Test
   void aMemberThatMissesTheFirstElectionEntersAsALearner() throws Exception {
-    var config = config("c3");
-    running.put(
-        "c3",
-        MemberSupervisor.start(
-            config, () -> ControlPlane.startWithFoundingDelay(config, Duration.ofDays(1))));
+    start("c3", Duration.ofDays(1));
     start("c2");
     start("c1");
     ALL.forEach(this::awaitReady);
@@ -189,6 +192,51 @@ class AutoRejoinTest {
     }
   }
 
+  /** Such a leader has replicated to another process with this ID. */
+  @Test
+  void aVoteThatItsOwnLogDoesNotShowEndsNoRejoin() throws Exception {
+    var voteRequests = new AtomicInteger();
+    var leader =
+        new MemberServiceGrpc.MemberServiceImplBase() {
+          @Override
+          public void greet(GreetRequest request, StreamObserver<GreetReply> observer) {
+            voteRequests.addAndGet(request.getWantsVote() ? 1 : 0);
+            observer.onNext(
+                GreetReply.newBuilder()
+                    .setLeads(true)
+                    .setClusterId("cluster")
+                    .setKnownFolderId(request.getFolderId())
+                    .setVotes(request.getWantsVote())
+                    .build());
+            observer.onCompleted();
+          }
+        };
+    try (var _ = GrpcServer.start("127.0.0.1", Hosts.portOf(peer("c1").serviceAddress()), leader)) {
+      start("c3");
+      Await.until("repeated requests", () -> voteRequests.get() > 3 || isStarted("c3"));
+      assertFalse(isStarted("c3"));
+      assertTrue(waitsFor("c3", "is rejoining"));
+    }
+  }
+
+  @Test
+  void theFoundingDelayStartsOnceAllMembersAnswer() throws Exception {
+    var delay = Duration.ofSeconds(3);
+    start("c1", delay);
+    start("c2", Duration.ofDays(1));
+    long startNanos = System.nanoTime();
+    Await.until("the first delay", () -> System.nanoTime() - startNanos > delay.toNanos());
+
+    long answersNanos = System.nanoTime();
+    start("c3", Duration.ofDays(1));
+    Await.until("the log of c1", () -> member("c1").joined().isDone());
+    assertTrue(System.nanoTime() - answersNanos >= delay.toNanos());
+  }
+
+  private boolean isStarted(String id) throws IOException {
+    return "true".equals(MemberFile.read(folder.resolve(id)).get("started"));
+  }
+
   private void formCluster() throws IOException {
     for (String id : ALL) {
       start(id);
@@ -202,8 +250,12 @@ class AutoRejoinTest {
   }
 
   private void start(String id) throws IOException {
+    start(id, Duration.ZERO);
+  }
+
+  private void start(String id, Duration foundingDelay) throws IOException {
     var config = config(id);
-    running.put(id, MemberSupervisor.start(config, () -> ControlPlane.start(config)));
+    running.put(id, MemberSupervisor.start(config, () -> ControlPlane.startWithFoundingDelay(config, foundingDelay)));
   }
 
   private void stop(String id) {

@@ -300,6 +300,7 @@ class ChartTemplateTest {
     assertContains(notes, "accepts every source", "Set router.service.externalTrafficPolicy=Local");
     assertEquals(3 + 3, count(notes, "STATOR_CPU, value: \"1\""));
     assertEquals(3 + 3, count(notes, "STATOR_CPU"));
+    assertEquals(1, count(notes, "STATOR_AUTO_REJOIN, value: \"true\""));
     assertEquals(1 + 3, count(notes, "initialDelaySeconds: 30"));
     assertContains(notes, "Set priorityClassName");
   }
