@@ -27,6 +27,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.replication.Peer;
 import dev.stator.rpc.map.VersionFile;
 import dev.stator.runtime.health.Finding;
+import dev.stator.runtime.net.Hosts;
 import dev.stator.runtime.pki.SecuredData;
 import dev.stator.runtime.security.ProcessRole;
 import java.io.IOException;
@@ -45,8 +46,11 @@ import java.util.regex.Pattern;
 final class ControlPlaneRole implements Role {
   private static final Pattern MEMBER = Pattern.compile("([^=]+)=([^:]+|\\[[^]]+]):(\\d+):(\\d+)");
 
-  /** Surviving nodes need time to resolve the new addresses of replaced machines. */
-  private static final Duration UNATTENDED_FOUNDING_DELAY = Duration.ofSeconds(10);
+  /** A surviving node reconnects once a second, and may be busy. */
+  private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
+
+  /** Kubernetes can resolve the name of a replaced pod to its old address for this long. */
+  private static final Duration DNS_CACHE_TIME = Duration.ofSeconds(30);
 
   static final Setting<String> ID =
       Setting.of("id", "ID", Values::text, "ID of this member.").withDefault("c1");
@@ -185,8 +189,7 @@ final class ControlPlaneRole implements Role {
   @Override
   public Startup prepare(Settings settings, RoleProcess process, Consumer<String> warnings)
       throws IOException {
-    var foundingDelay = settings.get(AUTO_REJOIN) ? UNATTENDED_FOUNDING_DELAY : Duration.ZERO;
-    var member = prepareMember(settings, foundingDelay, process, warnings);
+    var member = prepareMember(settings, Duration.ZERO, process, warnings);
     return () -> {
       var controlPlane = member.run();
       process.health.requireToBeAlive("replication", controlPlane::notAliveBecause);
@@ -220,10 +223,18 @@ final class ControlPlaneRole implements Role {
               !awaitsRestore && !config.rejoins() && config.join().isEmpty());
     }
     return () -> {
-      var supervisor = start(settings, config, awaitsRestore, foundingDelay, process);
+      var delay = config.autoRejoins() ? unattendedFoundingDelay(config.members()) : foundingDelay;
+      var supervisor = start(settings, config, awaitsRestore, delay, process);
       record.ifPresent(each -> each.writeOnceUsed(supervisor.joined()));
       return supervisor;
     };
+  }
+
+  /** Returns how long the nodes of an existing cluster may take to call replaced members. */
+  static Duration unattendedFoundingDelay(List<Peer> members) {
+    boolean usesNames =
+        members.stream().anyMatch(each -> Hosts.literal(Hosts.hostOf(each.serviceAddress())) == null);
+    return usesNames ? RECONNECT_TIME.plus(DNS_CACHE_TIME) : RECONNECT_TIME;
   }
 
   private ControlPlaneConfig config(Settings settings, RoleProcess process) throws IOException {

@@ -9,7 +9,7 @@ import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.runtime.file.DurableFile;
 import dev.stator.runtime.lifecycle.Closing;
 import dev.stator.testing.Await;
-import dev.stator.testing.Slow;
+import dev.stator.testing.Soak;
 import dev.stator.testing.TestPorts;
 import dev.stator.testing.TestProcess;
 import dev.stator.testing.cluster.TestAdmin;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Replaces three machines in turn, as a node pool upgrade does. Each holds a member and a storage
  * node, which return with empty directories and unchanged flags. Only {@code /ready} is awaited.
  */
-@Slow
+@Soak
 class MachineReplacementTest {
   @TempDir Path directory;
   private final List<List<Server>> machines = new ArrayList<>();
