@@ -255,7 +255,10 @@ class AutoRejoinTest {
 
   private void start(String id, Duration foundingDelay) throws IOException {
     var config = config(id);
-    running.put(id, MemberSupervisor.start(config, () -> ControlPlane.startWithFoundingDelay(config, foundingDelay)));
+    running.put(
+        id,
+        MemberSupervisor.start(
+            config, () -> ControlPlane.startWithFoundingDelay(config, foundingDelay)));
   }
 
   private void stop(String id) {

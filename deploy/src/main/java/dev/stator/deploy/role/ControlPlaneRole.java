@@ -233,7 +233,8 @@ final class ControlPlaneRole implements Role {
   /** Returns how long the nodes of an existing cluster may take to call replaced members. */
   static Duration unattendedFoundingDelay(List<Peer> members) {
     boolean usesNames =
-        members.stream().anyMatch(each -> Hosts.literal(Hosts.hostOf(each.serviceAddress())) == null);
+        members.stream()
+            .anyMatch(each -> Hosts.literal(Hosts.hostOf(each.serviceAddress())) == null);
     return usesNames ? RECONNECT_TIME.plus(DNS_CACHE_TIME) : RECONNECT_TIME;
   }
 
