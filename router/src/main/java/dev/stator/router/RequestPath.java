@@ -151,7 +151,7 @@ record RequestPath(
             capacity,
             cache,
             traffic,
-            RouterAdmission.ofProcess(),
+            RouterAdmission.ofProcess(config.admissionLimit()),
             controlPlane::indexBuilds,
             registry);
     var globalTables =

@@ -11,6 +11,7 @@ import dev.stator.runtime.security.Security;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param insecure listen on an address that others reach, although signatures are not verified
  * @param localTriggers whether triggers may run commands and write files on this machine
  * @param memory the budget of this process
+ * @param admissionLimit the cost in flight at which requests wait; if empty, it follows the CPU use
  * @param inProcess the exchange with a node that lives in this process, by node id; null for nodes
  *     elsewhere
  * @param origins the allowed browser origins and the trusted proxies
@@ -56,6 +58,7 @@ public record RouterConfig(
     boolean insecure,
     LocalTriggers localTriggers,
     MemoryBudget memory,
+    OptionalLong admissionLimit,
     Function<String, @Nullable ItemExchange> inProcess,
     OriginRules origins,
     boolean plainHttp,
@@ -133,6 +136,7 @@ public record RouterConfig(
         false,
         LocalTriggers.ON,
         MemoryBudget.forRouter(MemoryBudget.heapBytes()),
+        OptionalLong.empty(),
         nodeId -> null,
         OriginRules.DEFAULT,
         false,
@@ -158,6 +162,7 @@ public record RouterConfig(
         insecure,
         localTriggers,
         memory,
+        admissionLimit,
         inProcess,
         origins,
         plainHttp,

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** Derives the configuration of each role of a {@link LocalCluster}. */
@@ -34,6 +35,7 @@ record RoleConfigs(Path data, LocalConfig config, MemoryBudget memory) {
         config.api().insecure() && config.securityDirectory() == null,
         RouterConfig.LocalTriggers.ON,
         memory,
+        /* admissionLimit= */ OptionalLong.empty(),
         exchanges::get,
         config.api().origins(),
         /* plainHttp= */ false,

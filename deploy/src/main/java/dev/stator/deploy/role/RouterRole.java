@@ -14,6 +14,7 @@ import dev.stator.deploy.role.inherit.MapFetch;
 import dev.stator.deploy.role.inherit.RouterRecorder;
 import dev.stator.deploy.role.inherit.SettingsInheritance;
 import dev.stator.deploy.role.options.AddressSettings;
+import dev.stator.deploy.role.options.AdmissionSettings;
 import dev.stator.deploy.role.options.ConsoleSettings;
 import dev.stator.deploy.role.options.DaxPortSettings;
 import dev.stator.deploy.role.options.KinesisSettings;
@@ -106,6 +107,7 @@ final class RouterRole implements Role {
                     DaxPortSettings.ADVERTISED_ENDPOINT,
                     ACCOUNT,
                     ELECTION_TIMEOUT,
+                    AdmissionSettings.LIMIT,
                     LOCAL_TRIGGERS,
                     OriginSettings.CORS,
                     OriginSettings.TRUSTED_PROXIES,
@@ -191,6 +193,7 @@ final class RouterRole implements Role {
         settings.get(INSECURE) && !process.isSecure(),
         localTriggers(settings),
         process.memory(MemoryBudget::forRouter),
+        AdmissionSettings.read(settings),
         process.exchanges::get,
         OriginSettings.read(settings),
         settings.get(PLAIN_HTTP),

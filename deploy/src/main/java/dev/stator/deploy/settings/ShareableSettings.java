@@ -13,7 +13,7 @@ final class ShareableSettings {
   private static final Set<String> NAMES =
       Set.of(
           """
-          account advertised-endpoint audit-log az bind config console-hosts console-prices
+          account admission-limit advertised-endpoint audit-log az bind config console-hosts console-prices
           control-plane cors data dax-advertised-endpoint host id join kinesis-ca-file
           kinesis-endpoint kinesis-region lag log members memory object-store object-store-buckets
           object-store-ca-file object-store-endpoint object-store-region planted-bug reads region

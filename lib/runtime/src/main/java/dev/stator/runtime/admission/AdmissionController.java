@@ -1,5 +1,7 @@
 package dev.stator.runtime.admission;
 
+import dev.stator.runtime.cpu.CpuShare;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * AdmissionQueue}. Thread-safe. While nothing waits, a request takes no lock and no timer runs.
  */
 public final class AdmissionController {
+  /** A fixed limit that admits every request at once. */
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
   static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** So few waiting requests are never refused. After the time below, they exceed the limit. */
@@ -40,16 +45,31 @@ public final class AdmissionController {
    */
   public AdmissionController(
       int cores, LongSupplier nanoClock, DoubleSupplier cpuBusy, Executor timer) {
+    this(cores, OptionalLong.empty(), nanoClock, cpuBusy, timer);
+  }
+
+  AdmissionController(
+      int cores,
+      OptionalLong fixedLimit,
+      LongSupplier nanoClock,
+      DoubleSupplier cpuBusy,
+      Executor timer) {
     this.nanoClock = nanoClock;
     this.cpuBusy = cpuBusy;
     this.timer = timer;
     this.tickNanos = nanoClock.getAsLong();
-    this.limit = new InFlightLimit(cores, tickNanos);
+    this.limit = new InFlightLimit(cores, fixedLimit, tickNanos);
   }
 
-  public static AdmissionController ofProcess() {
+  /**
+   * Returns a controller that measures the CPU of this process.
+   *
+   * @param fixedLimit the cost in flight at which requests wait; if empty, it follows the CPU use
+   */
+  public static AdmissionController of(CpuShare share, OptionalLong fixedLimit) {
     return new AdmissionController(
-        Runtime.getRuntime().availableProcessors(),
+        (int) Math.ceil(share.cores()),
+        fixedLimit,
         System::nanoTime,
         new CpuPressure()::busyShare,
         CompletableFuture.delayedExecutor(

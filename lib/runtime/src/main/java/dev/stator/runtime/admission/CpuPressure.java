@@ -1,13 +1,13 @@
 package dev.stator.runtime.admission;
 
-import dev.stator.runtime.cpu.MachineCpu;
+import dev.stator.runtime.cpu.CpuMeter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Tells whether more concurrent work would only wait for a core. It looks at two queues that a
- * process cannot bound directly: the operating system's, which other processes share, and the
- * virtual thread scheduler's. Measures only when it is asked. Thread-safe; never waits.
+ * process cannot bound directly: the operating system's, through {@link CpuMeter}, and the virtual
+ * thread scheduler's. Measures only when it is asked. Thread-safe; never waits.
  */
 public final class CpuPressure {
   /** A little below the callers' interval, so that each of their calls gets a new sample. */
@@ -16,7 +16,7 @@ public final class CpuPressure {
   private static final long SCHEDULER_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
   static final double SATURATED_BUSY_MIN = 0.95;
 
-  private final MachineCpu machine = MachineCpu.ofProcess();
+  private final CpuMeter meter = CpuMeter.ofProcess();
   private final ReentrantLock sampling = new ReentrantLock();
   private volatile long sampledNanos = System.nanoTime();
   private volatile double busy;
@@ -35,7 +35,7 @@ public final class CpuPressure {
     if (nowNanos - sampledNanos >= SAMPLE_NANOS && sampling.tryLock()) {
       try {
         sampledNanos = nowNanos;
-        double measured = machine.measure();
+        double measured = meter.measure().busy();
         busy = probeWaits || probeDelayNanos > SCHEDULER_DELAY_NANOS_MAX ? 1 : measured;
         probeScheduler();
       } finally {

@@ -1,5 +1,6 @@
 package dev.stator.runtime.admission;
 
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -61,6 +62,7 @@ final class InFlightLimit {
   }
 
   private final int cores;
+  private final boolean fixed;
   private final LongAdder finished = new LongAdder();
   private volatile Period current = new Period();
   private volatile Period previous = new Period();
@@ -68,10 +70,11 @@ final class InFlightLimit {
   private long periodStartNanos;
   private long finishedInPrevious;
 
-  InFlightLimit(int cores, long nowNanos) {
+  InFlightLimit(int cores, OptionalLong fixedLimit, long nowNanos) {
+    this.fixed = fixedLimit.isPresent();
     this.cores = cores;
     this.periodStartNanos = nowNanos;
-    this.limit = cores * UNIFORM_MIN_PER_CORE;
+    this.limit = fixedLimit.orElse(cores * UNIFORM_MIN_PER_CORE);
   }
 
   /** Counts work, and returns the period to subtract it from. */
@@ -132,6 +135,9 @@ final class InFlightLimit {
       previous = current;
       current = new Period();
     }
+    if (fixed) {
+      return;
+    }
     boolean wasIdle = elapsedNanos >= 2 * PERIOD_NANOS && inFlight() == 0;
 
     boolean modestQueue = waiting <= AdmissionController.MODEST_QUEUE_MAX;
@@ -147,7 +153,9 @@ final class InFlightLimit {
 
   /** Undoes the growth from a time when cores were idle because no request could progress. */
   void endStall() {
-    limit = Math.min(limit, Math.max(cores * UNIFORM_MIN_PER_CORE, finishedInPrevious / 2));
+    if (!fixed) {
+      limit = Math.min(limit, Math.max(cores * UNIFORM_MIN_PER_CORE, finishedInPrevious / 2));
+    }
   }
 
   private boolean hasSeveralTenants() {

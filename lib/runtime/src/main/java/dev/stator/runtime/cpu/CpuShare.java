@@ -1,15 +1,19 @@
 package dev.stator.runtime.cpu;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * The CPU that a process is guaranteed. The JDK's core count reflects a container's CPU limit but
- * not its request, so a pod without a limit sees all cores of its machine.
+ * The CPU that a process is guaranteed, and the most that it can use. A container's request is not
+ * visible inside it, so the operator sets it.
  *
- * <p>The backup budget and the load figures use this share. Thread pools and Raft's batching use
- * the JDK's count, so that a process can still use idle cores.
+ * <p>Admission, background work and the load figures use the guaranteed cores. Thread pools use the
+ * JDK's core count, so that a process can still use idle cores.
  *
- * @param reserved whether the operator has set the share; otherwise it is all available cores
+ * @param cores the guaranteed cores, at most {@code coresMax}
+ * @param coresMax the container's CPU limit, or else all available cores
+ * @param reserved whether the operator has set {@code cores}; otherwise it is {@code coresMax}
  */
-public record CpuShare(double cores, boolean reserved) {
+public record CpuShare(double cores, double coresMax, boolean reserved) {
   private static final String PROPERTY = "stator.cpu";
 
   /** Sets the share of this process. Call it before a server starts. */
@@ -17,11 +21,19 @@ public record CpuShare(double cores, boolean reserved) {
     System.setProperty(PROPERTY, Double.toString(cores));
   }
 
+  public static CpuShare of(int available, @Nullable Double limit, @Nullable Double request) {
+    double coresMax = limit == null ? available : Math.min(limit, available);
+    return request == null
+        ? new CpuShare(coresMax, coresMax, false)
+        : new CpuShare(Math.min(request, coresMax), coresMax, true);
+  }
+
   public static CpuShare ofProcess() {
-    int available = Runtime.getRuntime().availableProcessors();
-    String reserved = System.getProperty(PROPERTY);
-    return reserved == null
-        ? new CpuShare(available, false)
-        : new CpuShare(Math.min(Double.parseDouble(reserved), available), true);
+    var limit = CpuLimit.OF_PROCESS;
+    String request = System.getProperty(PROPERTY);
+    return of(
+        Runtime.getRuntime().availableProcessors(),
+        limit == null ? null : limit.cores(),
+        request == null ? null : Double.valueOf(request));
   }
 }

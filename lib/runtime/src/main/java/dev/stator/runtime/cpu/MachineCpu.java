@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * one thread.
  *
  * <p>The JDK's figure counts time that a hypervisor takes as idle, and can omit other containers.
- * So it is used only where {@code /proc/stat} is missing, and for a container's CPU limit.
+ * So it is used only where {@code /proc/stat} is missing.
  */
-public final class MachineCpu {
+final class MachineCpu {
   private static final String ALLOWED_CORES = "Cpus_allowed_list:";
 
   // Columns of /proc/stat. Those after the steal time repeat parts of earlier ones.
@@ -21,27 +21,22 @@ public final class MachineCpu {
   private static final int IO_WAIT = 5;
   private static final int STEAL = 8;
 
-  private record Ticks(int cores, long idle, long total) {}
+  private record Ticks(long idle, long total) {}
 
   private final Path proc;
-  private final int availableCores;
   private @Nullable Ticks last;
 
-  /**
-   * @param availableCores reflects a container's CPU limit
-   */
-  MachineCpu(Path proc, int availableCores) {
+  MachineCpu(Path proc) {
     this.proc = proc;
-    this.availableCores = availableCores;
     this.last = read();
   }
 
-  public static MachineCpu ofProcess() {
-    return new MachineCpu(Path.of("/proc"), Runtime.getRuntime().availableProcessors());
+  static MachineCpu ofProcess() {
+    return new MachineCpu(Path.of("/proc"));
   }
 
   /** Returns the busy share since the previous call, from 0 to 1; 0 if it is unknown. */
-  public double measure() {
+  double measure() {
     var before = last;
     var now = read();
     last = now;
@@ -49,8 +44,7 @@ public final class MachineCpu {
       return fromJdk();
     }
     double idle = (double) (now.idle - before.idle) / (now.total - before.total);
-    double busy = Math.clamp(1 - idle, 0, 1);
-    return availableCores < now.cores ? Math.max(busy, fromJdk()) : busy;
+    return Math.clamp(1 - idle, 0, 1);
   }
 
   private static double fromJdk() {
@@ -61,7 +55,6 @@ public final class MachineCpu {
   private @Nullable Ticks read() {
     try {
       var allowed = allowedCores();
-      int cores = 0;
       long idle = 0;
       long total = 0;
       for (var line : Files.readAllLines(proc.resolve("stat"))) {
@@ -70,14 +63,13 @@ public final class MachineCpu {
         }
         var columns = line.split(" +", -1);
         if (columns.length > STEAL && allowed.get(Integer.parseInt(columns[0].substring(3)))) {
-          cores++;
           idle += Long.parseLong(columns[IDLE]) + Long.parseLong(columns[IO_WAIT]);
           for (int i = 1; i <= STEAL; i++) {
             total += Long.parseLong(columns[i]);
           }
         }
       }
-      return new Ticks(cores, idle, total);
+      return new Ticks(idle, total);
     } catch (IOException | NumberFormatException notLinux) {
       return null;
     }

@@ -5,11 +5,11 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the CPU load of the machine or container. The JDK reports the load since the previous
- * call in this JVM, so all users in one process share an instance. Thread-safe.
+ * The fallback of {@link MachineCpu} on systems other than Linux. The JDK reports the load since
+ * the previous call in this JVM, so all users in one process share an instance. Thread-safe.
  */
-public final class SystemCpuLoad {
-  public static final SystemCpuLoad SHARED = new SystemCpuLoad();
+final class SystemCpuLoad {
+  static final SystemCpuLoad SHARED = new SystemCpuLoad();
 
   private static final long WINDOW_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(750);
   private static final double UNKNOWN = -1;
@@ -20,7 +20,7 @@ public final class SystemCpuLoad {
   private SystemCpuLoad() {}
 
   /** Returns the share of CPU in use, from 0 to 1, or a negative number if it is unknown. */
-  public synchronized double get() {
+  synchronized double get() {
     long now = System.nanoTime();
     if (now - measuredNanos >= WINDOW_NANOS_MIN) {
       measuredNanos = now;

@@ -25,7 +25,7 @@ class MachineCpuTest {
         """;
     var start = "100 0 0 100 0 0 0 0 0 0";
     Files.writeString(proc.resolve("stat"), stat.formatted(start, start, start));
-    var cpu = new MachineCpu(proc, 3);
+    var cpu = new MachineCpu(proc);
 
     var halfStolen = "140 0 10 100 0 0 0 50 40 0";
     var idle = "100 0 0 150 50 0 0 0 0 0";

@@ -1,11 +1,13 @@
 package dev.stator.router.support.admission;
 
 import dev.stator.runtime.admission.AdmissionController;
+import dev.stator.runtime.cpu.CpuShare;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -41,7 +43,13 @@ public final class RouterAdmission extends Collector {
   }
 
   public static RouterAdmission ofProcess() {
-    return new RouterAdmission(AdmissionController.ofProcess(), System::nanoTime);
+    return ofProcess(OptionalLong.empty());
+  }
+
+  /** See {@link AdmissionController#of}. */
+  public static RouterAdmission ofProcess(OptionalLong fixedLimit) {
+    return new RouterAdmission(
+        AdmissionController.of(CpuShare.ofProcess(), fixedLimit), System::nanoTime);
   }
 
   /** Whether requests are waiting for their turn. */

@@ -168,7 +168,8 @@ class RetryBudgetTest extends StorageClientFixture {
 
   private static RequestMemory departedClient() {
     var clock = new AtomicLong();
-    var admission = new RouterAdmission(AdmissionController.ofProcess(), clock::get);
+    var admission =
+        new RouterAdmission(new AdmissionController(1, () -> 0, () -> 1, _ -> {}), clock::get);
     var permit = new RequestPermit(admission, () -> true, false, RequestTimeline.NONE);
     clock.set(1_000_000_000);
     admission.markOverloaded();

@@ -1,11 +1,11 @@
 package dev.stator.replication.ratis.monitor;
 
-import dev.stator.runtime.cpu.SystemCpuLoad;
+import dev.stator.runtime.cpu.CpuMeter;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
 /**
- * Whether the machine, or the container, is short of CPU. Replication then batches more, and
+ * Whether the process is short of CPU, by {@link CpuMeter}. Replication then batches more, and
  * otherwise sends everything at once for the lowest latency. Thread-safe.
  */
 public final class CpuShortage implements BooleanSupplier {
@@ -32,7 +32,7 @@ public final class CpuShortage implements BooleanSupplier {
   private volatile boolean queried;
 
   /**
-   * @param load the share of CPU recently in use, or a negative number if unknown
+   * @param load the share of CPU recently in use
    */
   CpuShortage(DoubleSupplier load, int cores) {
     this.load = load;
@@ -46,7 +46,8 @@ public final class CpuShortage implements BooleanSupplier {
     if (fixed != null) {
       return new CpuShortage(Boolean.parseBoolean(fixed) ? () -> 1 : () -> 0, cores);
     }
-    return new CpuShortage(SystemCpuLoad.SHARED::get, cores);
+    var meter = CpuMeter.ofProcess();
+    return new CpuShortage(() -> meter.measure().busy(), cores);
   }
 
   @Override
