@@ -92,6 +92,8 @@
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
     <protobuf.version>4.37.1</protobuf.version>
+    <!-- The code that protoc 4.37 generates fails -Xlint:fallthrough. A newer runtime accepts older code. -->
+    <protoc.version>4.36.2</protoc.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <simpleclient.version>0.16.0</simpleclient.version>

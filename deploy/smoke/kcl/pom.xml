@@ -22,4 +22,32 @@
     <dependency><groupId>com.amazonaws</groupId><artifactId>dynamodb-streams-kinesis-adapter</artifactId><version>${streams-adapter.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>toolchain</id>
+            <configuration>
+              <rules>
+                <requireUpperBoundDeps>
+                  <!-- These conflicts are inside the consumer's own libraries, which the test runs as its users get them. -->
+                  <excludes>
+                    <exclude>com.squareup.okio:okio</exclude>
+                    <exclude>com.squareup.okio:okio-fakefilesystem-jvm</exclude>
+                    <exclude>com.squareup.okio:okio-jvm</exclude>
+                    <exclude>org.jetbrains.kotlin:kotlin-reflect</exclude>
+                    <exclude>org.jetbrains.kotlin:kotlin-stdlib</exclude>
+                    <exclude>org.jetbrains.kotlin:kotlin-stdlib-common</exclude>
+                    <exclude>org.jetbrains.kotlinx:kotlinx-serialization-core-jvm</exclude>
+                  </excludes>
+                </requireUpperBoundDeps>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
