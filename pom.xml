@@ -74,7 +74,6 @@
     <google-java-format.version>2.0.0</google-java-format.version>
     <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <helidon.version>4.5.0</helidon.version>
     <event-ruler.version>2.1.0</event-ruler.version>
     <quartz.version>2.5.2</quartz.version>
     <ion.version>1.12.1</ion.version>
@@ -112,7 +111,6 @@
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-bom</artifactId><version>${testcontainers.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.helidon</groupId><artifactId>helidon-bom</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <dependency><groupId>dev.stator</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>

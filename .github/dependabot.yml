@@ -7,8 +7,8 @@ updates:
     groups:
       patches:
         update-types: [patch]
-        # Stator replaces private fields of these, so each update needs its own review.
-        exclude-patterns: ["org.apache.ratis:*", "io.helidon*"]
+        # Stator replaces private fields of Ratis, so each update needs its own review.
+        exclude-patterns: ["org.apache.ratis:*"]
 
   # The console's bundle is committed, so run ./build console on these branches.
   - package-ecosystem: npm

@@ -17,7 +17,7 @@
     <dependency><groupId>dev.stator</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>kinesis</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>runtime</artifactId></dependency>
-    <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>

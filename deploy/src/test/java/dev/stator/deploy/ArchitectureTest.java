@@ -227,8 +227,8 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyTheHttpPackageImportsTheWebServer() {
-    assertImportedOnlyBy("io.helidon..", "dev.stator.router.request.http..");
+  void onlyTheHttpPackageImportsTheHttpDecoder() {
+    assertImportedOnlyBy("io.netty.handler.codec.http..", "dev.stator.router.request.http..");
   }
 
   @Test

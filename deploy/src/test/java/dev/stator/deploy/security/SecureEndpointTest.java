@@ -352,7 +352,7 @@ class SecureEndpointTest {
     }
   }
 
-  /** The web server decodes the request line and headers too, so this needs a real socket. */
+  /** The request line and the headers are decoded too, so this needs a real socket. */
   @Test
   void mutatedRequestHeadsNeverCauseAServerError() throws Exception {
     var random = new Random(Seeds.get());

@@ -37,7 +37,6 @@ public final class LogSetup {
     boolean verbose = level.intValue() <= Level.FINE.intValue();
     RATIS_NOISE.setLevel(verbose ? Level.INFO : Level.SEVERE);
     RATIS_STORAGE.forEach(logger -> logger.setLevel(verbose ? Level.INFO : Level.WARNING));
-    START_NOISE.setLevel(Level.OFF);
     JMX_NOISE.setLevel(Level.OFF);
     RESOLVER_NOISE.setLevel(Level.SEVERE);
     if (LogManager.getLogManager() instanceof ServerLogManager manager) {
@@ -64,9 +63,6 @@ public final class LogSetup {
   /** It logs every failed DNS lookup. HostResolver reports those at a lower rate. */
   private static final Logger RESOLVER_NOISE =
       Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
-
-  /** This logger repeats, with a stack trace, exceptions that are also thrown. */
-  private static final Logger START_NOISE = Logger.getLogger("io.helidon.webserver.LoomServer");
 
   /**
    * Only the first line of an event starts in the first column. Messages can contain text from

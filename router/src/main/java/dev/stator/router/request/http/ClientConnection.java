@@ -6,7 +6,6 @@ import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.router.support.timing.RequestTimeline;
 import dev.stator.runtime.memory.MemoryAccount;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -18,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * connection's thread updates it, and {@link ClientConnections} closes it when a deadline passes.
  */
 public final class ClientConnection {
-  /** The connection that the current thread serves. */
-  static final ScopedValue<ClientConnection> CURRENT = ScopedValue.newInstance();
-
   /** Headers up to this size are part of the fixed cost of a connection. */
   private static final int UNCOUNTED_HEADER_BYTES = 8 << 10;
 
@@ -174,16 +170,6 @@ public final class ClientConnection {
     return memory;
   }
 
-  /** Returns the memory of the current request, or null if its body is being discarded. */
-  synchronized @Nullable RequestMemory requestMemory() {
-    return request;
-  }
-
-  /** Makes the reader discard large chunks instead of buffering them. */
-  synchronized void discardBody() {
-    request = null;
-  }
-
   /** Ends the request, and reports it if it was slow or is traced. */
   public void endRequest() {
     RequestTimeline ended;
@@ -263,10 +249,6 @@ public final class ClientConnection {
 
   /** Closes the socket, which makes the connection's thread fail and release its memory. */
   public void close() {
-    try {
-      closeSocket.run();
-    } catch (UncheckedIOException e) {
-      // The client has closed it already.
-    }
+    closeSocket.run();
   }
 }

@@ -3,9 +3,6 @@ package dev.stator.router.request.http;
 import dev.stator.router.console.ConsoleApi;
 import dev.stator.router.console.ConsoleAssets;
 import dev.stator.router.request.dispatch.OperationRunner;
-import io.helidon.http.Header;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
 import java.util.List;
 
 /** Serves the console's files and calls. No response has CORS headers, whatever --cors allows. */
@@ -16,21 +13,20 @@ final class ConsoleResponder {
 
   private static final List<Header> SECURITY_HEADERS =
       List.of(
-          HeaderValues.create(
+          new Header(
               "Content-Security-Policy",
               "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
                   + " connect-src 'self'; base-uri 'none'; form-action 'none';"
                   + " frame-ancestors 'none'; require-trusted-types-for 'script';"
                   + " trusted-types 'none'"),
-          HeaderValues.create("X-Frame-Options", "DENY"),
+          new Header("X-Frame-Options", "DENY"),
           ResponseWriter.NO_SNIFFING,
           // With no-referrer, browsers can send "Origin: null" in the console's own calls.
-          HeaderValues.create("Referrer-Policy", "same-origin"),
-          HeaderValues.create("Cross-Origin-Resource-Policy", "same-origin"));
+          new Header("Referrer-Policy", "same-origin"),
+          new Header("Cross-Origin-Resource-Policy", "same-origin"));
 
   /** Browsers log an error for this header on plain HTTP. */
-  private static final Header OWN_WINDOW =
-      HeaderValues.create("Cross-Origin-Opener-Policy", "same-origin");
+  private static final Header OWN_WINDOW = new Header("Cross-Origin-Opener-Policy", "same-origin");
 
   private final ConsoleApi api;
   private final OperationRunner operations;
@@ -56,14 +52,14 @@ final class ConsoleResponder {
   }
 
   private static boolean isFromApiClient(HttpRequest request) {
-    var authorization = request.header(HeaderNames.AUTHORIZATION);
+    var authorization = request.header("authorization");
     return request.header("x-amz-target") != null
         || (authorization != null && authorization.startsWith("AWS4"))
         || request.query("X-Amz-Signature") != null;
   }
 
   private static boolean wantsHtml(HttpRequest request) {
-    var accepted = request.header(HeaderNames.ACCEPT);
+    var accepted = request.header("accept");
     return accepted != null && accepted.contains("text/html");
   }
 
@@ -84,7 +80,7 @@ final class ConsoleResponder {
       notFound(request, response);
     } else {
       // The location is relative, because a proxy may add a prefix.
-      response.header(HeaderNames.LOCATION, path.equals(ROOT) ? "./" : "../");
+      response.header("Location", path.equals(ROOT) ? "./" : "../");
       ResponseWriter.sendText(request, response, 302, null, "");
     }
   }
@@ -103,7 +99,7 @@ final class ConsoleResponder {
     }
     var cookie = result.setCookie();
     if (cookie != null) {
-      response.header(HeaderNames.SET_COOKIE, cookie);
+      response.header("Set-Cookie", cookie);
     }
     ResponseWriter.sendJson(
         request, response, result.httpStatus(), ResponseWriter.TYPE_JSON, result.body());
@@ -117,16 +113,16 @@ final class ConsoleResponder {
       return;
     }
     var tag = '"' + asset.digest() + '"';
-    response.header(HeaderNames.ETAG, "W/" + tag);
-    response.header(HeaderNames.CACHE_CONTROL, "no-cache");
-    response.header(HeaderNames.VARY, "Accept, Accept-Encoding");
+    response.header("ETag", "W/" + tag);
+    response.header("Cache-Control", "no-cache");
+    response.header("Vary", "Accept, Accept-Encoding");
     if (request.headerValues("if-none-match").stream().anyMatch(known -> known.contains(tag))) {
       ResponseWriter.sendNotModified(request, response);
       return;
     }
     boolean gzip = ResponseWriter.encoding(request) == AcceptedEncoding.GZIP;
     if (gzip) {
-      response.header(HeaderNames.CONTENT_ENCODING, AcceptedEncoding.GZIP.coding());
+      response.header("Content-Encoding", AcceptedEncoding.GZIP.coding());
     }
     var type = ResponseWriter.contentType(asset.contentType());
     ResponseWriter.sendUnchanged(request, response, type, gzip ? asset.gzipped() : asset.plain());

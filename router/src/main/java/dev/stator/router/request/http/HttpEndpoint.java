@@ -1,22 +1,23 @@
 package dev.stator.router.request.http;
 
 import dev.stator.router.request.dispatch.OperationRunner;
+import dev.stator.router.request.http.socket.BufferPool;
+import dev.stator.router.request.http.socket.Listener;
 import dev.stator.runtime.diagnostics.MachineFacts;
+import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
-import dev.stator.runtime.net.ListenException;
 import dev.stator.runtime.observe.Health;
+import dev.stator.runtime.security.connection.ThrottledWarning;
 import dev.stator.runtime.security.tls.ProcessTls;
-import io.helidon.service.registry.ServiceRegistry;
-import io.helidon.service.registry.ServiceRegistryConfig;
-import io.helidon.service.registry.ServiceRegistryManager;
-import io.helidon.webserver.WebServer;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.BindException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The web server: listens, and hands each request to {@link RequestHandler}. */
+/** The API port: listens, and hands each request to {@link RequestHandler}. */
 public final class HttpEndpoint implements AutoCloseable {
   private static final Duration DEADLINE_CHECK_INTERVAL = Duration.ofMillis(250);
 
@@ -34,8 +35,8 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final Duration ACCEPT_FAILURE_UNREADY = Duration.ofSeconds(1);
   private static final Duration ACCEPT_FAILURE_MAX = Duration.ofMinutes(1);
 
-  /** Never expires, because {@link #drain} ends the wait itself. */
-  private static final Duration HELIDON_GRACE_PERIOD = Duration.ofDays(1_000);
+  /** The direct memory for large responses. Further ones use the heap. */
+  private static final int POOLED_BYTES_MAX = 8 << 20;
 
   /** A client that used its connection more recently may be sending the next request. */
   private static final Duration DRAIN_IDLE_MIN = Duration.ofMillis(250);
@@ -44,14 +45,18 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(200);
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
+  private static final ThrottledWarning SERVER_FAULT = new ThrottledWarning(LOG);
 
-  private final WebServer server;
+  private final @Nullable ProcessTls tls;
+  private final RequestHandler handler;
+  private final BufferPool buffers;
   private final ClientConnections connections;
   private final BackgroundLoop deadlines =
       new BackgroundLoop("http-deadlines", this::enforceDeadlines).withoutRetries();
   private final BackgroundLoop fileCount = BackgroundLoop.virtual("open-files", this::countFiles);
-  private final RetryingListener listener;
-  private final Thread stopper;
+  private final Listener listener;
+  private volatile boolean stopping;
+  private volatile boolean aborting;
   private boolean stopped;
 
   /** A page for GET. */
@@ -76,13 +81,45 @@ public final class HttpEndpoint implements AutoCloseable {
     record Probe(Supplier<Map<String, String>> reasons, @Nullable String az) implements Page {}
   }
 
-  private HttpEndpoint(WebServer server, RetryingListener listener, ClientConnections connections) {
-    this.listener = listener;
-    this.server = server;
+  private HttpEndpoint(
+      String host,
+      int port,
+      @Nullable ProcessTls tls,
+      RequestHandler handler,
+      ClientConnections connections,
+      BufferPool buffers)
+      throws IOException {
+    this.buffers = buffers;
+    this.tls = tls;
+    this.handler = handler;
     this.connections = connections;
-    this.stopper = Thread.ofPlatform().name("http-stop").daemon().unstarted(server::stop);
+    this.listener = Listener.start(host, port, connections::socketsMax, connections, this::serve);
     deadlines.start();
     fileCount.start();
+  }
+
+  private void serve(SocketChannel channel) {
+    var client = connections.opened(() -> closeQuietly(channel));
+    try {
+      if (!aborting) {
+        new HttpConnection(channel, client, tls, buffers).serve(handler);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("A connection ended: {}", e.toString());
+    } catch (RuntimeException | Error e) {
+      UnexpectedExceptions.check("http-connection", e);
+      SERVER_FAULT.warn("Cannot read a request. If this repeats, restart the router: " + e);
+    } finally {
+      connections.closed(client);
+    }
+  }
+
+  private static void closeQuietly(SocketChannel channel) {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      LOG.debug("Cannot close a socket: {}", e.toString());
+    }
   }
 
   private Duration countFiles() {
@@ -117,51 +154,10 @@ public final class HttpEndpoint implements AutoCloseable {
     var connections =
         new ClientConnections(limits, memory, operations.admission(), System::nanoTime);
     var handler = new RequestHandler(operations, pages, access);
-    var server =
-        WebServer.builder()
-            .host(host)
-            .port(port)
-            .shutdownHook(false)
-            .contentEncoding(new PassedOnContent())
-            .directHandlers(TransportRefusal.handlers())
-            .shutdownGracePeriod(HELIDON_GRACE_PERIOD)
-            .backlog(4096)
-            .connectionOptions(options -> options.tcpNoDelay(true))
-            .maxTcpConnections(RetryingListener.PERMITS)
-            .protocolsDiscoverServices(false)
-            .serviceRegistry(emptyRegistry())
-            .addConnectionSelector(new HttpConnectionSelector(connections, tls, handler))
-            .build();
-    RetryingListener listener;
-    try {
-      listener = RetryingListener.start(server, connections);
-    } catch (RuntimeException e) {
-      throw new ListenException(host + ":" + port, bindFailure(e), e);
-    }
-    // If the port is in use, the web server only logs an error.
-    if (listener == null) {
-      throw new ListenException(host + ":" + port, "Address already in use", null);
-    }
+    var buffers = new BufferPool((int) Math.min(POOLED_BYTES_MAX, memory.limitBytes() / 16));
+    var endpoint = new HttpEndpoint(host, port, tls, handler, connections, buffers);
     registry.register(connections);
-    return new HttpEndpoint(server, listener, connections);
-  }
-
-  /** No Helidon feature is used, and searching the class path for them delays the start. */
-  private static ServiceRegistry emptyRegistry() {
-    var config =
-        ServiceRegistryConfig.builder()
-            .discoverServices(false)
-            .discoverServicesFromServiceLoader(false)
-            .build();
-    return ServiceRegistryManager.create(config).registry();
-  }
-
-  private static @Nullable String bindFailure(Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null && !(cause instanceof BindException)) {
-      cause = cause.getCause();
-    }
-    return cause.getMessage();
+    return endpoint;
   }
 
   /** Makes the probes fail while this port accepts no connections. */
@@ -172,14 +168,12 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   private @Nullable String problem(Duration tolerated) {
-    boolean failed = !listener.isOpen() || listener.failingFor().compareTo(tolerated) >= 0;
-    return failed && stopper.getState() == Thread.State.NEW
-        ? "the API port accepts no connections; see the log"
-        : null;
+    boolean failed = !listener.isAccepting() || listener.failingFor().compareTo(tolerated) >= 0;
+    return failed && !stopping ? "the API port accepts no connections; see the log" : null;
   }
 
   public int port() {
-    return server.port();
+    return listener.port();
   }
 
   /** Returns the connections of this endpoint, whose limits the DAX port shares. */
@@ -198,12 +192,11 @@ public final class HttpEndpoint implements AutoCloseable {
     connections.closeIdle(DRAIN_IDLE_MIN);
   }
 
-  /** Starts to close the listener. Requests in flight continue. */
-  public synchronized void stopAccepting() {
-    if (stopper.getState() == Thread.State.NEW) {
-      disableKeepAlive();
-      stopper.start();
-    }
+  /** Closes the listener. Requests in flight continue. */
+  public void stopAccepting() {
+    stopping = true;
+    disableKeepAlive();
+    listener.close();
   }
 
   /**
@@ -214,31 +207,30 @@ public final class HttpEndpoint implements AutoCloseable {
     stop(timeout, DRAIN_IDLE_MIN);
   }
 
-  /** Helidon closes the listener and then waits for the connections, until it is interrupted. */
   private synchronized void stop(Duration timeout, Duration idleMin) {
     if (stopped) {
       return;
     }
     stopped = true;
     stopAccepting();
+    awaitConnections(timeout, idleMin);
+    aborting = true;
+    connections.closeIdle(Duration.ZERO);
+    int aborted = connections.closeAll();
+    if (aborted > 0) {
+      LOG.warn("Aborted {} requests that did not finish before the shutdown timeout", aborted);
+    }
+    awaitConnections(CLOSE_TIMEOUT, Duration.ZERO);
+    listener.interruptAll();
+  }
+
+  private void awaitConnections(Duration timeout, Duration idleMin) {
     long startNanos = System.nanoTime();
-    try {
-      do {
-        connections.closeIdle(idleMin);
-      } while (!stopper.join(DRAIN_POLL_INTERVAL)
-          && System.nanoTime() - startNanos < timeout.toNanos());
-      connections.closeIdle(Duration.ZERO);
-      int aborted = connections.closeAll();
-      if (aborted > 0) {
-        LOG.warn("Aborted {} requests that did not finish before the shutdown timeout", aborted);
-      }
-      if (!stopper.join(CLOSE_TIMEOUT)) {
-        stopper.interrupt();
-        stopper.join();
-      }
-    } catch (InterruptedException e) {
-      stopper.interrupt();
-      Thread.currentThread().interrupt();
+    while (!listener.isDrained()
+        && System.nanoTime() - startNanos < timeout.toNanos()
+        && !Thread.currentThread().isInterrupted()) {
+      connections.closeIdle(idleMin);
+      LockSupport.parkNanos(DRAIN_POLL_INTERVAL.toNanos());
     }
   }
 

@@ -1,63 +1,41 @@
 package dev.stator.router.request.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.request.dispatch.ApiRequest;
+import dev.stator.router.request.http.socket.BufferPool;
 import dev.stator.router.security.auth.RequestOrigin;
 import dev.stator.router.security.origin.TrustedProxies;
 import dev.stator.router.support.memory.RequestMemory;
-import io.helidon.http.HeaderName;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
-import io.helidon.http.Method;
-import io.helidon.webserver.http.ServerRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.channels.ClosedChannelException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps the web server's request. Not thread-safe. */
+/** One request, whose body is read on demand. Not thread-safe. */
 final class HttpRequest implements ApiRequest {
   static final String JSON_1_0 = "application/x-amz-json-1.0";
   static final String JSON_1_1 = "application/x-amz-json-1.1";
   static final String JSON = "application/json";
   static final String FORM = "application/x-www-form-urlencoded";
 
-  /** The headers that are asked for, by lower-case name. */
-  private static final Map<String, HeaderName> NAMES =
-      Stream.of(
-              "amz-sdk-invocation-id",
-              "amz-sdk-request",
-              "authorization",
-              "content-length",
-              "content-type",
-              "date",
-              "host",
-              "traceparent",
-              "tracestate",
-              "x-amz-content-sha256",
-              "x-amz-date",
-              "x-amz-security-token",
-              "x-amz-target",
-              "x-forwarded-for",
-              "x-forwarded-host",
-              "x-forwarded-proto")
-          .collect(Collectors.toUnmodifiableMap(name -> name, HeaderNames::createFromLowercase));
+  private static final byte[] CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n".getBytes(US_ASCII);
 
   /** The limit on reading a rejected body, which lets the client receive the error. */
   private static final long DISCARDED_BYTES_MAX = 128L << 20;
 
-  private final ServerRequest request;
+  private final RequestReader.Head head;
+  private final HttpHeaders headers;
+  private final HttpConnection http;
   private final ClientConnection connection;
   private final RequestMemory memory;
   private final HttpAccess access;
@@ -74,51 +52,52 @@ final class HttpRequest implements ApiRequest {
   private boolean corsDisabled;
 
   HttpRequest(
-      ServerRequest request, ClientConnection connection, RequestMemory memory, HttpAccess access) {
+      RequestReader.Head head, HttpConnection http, RequestMemory memory, HttpAccess access) {
     this.access = access;
-    this.request = request;
-    this.connection = connection;
+    this.head = head;
+    this.headers = head.headers();
+    this.http = http;
+    this.connection = http.client();
     this.memory = memory;
-    this.contentLength = request.headers().contentLength().orElse(-1);
+    this.contentLength = head.contentLength();
   }
 
   ClientConnection connection() {
     return connection;
   }
 
-  @Override
-  public @Nullable String header(String name) {
-    return header(headerName(name));
+  BufferPool buffers() {
+    return http.buffers();
   }
 
-  private static HeaderName headerName(String lowerCase) {
-    var known = NAMES.get(lowerCase);
-    return known == null ? HeaderNames.create(lowerCase, lowerCase) : known;
+  @Override
+  public @Nullable String header(String name) {
+    return headers.get(name);
   }
 
   @Override
   public List<String> headerValues(String name) {
-    if (name.equals("host")) {
-      return List.of(clientHost());
-    }
-    var headers = request.headers();
-    var header = headerName(name);
-    return headers.contains(header) ? headers.get(header).allValues() : List.of();
+    return name.equals("host") ? List.of(clientHost()) : headers.getAll(name);
   }
 
   @Override
   public String method() {
-    return request.prologue().method().text();
+    return head.method();
   }
 
   @Override
   public String rawPath() {
-    return request.prologue().uriPath().rawPath();
+    return head.target().rawPath();
+  }
+
+  /** See {@link RequestTarget#path}. */
+  String path() {
+    return head.target().path();
   }
 
   @Override
   public String rawQuery() {
-    return request.query().rawValue();
+    return head.target().rawQuery();
   }
 
   @Override
@@ -129,14 +108,14 @@ final class HttpRequest implements ApiRequest {
   @Override
   public RequestOrigin origin() {
     if (origin == null) {
-      var userAgent = header(HeaderNames.USER_AGENT);
+      var userAgent = header("user-agent");
       origin =
           isFromTrustedProxy()
               ? new RequestOrigin(
-                  access.origins().proxies().client(peer(), headerValues("x-forwarded-for")),
-                  TrustedProxies.usesTls(request.isSecure(), headerValues("x-forwarded-proto")),
+                  access.origins().proxies().client(http.peer(), headerValues("x-forwarded-for")),
+                  TrustedProxies.usesTls(http.usesTls(), headerValues("x-forwarded-proto")),
                   userAgent)
-              : new RequestOrigin(peer(), request.isSecure(), userAgent);
+              : new RequestOrigin(http.peer(), http.usesTls(), userAgent);
     }
     return origin;
   }
@@ -144,23 +123,16 @@ final class HttpRequest implements ApiRequest {
   /** Returns the Host header that the client sent, which a proxy may have replaced. */
   String clientHost() {
     var host = isFromTrustedProxy() ? TrustedProxies.host(headerValues("x-forwarded-host")) : null;
-    return host != null ? host : Objects.requireNonNullElse(header(HeaderNames.HOST), "");
+    return host != null ? host : Objects.requireNonNullElse(header("host"), "");
   }
 
   private boolean isFromTrustedProxy() {
-    return access.origins().proxies().contains(peer());
-  }
-
-  private InetAddress peer() {
-    if (request.remotePeer().address() instanceof InetSocketAddress address) {
-      return address.getAddress();
-    }
-    throw new UncheckedIOException(new ClosedChannelException());
+    return access.origins().proxies().contains(http.peer());
   }
 
   /** Returns the response's Access-Control-Allow-Origin, or null if it has none. */
   @Nullable String allowedOrigin() {
-    var sent = header(HeaderNames.ORIGIN);
+    var sent = header("origin");
     return sent == null || corsDisabled ? null : access.allowOrigin(sent, this);
   }
 
@@ -169,35 +141,25 @@ final class HttpRequest implements ApiRequest {
     corsDisabled = true;
   }
 
-  /** The first value of a header. */
-  @Nullable String header(HeaderName name) {
-    var headers = request.headers();
-    return headers.contains(name) ? headers.get(name).get() : null;
-  }
-
   /** The last value of a header. */
-  @Nullable String lastHeader(HeaderName name) {
-    var headers = request.headers();
-    return headers.contains(name) ? headers.get(name).allValues().getLast() : null;
+  @Nullable String lastHeader(String name) {
+    var values = headers.getAll(name);
+    return values.isEmpty() ? null : values.getLast();
   }
 
-  boolean has(HeaderName name) {
-    return request.headers().contains(name);
+  boolean has(String name) {
+    return headers.contains(name);
   }
 
   @Override
   public @Nullable String query(String name) {
-    var query = request.query();
-    if (!query.contains(name)) {
-      return null;
-    }
-    var values = query.all(name);
-    return values.isEmpty() ? "" : values.getFirst();
+    var values = head.target().parameters().get(name);
+    return values == null ? null : values.getFirst();
   }
 
   /** The media type in lower case, without parameters; "" when there is none. */
   String contentType() {
-    var value = header(HeaderNames.CONTENT_TYPE);
+    var value = header("content-type");
     if (value == null || value.equals(JSON_1_0)) {
       return value == null ? "" : JSON_1_0;
     }
@@ -206,24 +168,36 @@ final class HttpRequest implements ApiRequest {
   }
 
   boolean isHttp10() {
-    return has(HttpVersionRules.HTTP_1_0_MARKER.headerName());
+    return head.http10();
   }
 
   /** Whether the client wants the connection to be closed after the response. */
   boolean asksToClose() {
-    return request.headers().containsToken(HeaderValues.CONNECTION_CLOSE);
+    return hasConnectionOption(HttpHeaderValues.CLOSE)
+        || (isHttp10() && !hasConnectionOption(HttpHeaderValues.KEEP_ALIVE));
+  }
+
+  private boolean hasConnectionOption(CharSequence option) {
+    return headers.containsValue(HttpHeaderNames.CONNECTION, option, /* ignoreCase= */ true);
+  }
+
+  /** Whether the client waits for 100 Continue, which HTTP/1.0 lacks, before it sends the body. */
+  boolean expectsContinue() {
+    return !isHttp10()
+        && headers.contains(
+            HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, /* ignoreCase= */ true);
   }
 
   boolean isGetOrHead() {
-    return request.prologue().method().equals(Method.GET) || asksForHeadersOnly();
+    return method().equals("GET") || asksForHeadersOnly();
   }
 
   boolean asksForHeadersOnly() {
-    return request.prologue().method().equals(Method.HEAD);
+    return method().equals("HEAD");
   }
 
   boolean hasBody() {
-    return contentLength != 0 && request.content().hasEntity();
+    return contentLength != 0;
   }
 
   boolean announcesTooMuch() {
@@ -237,7 +211,7 @@ final class HttpRequest implements ApiRequest {
 
   @Override
   public byte[] body() {
-    return BodyReader.decoded(wireBody(), header(HeaderNames.CONTENT_ENCODING), memory);
+    return BodyReader.decoded(wireBody(), header("content-encoding"), memory);
   }
 
   @Override
@@ -265,7 +239,7 @@ final class HttpRequest implements ApiRequest {
       boolean complete = discardBody();
       cutOff = !complete || e.code() == ErrorCode.REQUEST_TOO_LARGE;
       throw e;
-    } catch (IOException | RuntimeException e) { // broken chunks, or a client that left
+    } catch (IOException e) { // broken chunks, or a client that left
       cutOff = true;
       throw new RequestException(ErrorCode.SERIALIZATION, "");
     } finally {
@@ -273,9 +247,12 @@ final class HttpRequest implements ApiRequest {
     }
   }
 
-  private InputStream content() {
+  private InputStream content() throws IOException {
     if (content == null) {
-      content = request.content().inputStream();
+      content = new Content();
+      if (expectsContinue()) {
+        http.write(ByteBuffer.wrap(CONTINUE));
+      }
     }
     return content;
   }
@@ -283,7 +260,6 @@ final class HttpRequest implements ApiRequest {
   /** Reads the rest of the body without keeping it. Returns whether its end was reached. */
   boolean discardBody() {
     memory.resize(0);
-    connection.discardBody();
     connection.enter(ClientConnection.Phase.BODY);
     byte[] buffer = new byte[8 << 10];
     try {
@@ -294,7 +270,7 @@ final class HttpRequest implements ApiRequest {
         }
         total += count;
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException e) {
       // The client has left or sends broken chunks, so the connection ends.
     }
     return false;
@@ -322,5 +298,18 @@ final class HttpRequest implements ApiRequest {
   /** Whether the body was only partly read, so that the connection cannot be reused. */
   boolean isCutOff() {
     return cutOff;
+  }
+
+  private final class Content extends InputStream {
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      return http.readBody(bytes, offset, length);
+    }
   }
 }

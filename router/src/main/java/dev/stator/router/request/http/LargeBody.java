@@ -1,11 +1,12 @@
 package dev.stator.router.request.http;
 
+import dev.stator.router.request.http.socket.BufferPool;
 import dev.stator.router.support.memory.RequestMemory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
@@ -18,37 +19,54 @@ import org.jspecify.annotations.Nullable;
  * A response body that is produced in pieces, and compressed if the client accepts that.
  *
  * <p>The headers contain the length and the CRC of the body, so it is produced once before they are
- * sent. The pieces are kept for sending while memory is plentiful. Otherwise the body is produced a
- * second time, which needs no memory however large it is.
+ * sent. While memory is plentiful, it is kept in pooled buffers and sent with a gathering write.
+ * Otherwise it is produced a second time, which needs no memory however large it is.
  */
-final class LargeBody {
+final class LargeBody implements AutoCloseable {
   /** The native memory of zlib's compressor. */
   private static final int DEFLATER_BYTES = 256 << 10;
 
   private static final int COMPRESSED_PIECE_BYTES = 8 << 10;
 
+  /** A small body starts in a heap buffer, so that its request stays small for the account. */
+  private static final int SMALL_BYTES = 16 << 10;
+
   private final Consumer<OutputStream> source;
   private final @Nullable AcceptedEncoding encoding;
   private final RequestMemory memory;
   private final ClientConnection connection;
+  private final BufferPool buffers;
   private final CRC32 crc = new CRC32();
   private long length;
-  private @Nullable List<byte[]> pieces = new ArrayList<>();
-  private long keptBytes;
+  private final List<ByteBuffer> kept = new ArrayList<>();
+  private boolean keeps = true;
 
   /** {@code source} must write the same small pieces each time that it is called. */
   LargeBody(
-      Consumer<OutputStream> source, @Nullable AcceptedEncoding encoding, HttpRequest request) {
+      Consumer<OutputStream> source,
+      @Nullable AcceptedEncoding encoding,
+      RequestMemory memory,
+      ClientConnection connection,
+      BufferPool buffers) {
     this.source = source;
     this.encoding = encoding;
-    this.memory = request.memory();
-    this.connection = request.connection();
-    produce(this::measure);
+    this.memory = memory;
+    this.connection = connection;
+    this.buffers = buffers;
   }
 
   /** Receives the pieces of a body. */
-  interface Sink {
+  private interface Sink {
     void write(byte[] bytes, int offset, int count) throws IOException;
+  }
+
+  /** Produces the body for the first time. */
+  void measure() {
+    produce((bytes, offset, count) -> {
+      crc.update(bytes, offset, count);
+      length += count;
+      keep(bytes, offset, count);
+    });
   }
 
   long length() {
@@ -59,27 +77,55 @@ final class LargeBody {
     return crc.getValue();
   }
 
-  private void measure(byte[] bytes, int offset, int count) {
-    crc.update(bytes, offset, count);
-    length += count;
-    if (pieces != null && memory.tryUseSpare(count)) {
-      pieces.add(Arrays.copyOfRange(bytes, offset, offset + count));
-      keptBytes += count;
-    } else if (pieces != null) {
-      pieces = null;
-      memory.release(keptBytes);
+  private void keep(byte[] bytes, int offset, int count) {
+    int done = 0;
+    while (keeps && done < count) {
+      if (kept.isEmpty() || !kept.getLast().hasRemaining()) {
+        addBuffer(kept.isEmpty() && count < SMALL_BYTES ? SMALL_BYTES : BufferPool.BUFFER_BYTES);
+      } else {
+        int part = Math.min(count - done, kept.getLast().remaining());
+        kept.getLast().put(bytes, offset + done, part);
+        done += part;
+      }
     }
   }
 
-  void writeTo(Sink sink) throws IOException {
-    if (pieces == null) {
-      memory.charge(encoding == null ? 0 : DEFLATER_BYTES);
-      produce(sink);
+  private void addBuffer(int bytes) {
+    if (memory.tryUseSpare(bytes)) {
+      var pooled = bytes == BufferPool.BUFFER_BYTES ? buffers.tryTake() : null;
+      kept.add(pooled == null ? ByteBuffer.allocate(bytes) : pooled);
+    } else {
+      keeps = false;
+      memory.release(kept.stream().mapToLong(ByteBuffer::capacity).sum());
+      close();
+    }
+  }
+
+  void send(HttpResponse.Head head, HttpResponse response) {
+    if (keeps) {
+      kept.forEach(ByteBuffer::flip);
+      response.send(head, kept);
       return;
     }
-    for (byte[] piece : pieces) {
-      sink.write(piece, 0, piece.length);
+    memory.charge(encoding == null ? 0 : DEFLATER_BYTES);
+    try {
+      var out = response.open(head);
+      produce(out::write);
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns the pooled buffers. */
+  @Override
+  public void close() {
+    for (var buffer : kept) {
+      if (buffer.isDirect()) {
+        buffers.release(buffer);
+      }
+    }
+    kept.clear();
   }
 
   private void produce(Sink sink) {

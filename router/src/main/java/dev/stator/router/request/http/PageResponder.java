@@ -3,10 +3,6 @@ package dev.stator.router.request.http;
 import dev.stator.router.request.dispatch.PageGuard;
 import dev.stator.router.request.http.HttpEndpoint.Page;
 import dev.stator.runtime.observe.Health;
-import io.helidon.http.Header;
-import io.helidon.http.HeaderName;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -16,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves the health line, the health checks, the metrics and the status. */
 final class PageResponder {
-  private static final HeaderName AZ = HeaderNames.create("X-Stator-Az");
-  private static final HeaderName PREFER = HeaderNames.create("Prefer");
+  private static final String AZ = "X-Stator-Az";
   private static final Header BASIC_CHALLENGE =
-      HeaderValues.create(HeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Stator\"");
+      new Header("WWW-Authenticate", "Basic realm=\"Stator\"");
 
   private final Map<String, Page> pages;
   private final @Nullable PageGuard guard;
@@ -35,7 +30,7 @@ final class PageResponder {
   void show(String path, HttpRequest request, HttpResponse response) {
     var page = pages.get(path);
     if (path.equals("/")) {
-      var host = request.header(HeaderNames.HOST);
+      var host = request.header("host");
       ResponseWriter.sendText(
           request, response, 200, null, "healthy: " + (host == null ? "stator" : host) + " ");
     } else if (page == null) {
@@ -53,7 +48,7 @@ final class PageResponder {
             return;
           }
           String content =
-              "return=minimal".equals(request.header(PREFER)) ? minimal.get() : full.apply(start);
+              "return=minimal".equals(request.header("prefer")) ? minimal.get() : full.apply(start);
           ResponseWriter.sendText(
               request, response, 200, ResponseWriter.contentType(type), content);
         }

@@ -4,17 +4,6 @@ import dev.stator.router.request.dispatch.OperationRunner;
 import dev.stator.router.request.dispatch.QueryRunner;
 import dev.stator.router.request.http.HttpEndpoint.Page;
 import dev.stator.router.security.iam.QueryReply;
-import io.helidon.http.Header;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Method;
-import io.helidon.webserver.CloseConnectionException;
-import io.helidon.webserver.ConnectionContext;
-import io.helidon.webserver.ServerConnectionException;
-import io.helidon.webserver.http.HttpRouting;
-import io.helidon.webserver.http.HttpSecurity;
-import io.helidon.webserver.http.RoutingRequest;
-import io.helidon.webserver.http.RoutingResponse;
-import io.helidon.webserver.http.ServerRequest;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,16 +16,11 @@ import org.slf4j.LoggerFactory;
  * origin that is not allowed is refused first.
  *
  * <p>Like DynamoDB, the APIs ignore the path of a POST.
- *
- * <p>Helidon only parses the request. This class takes the place of its routes, filters and error
- * handlers, and {@link HttpResponse} takes that of its response.
  */
-final class RequestHandler implements HttpRouting {
+final class RequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
   private static final Header TYPE_XML = ResponseWriter.contentType(QueryReply.CONTENT_TYPE);
-
-  private static final HttpSecurity UNUSED_SECURITY = HttpSecurity.create();
 
   private final OperationRunner operations;
   private final HttpAccess access;
@@ -52,82 +36,75 @@ final class RequestHandler implements HttpRouting {
     this.console = consoleApi == null ? null : new ConsoleResponder(consoleApi, operations);
   }
 
-  @Override
-  public HttpSecurity security() {
-    return UNUSED_SECURITY;
-  }
-
-  @Override
-  public void route(ConnectionContext context, RoutingRequest server, RoutingResponse unused) {
-    var connection = ClientConnection.CURRENT.get();
-    try (var memory = connection.beginRequest()) {
-      var request = new HttpRequest(server, connection, memory, access);
-      var response = new HttpResponse(context.dataWriter(), request.requestId());
-      if (connection.isExcess() || request.asksToClose()) {
+  /** Answers a request. Returns whether the connection may serve another. */
+  boolean handle(HttpConnection connection, RequestReader.Head head) {
+    var client = connection.client();
+    try (var memory = client.beginRequest()) {
+      var request = new HttpRequest(head, connection, memory, access);
+      var response = new HttpResponse(connection::write, request.requestId());
+      if (client.isExcess() || request.asksToClose()) {
         response.closeConnection();
       }
-      handle(server, request, response);
+      return handle(request, response);
     } finally {
-      connection.endRequest();
+      client.endRequest();
     }
   }
 
-  private void handle(ServerRequest server, HttpRequest request, HttpResponse response) {
+  private boolean handle(HttpRequest request, HttpResponse response) {
     try {
-      answer(server, request, response);
-    } catch (CloseConnectionException e) {
-      throw e;
+      answer(request, response);
     } catch (UncheckedIOException e) {
-      throw new ServerConnectionException("The client is gone", e);
+      return false; // The client is gone.
     } catch (RuntimeException | Error e) {
       LOG.error("A request could not be answered", e);
       if (response.isStarted()) {
-        throw new CloseConnectionException("The response is incomplete", e);
+        return false;
       }
       ResponseWriter.sendReply(
           request, response, ResponseWriter.TYPE_JSON_1_0, operations.failed());
     }
-    boolean last = response.closesConnection();
+    if (request.isDropped()) {
+      return false;
+    }
     // Closing a socket with unread bytes would discard the response. With Expect, reading would ask
     // the client for the body.
-    if (request.isUnread()) {
-      last |= request.has(HeaderNames.EXPECT) || !request.discardBody();
+    if (request.isUnread() && (request.expectsContinue() || !request.discardBody())) {
+      return false;
     }
-    if (last) {
-      throw new CloseConnectionException("The response closes the connection");
-    }
+    return !response.closesConnection();
   }
 
-  private void answer(ServerRequest server, HttpRequest request, HttpResponse response) {
-    var method = server.prologue().method();
+  private void answer(HttpRequest request, HttpResponse response) {
+    var method = request.method();
     var queries = access.queries();
     if (console != null && ConsoleResponder.accepts(request)) {
       console.answer(request, response);
-    } else if (request.has(HeaderNames.ORIGIN) && request.allowedOrigin() == null) {
+    } else if (request.has("origin") && request.allowedOrigin() == null) {
       ResponseWriter.sendRefusal(request, response, 403, access.refuseOrigin(request));
     } else if (queries != null && isQueryProtocol(method, request) && queries.accepts(request)) {
       query(queries, request, response);
-    } else if (method.equals(Method.POST)) {
+    } else if (method.equals("POST")) {
       post(request, response);
     } else if (request.isGetOrHead()) {
-      pages.show(server.prologue().uriPath().path(), request, response);
-    } else if (method.equals(Method.OPTIONS) && request.has(HeaderNames.ORIGIN)) {
+      pages.show(request.path(), request, response);
+    } else if (method.equals("OPTIONS") && request.has("origin")) {
       ResponseWriter.preflight(request, response);
-    } else if (method.equals(Method.OPTIONS) && request.isHttp10()) {
+    } else if (method.equals("OPTIONS") && request.isHttp10()) {
       // HAProxy's default health check. Over HTTP/1.1, OPTIONS gets DynamoDB's 404.
-      pages.show(server.prologue().uriPath().path(), request, response);
+      pages.show(request.path(), request, response);
     } else {
       ResponseWriter.sendUnknownOperation(request, response);
     }
   }
 
-  private static boolean isQueryProtocol(Method method, HttpRequest request) {
+  private static boolean isQueryProtocol(String method, HttpRequest request) {
     if (request.header("x-amz-target") != null || request.connection().isExcess()) {
       return false;
     }
-    return method.equals(Method.POST)
+    return method.equals("POST")
         ? request.contentType().equals(HttpRequest.FORM) && !request.announcesTooMuch()
-        : method.equals(Method.GET) && request.query("Action") != null;
+        : method.equals("GET") && request.query("Action") != null;
   }
 
   private static void query(QueryRunner queries, HttpRequest request, HttpResponse response) {
@@ -158,7 +135,7 @@ final class RequestHandler implements HttpRouting {
     } else {
       var reply = operations.run(request);
       if (request.isDropped()) {
-        throw new CloseConnectionException("An API fault drops the connection");
+        return; // An API fault closes the connection without a response.
       }
       if (request.isCutOff()) {
         response.closeConnection();

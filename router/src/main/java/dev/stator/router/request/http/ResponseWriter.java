@@ -4,11 +4,6 @@ import dev.stator.model.Bytes;
 import dev.stator.router.request.http.HttpResponse.Head;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Reply;
-import io.helidon.http.Header;
-import io.helidon.http.HeaderName;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
-import io.helidon.webserver.ServerConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -22,15 +17,12 @@ import org.jspecify.annotations.Nullable;
  * headers for an allowed origin.
  */
 final class ResponseWriter {
-  static final Header TYPE_JSON_1_0 =
-      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, HttpRequest.JSON_1_0);
-  static final Header TYPE_JSON_1_1 =
-      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, HttpRequest.JSON_1_1);
-  static final Header TYPE_JSON =
-      HeaderValues.createCached(HeaderNames.CONTENT_TYPE, HttpRequest.JSON);
+  static final Header TYPE_JSON_1_0 = new Header("Content-Type", HttpRequest.JSON_1_0);
+  static final Header TYPE_JSON_1_1 = new Header("Content-Type", HttpRequest.JSON_1_1);
+  static final Header TYPE_JSON = new Header("Content-Type", HttpRequest.JSON);
   static final Header TYPE_TEXT = contentType("text/plain; charset=utf-8");
-  static final Header NO_STORE = HeaderValues.createCached(HeaderNames.CACHE_CONTROL, "no-store");
-  static final Header NO_SNIFFING = HeaderValues.create("X-Content-Type-Options", "nosniff");
+  static final Header NO_STORE = new Header("Cache-Control", "no-store");
+  static final Header NO_SNIFFING = new Header("X-Content-Type-Options", "nosniff");
 
   private static final byte[] UNKNOWN =
       "<UnknownOperationException/>\n".getBytes(StandardCharsets.UTF_8);
@@ -38,26 +30,23 @@ final class ResponseWriter {
   /** Smaller bodies are not worth compressing. */
   private static final int COMPRESSED_BYTES_MIN = 4096;
 
-  /** Helidon copies what it is given at once, so larger bodies are written in pieces. */
+  /** {@link LargeBody} lets other requests run between pieces. */
   private static final int PIECE_BYTES = 64 << 10;
 
   private static final Header EXPOSED =
-      HeaderValues.createCached(
-          HeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS,
+      new Header(
+          "Access-Control-Expose-Headers",
           "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date");
-  private static final Header MAX_AGE =
-      HeaderValues.createCached(HeaderNames.ACCESS_CONTROL_MAX_AGE, "172800");
+  private static final Header MAX_AGE = new Header("Access-Control-Max-Age", "172800");
 
   private ResponseWriter() {}
 
   static Header contentType(String type) {
-    var header = HeaderValues.create(HeaderNames.CONTENT_TYPE, type);
-    header.validate();
-    return header;
+    return new Header("Content-Type", type);
   }
 
   static void sendReply(HttpRequest request, HttpResponse response, Header type, Reply reply) {
-    reply.headers().forEach((name, value) -> response.header(HeaderValues.create(name, value)));
+    reply.headers().forEach(response::header);
     sendJson(request, response, reply.httpStatus(), type, reply.body());
   }
 
@@ -97,8 +86,7 @@ final class ResponseWriter {
 
   /** Sends a body with status 200, without compressing it. */
   static void sendUnchanged(HttpRequest request, HttpResponse response, Header type, Bytes body) {
-    Consumer<OutputStream> source = out -> writeInPieces(body.array(), body.length(), out);
-    sendLarge(request, response, 200, type, source, null);
+    sendArray(request, response, 200, type, body.array(), body.length());
   }
 
   /**
@@ -113,10 +101,20 @@ final class ResponseWriter {
       @Nullable Header type,
       byte[] body,
       int length) {
-    if (length > PIECE_BYTES || (length >= COMPRESSED_BYTES_MIN && encoding(request) != null)) {
+    if (length >= COMPRESSED_BYTES_MIN && encoding(request) != null) {
       sendLarge(request, response, status, type, out -> writeInPieces(body, length, out));
-      return;
+    } else {
+      sendArray(request, response, status, type, body, length);
     }
+  }
+
+  private static void sendArray(
+      HttpRequest request,
+      HttpResponse response,
+      int status,
+      @Nullable Header type,
+      byte[] body,
+      int length) {
     var crc = new CRC32();
     crc.update(body, 0, length);
     common(request, response);
@@ -145,61 +143,39 @@ final class ResponseWriter {
       int status,
       @Nullable Header type,
       Consumer<OutputStream> source) {
-    sendLarge(request, response, status, type, source, encoding(request));
-  }
-
-  private static void sendLarge(
-      HttpRequest request,
-      HttpResponse response,
-      int status,
-      @Nullable Header type,
-      Consumer<OutputStream> source,
-      @Nullable AcceptedEncoding encoding) {
-    var body = new LargeBody(source, encoding, request);
-    common(request, response);
-    if (encoding != null) {
-      response.header(HeaderNames.CONTENT_ENCODING, encoding.coding());
-    }
-    var head = new Head(status, type, body.length(), body.crc());
-    if (request.asksForHeadersOnly()) {
-      response.send(head);
-      return;
-    }
-    try {
-      var out = response.open(head);
-      body.writeTo((bytes, offset, count) -> {
-        out.write(bytes, offset, count);
-        request.connection().progress(count);
-      });
-      out.flush();
-    } catch (IOException | UncheckedIOException e) {
-      throw new ServerConnectionException("Cannot write to the client", e);
+    var encoding = encoding(request);
+    try (var body =
+        new LargeBody(
+            source, encoding, request.memory(), request.connection(), request.buffers())) {
+      body.measure();
+      common(request, response);
+      if (encoding != null) {
+        response.header("Content-Encoding", encoding.coding());
+      }
+      var head = new Head(status, type, body.length(), body.crc());
+      if (request.asksForHeadersOnly()) {
+        response.send(head);
+      } else {
+        body.send(head, response);
+      }
     }
   }
 
   static @Nullable AcceptedEncoding encoding(HttpRequest request) {
-    return AcceptedEncoding.of(request.lastHeader(HeaderNames.ACCEPT_ENCODING));
+    return AcceptedEncoding.of(request.lastHeader("accept-encoding"));
   }
 
   /** Answers a CORS preflight request. */
   static void preflight(HttpRequest request, HttpResponse response) {
     common(request, response);
-    echo(
-        request,
-        response,
-        HeaderNames.ACCESS_CONTROL_REQUEST_HEADERS,
-        HeaderNames.ACCESS_CONTROL_ALLOW_HEADERS);
-    echo(
-        request,
-        response,
-        HeaderNames.ACCESS_CONTROL_REQUEST_METHOD,
-        HeaderNames.ACCESS_CONTROL_ALLOW_METHODS);
+    echo(request, response, "access-control-request-headers", "Access-Control-Allow-Headers");
+    echo(request, response, "access-control-request-method", "Access-Control-Allow-Methods");
     response.header(MAX_AGE);
     response.send(new Head(200, null, 0, HttpResponse.NO_CRC));
   }
 
   private static void echo(
-      HttpRequest request, HttpResponse response, HeaderName asked, HeaderName allowed) {
+      HttpRequest request, HttpResponse response, String asked, String allowed) {
     var value = request.header(asked);
     if (value != null) {
       response.header(allowed, value);
@@ -209,15 +185,15 @@ final class ResponseWriter {
   private static void common(HttpRequest request, HttpResponse response) {
     request.releaseBody();
     request.connection().enter(ClientConnection.Phase.RESPONSE);
-    if (!request.connection().keepsAlive()) {
+    if (!request.connection().keepsAlive() || (request.isUnread() && request.expectsContinue())) {
       response.closeConnection();
     }
     var origin = request.allowedOrigin();
     if (origin != null) {
-      response.header(HeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+      response.header("Access-Control-Allow-Origin", origin);
       response.header(EXPOSED);
       if (!origin.equals("*")) {
-        response.header(HeaderNames.VARY, "Origin");
+        response.header("Vary", "Origin");
       }
     }
   }

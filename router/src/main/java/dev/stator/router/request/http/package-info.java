@@ -1,7 +1,6 @@
 /**
- * The HTTP front end, and the only package that imports the web server. {@link
- * dev.stator.router.request.http.HttpEndpoint} turns requests into operations and replies into
- * responses; handlers block on virtual threads.
+ * The HTTP front end. {@link dev.stator.router.request.http.HttpEndpoint} serves each connection on
+ * a virtual thread, where Netty's decoder parses the requests and the handlers block.
  */
 @NullMarked
 package dev.stator.router.request.http;

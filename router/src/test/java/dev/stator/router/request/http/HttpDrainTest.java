@@ -16,6 +16,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,12 @@ class HttpDrainTest {
 
   private String awaitSlowPage() {
     slowPageStarted.complete(null);
-    return slowPage.join();
+    try {
+      return slowPage.get();
+    } catch (InterruptedException | ExecutionException e) {
+      slowPage.complete("interrupted");
+      return "";
+    }
   }
 
   private static String throwError() {
@@ -84,6 +90,7 @@ class HttpDrainTest {
       slowPageStarted.join();
       endpoint.drain(Duration.ofMillis(1));
       assertEquals("", readAll(busy));
+      Await.until("the handler is interrupted", slowPage::isDone);
     }
   }
 

@@ -1,11 +1,13 @@
 package dev.stator.router.request.http;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.router.request.operation.TestRouter;
 import dev.stator.runtime.memory.MemoryAccount;
+import dev.stator.testing.Await;
 import io.prometheus.client.CollectorRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -274,6 +276,35 @@ class HttpEndpointTest {
               bytes(
                   "POST / HTTP/1.1~Host: localhost~Content-Type: application/json~Transfer-Encoding: chunked~~zz~{}~"
                       .replace("~", "\r\n")));
+      var answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      assertTrue(answer.startsWith("HTTP/1.1 400"), answer);
+    }
+  }
+
+  @Test
+  void onlyABodyThatIsNeededIsRequestedWithContinue() throws Exception {
+    var head =
+        " / HTTP/1.1~Host: a~Content-Type: application/json~X-Amz-Target: DynamoDB_20120810.ListTables~"
+            + "X-Amz-Date: 20260101T000000Z~Authorization: %s~Expect: 100-continue~Content-Length: 2~~"
+                .formatted(TestRouter.AUTHORIZATION);
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
+      socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+      socket.getOutputStream().write(bytes("POST" + head.replace("~", "\r\n")));
+      assertArrayEquals(
+          bytes("HTTP/1.1 100 Continue\r\n\r\n"), socket.getInputStream().readNBytes(25));
+      socket.getOutputStream().write(bytes("{}PUT" + head.replace("~", "\r\n")));
+      var answers = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      assertTrue(answers.contains(LIST + "HTTP/1.1 404"), answers);
+      assertTrue(answers.contains("Connection: close"), answers);
+      assertTrue(answers.endsWith("<UnknownOperationException/>\n"), answers);
+    }
+  }
+
+  @Test
+  void theSenderOfALongInvalidRequestReceivesItsError() throws Exception {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
+      socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+      socket.getOutputStream().write(bytes("GET / HTTP/1.1\r\nA: " + "x".repeat(16 << 20)));
       var answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
       assertTrue(answer.startsWith("HTTP/1.1 400"), answer);
     }

@@ -31,6 +31,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Memory, deadlines and the connection limit, over real sockets. */
 class HttpMemoryTest {
@@ -176,11 +178,15 @@ class HttpMemoryTest {
     awaitAllMemoryReleased();
   }
 
-  @Test
-  void aResponseThatIsTooLargeToKeepIsProducedAgain() throws Exception {
+  /**
+   * With enough memory it fills the pool and further heap buffers. Otherwise it is produced twice.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVeryLargeResponseArrivesIntact(boolean memoryIsShort) throws Exception {
     start(100, Await.TIMEOUT);
     var expected = putExpandingItem();
-    memory.charge(memory.limitBytes() / 2);
+    memory.charge(memoryIsShort ? memory.limitBytes() / 2 - MIB : 0);
     for (var encoding : List.of("identity", "gzip")) {
       var response = post("GetItem", BodyPublishers.ofString(GET), "Accept-Encoding", encoding);
       var crc = new CRC32();

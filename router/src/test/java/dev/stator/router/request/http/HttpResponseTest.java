@@ -7,10 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.router.request.http.HttpResponse.Head;
-import io.helidon.common.buffers.BufferData;
-import io.helidon.common.buffers.DataWriter;
-import io.helidon.http.HeaderNames;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,29 +17,28 @@ class HttpResponseTest {
   /** The text of each write, with | for a line break and without the date. */
   private final List<String> writes = new ArrayList<>();
 
-  private final HttpResponse response = new HttpResponse(new RecordingWriter(), "ID");
+  private final HttpResponse response = new HttpResponse(this::record, "ID");
 
-  private final class RecordingWriter implements DataWriter {
-    @Override
-    public void write(BufferData... buffers) {
-      writeNow(buffers);
+  private void record(ByteBuffer... parts) {
+    var text = new StringBuilder();
+    for (var part : parts) {
+      text.append(US_ASCII.decode(part));
     }
+    writes.add(text.toString().replace("\r\n", "|").replaceFirst("Date: [^|]+ GMT", "Date"));
+  }
 
-    @Override
-    public void write(BufferData buffer) {
-      writeNow(buffer);
-    }
+  @Test
+  void theDayOfADateHasTwoDigits() {
+    assertEquals("Thu, 01 Jan 1970 00:00:00 GMT", HttpResponse.formatDate(0));
+    assertEquals("Sat, 10 Jan 1970 00:00:01 GMT", HttpResponse.formatDate(9 * 86_400 + 1));
+  }
 
-    @Override
-    public void writeNow(BufferData... buffers) {
-      writeNow(BufferData.create(buffers));
-    }
-
-    @Override
-    public void writeNow(BufferData buffer) {
-      var text = new String(buffer.readBytes(), US_ASCII).replace("\r\n", "|");
-      writes.add(text.replaceFirst("Date: \\w{3}, \\d+ \\w{3} \\d{4} [\\d:]{8} \\S+?\\|", "Date|"));
-    }
+  @Test
+  void aLargeArrayIsOneGatheringWrite() {
+    var body = "0123456".repeat(30_000);
+    response.send(new Head(200, null, body.length(), 7), (body + "unused").getBytes(US_ASCII));
+    assertEquals(1, writes.size());
+    assertTrue(writes.getFirst().endsWith("Content-Length: 210000||" + body));
   }
 
   @Test
@@ -56,8 +53,8 @@ class HttpResponseTest {
 
   @Test
   void aHeaderReplacesTheOneWithItsName() {
-    response.header(HeaderNames.VARY, "a");
-    response.header(HeaderNames.VARY, "b");
+    response.header("Vary", "a");
+    response.header("Vary", "b");
     response.closeConnection();
     response.send(new Head(404, null, 5, HttpResponse.NO_CRC));
     assertEquals(
@@ -69,8 +66,7 @@ class HttpResponseTest {
 
   @Test
   void aHeaderWithALineBreakIsRefused() {
-    assertThrows(
-        IllegalArgumentException.class, () -> response.header(HeaderNames.VARY, "a\r\nb: c"));
+    assertThrows(IllegalArgumentException.class, () -> response.header("Vary", "a\r\nb: c"));
     assertThrows(IllegalArgumentException.class, () -> ResponseWriter.contentType("a\r\nb: c"));
     assertFalse(response.isStarted());
   }

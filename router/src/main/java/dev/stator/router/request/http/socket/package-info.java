@@ -1,4 +1,4 @@
-/** Reads a client's socket below HTTP and TLS. */
+/** Accepts, reads and writes the sockets of clients, below HTTP and TLS. */
 @NullMarked
 package dev.stator.router.request.http.socket;
 
