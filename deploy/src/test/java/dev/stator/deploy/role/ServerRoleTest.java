@@ -88,10 +88,13 @@ class ServerRoleTest {
   @Test
   void aSecureClusterFormsAndRefusesAServerThatHasLostItsDisk() throws Exception {
     keys = SecurityDirectory.create(directory.resolve("keys"));
-    String flags = "--initial-partitions 1";
+    String flags = "--initial-partitions 1 --admission-limit 24MiB";
     awaitReady(List.of(server(0, flags), server(1, flags), server(2, flags)));
     createTable();
     write(client(0));
+    assertEquals(
+        24 << 20,
+        running.get("server0").registry.getSampleValue("stator_router_admission_limit_bytes"));
     assertTrue(Files.exists(directory.resolve("0/audit/audit.log")));
     assertMetricsAreDistinct(running.get("server0"));
 
