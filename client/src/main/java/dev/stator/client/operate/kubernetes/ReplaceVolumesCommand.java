@@ -68,11 +68,7 @@ final class ReplaceVolumesCommand implements Callable<Integer> {
 
   private Optional<String> missingCopies(String component, String pod) throws InterruptedException {
     try (var admin = cluster.connect()) {
-      // Without a leader, the cluster map that lists a storage node's replicas may be outdated.
-      var missing = SurvivingCopies.missingForMember(admin.memberReport(), pod);
-      return missing.isPresent() || component.equals(Workloads.CONTROL_PLANE)
-          ? missing
-          : SurvivingCopies.missingForNode(admin.snapshot(), pod);
+      return SurvivingCopies.missing(component, pod, admin.memberReport(), admin::snapshot);
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.stator.rpc.health.ReplicaVote;
 import dev.stator.rpc.membership.MemberReport;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -17,8 +18,17 @@ import java.util.stream.Collectors;
 final class SurvivingCopies {
   private SurvivingCopies() {}
 
+  static Optional<String> missing(
+      String component, String pod, MemberReport members, Supplier<ClusterSnapshot> nodes) {
+    // Without a leader, the cluster map that lists a storage node's replicas may be outdated.
+    var missing = missingForMember(members, pod);
+    return missing.isPresent() || component.equals(Workloads.CONTROL_PLANE)
+        ? missing
+        : missingForNode(nodes.get(), pod);
+  }
+
   /** A member's ID is the name of its pod. */
-  static Optional<String> missingForMember(MemberReport report, String pod) {
+  private static Optional<String> missingForMember(MemberReport report, String pod) {
     long voters = report.members().stream().filter(MemberReport.Member::votes).count();
     long following =
         report.members().stream()
@@ -30,7 +40,7 @@ final class SurvivingCopies {
         : Optional.of("the control plane has no leader and majority without it");
   }
 
-  static Optional<String> missingForNode(ClusterSnapshot snapshot, String pod) {
+  private static Optional<String> missingForNode(ClusterSnapshot snapshot, String pod) {
     // This includes replaced nodes, whose replicas the pod may have been copying.
     var lost =
         snapshot.image().nodes().values().stream()

@@ -74,7 +74,21 @@ class SurvivingCopiesTest {
     assertFalse(isMemberSafe("m1", List.of("m0", "m1"), "m1", "m2"), "m2 is a learner");
   }
 
-  private static boolean isMemberSafe(String leader, List<String> voters, String... inTouch) {
+  @Test
+  void aNodeAlsoNeedsTheControlPlanesLeader() {
+    var leaderless = members(null, List.of("m0"), "m0");
+    assertTrue(
+        SurvivingCopies.missing(Workloads.STORAGE_NODE, "a-10", leaderless, this::snapshot)
+            .isPresent());
+  }
+
+  private boolean isMemberSafe(String leader, List<String> voters, String... inTouch) {
+    var members = members(leader, voters, inTouch);
+    return SurvivingCopies.missing(Workloads.CONTROL_PLANE, "m0", members, this::snapshot)
+        .isEmpty();
+  }
+
+  private static MemberReport members(String leader, List<String> voters, String... inTouch) {
     var members =
         Stream.of("m0", "m1", "m2")
             .map(id ->
@@ -87,7 +101,7 @@ class SurvivingCopiesTest {
                     1,
                     MemberClock.UNKNOWN))
             .toList();
-    return SurvivingCopies.missingForMember(new MemberReport(leader, members), "m0").isEmpty();
+    return new MemberReport(leader, members);
   }
 
   private void register(String id, String pod) {
@@ -119,9 +133,14 @@ class SurvivingCopiesTest {
   }
 
   private boolean isSafe(String pod) {
+    var members = members("m0", List.of("m0"), "m0");
+    return SurvivingCopies.missing(Workloads.STORAGE_NODE, pod, members, this::snapshot).isEmpty();
+  }
+
+  private ClusterSnapshot snapshot() {
     var partitions = new TreeMap<Bytes, PartitionRecord>();
     partitions.put(Bytes.EMPTY, new PartitionRecord(1, Bytes.EMPTY, null, 1, replicas, "n1", true));
     var image = new ClusterImage("c", 1, nodes, partitions, Map.of());
-    return SurvivingCopies.missingForNode(new ClusterSnapshot(image, reports), pod).isEmpty();
+    return new ClusterSnapshot(image, reports);
   }
 }

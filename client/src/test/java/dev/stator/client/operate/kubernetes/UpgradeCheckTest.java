@@ -114,6 +114,9 @@ class UpgradeCheckTest {
     putStatefulSets(deployer("helm", "Apply") + "," + SCALED, "a", "b", "c");
     assertEquals(List.of(), problems(WANTED));
     assertOneProblem(scaleIn, "/metadata/managedFields/1/fieldsV1/f:spec/f:replicas");
+    putStatefulSets(
+        deployer("helm", "Apply") + "," + SCALED.replace("Update", "Apply"), "a", "b", "c");
+    assertOneProblem(scaleIn, "the field manager 'kubectl'");
 
     for (String other : List.of(deployer("helm", "Update"), deployer("argocd", "Apply"))) {
       putStatefulSets(other + "," + SCALED, "a", "b", "c");

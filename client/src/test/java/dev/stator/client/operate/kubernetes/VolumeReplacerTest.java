@@ -80,6 +80,14 @@ class VolumeReplacerTest {
     assertNothingDeletedAt(300, 599);
   }
 
+  @Test
+  void doesNotRestartThePodWhileItsClaimIsBeingDeleted() throws Exception {
+    server.put(
+        CORE + "persistentvolumeclaims/data-p",
+        "{'metadata': {'uid': 'first', 'deletionTimestamp': 't'}, 'spec': {'volumeName': 'v'}}");
+    assertNothingDeletedAt(0, 1000);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
