@@ -106,6 +106,7 @@ class UpgradeCheckTest {
     server.putList(CORE + "pods");
     server.putList(CORE + "configmaps", "{'data': " + VALUES + "}");
     assertEquals(List.of(), problems(WANTED));
+    assertOneProblem(WANTED.replace("true", "false"), "security.enabled cannot change");
   }
 
   @Test
