@@ -41,10 +41,14 @@ def some_of(names: Collection[str]) -> Callable[[str], list[str]]:
 
 
 def add_common(parser: Parser) -> None:
-    add = parser.add_argument_group("options of every measurement").add_argument
+    add = parser.add_argument
     add("--build", type=Path, default=CHECKOUT, metavar="DIR", help="the checkout or installation to measure (default: this checkout)")
     add("--no-training", action="store_true", help="do not train an AOT cache for a build that has none")
-    add("--results", type=Path, default=CHECKOUT / "deploy/target/results.json", metavar="FILE", help="the file to add the tables to (default: deploy/target/results.json)")
+    add_results(parser)
+
+
+def add_results(parser: Parser) -> None:
+    parser.add_argument("--results", type=Path, default=CHECKOUT / "deploy/target/results.json", metavar="FILE", help="the file that collects the tables of your runs (default: deploy/target/results.json)")
 
 
 def add_baseline(parser: Parser) -> None:

@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from harness.method import Estimate, Measures, estimate, ratio
+from harness.processes import BenchmarkError
 
 Cell = str | float | Estimate
 
@@ -66,7 +67,10 @@ def capitalized(name: str) -> str:
 
 
 def read_results(path: Path) -> dict[str, Result]:
-    return {name: Result(**fields) for name, fields in json.loads(path.read_text()).items()} if path.exists() else {}
+    try:
+        return {name: Result(**fields) for name, fields in json.loads(path.read_text()).items()} if path.exists() else {}
+    except (ValueError, TypeError, AttributeError) as error:
+        raise BenchmarkError(f"{path} is not a results file ({error}). Repair it, or name another with --results.") from error
 
 
 def write_results(path: Path, results: Mapping[str, Result]) -> None:

@@ -28,6 +28,7 @@
 enum { FIELD_BYTES = 8, COLLECTION_ITEMS = 100, GROUPS = 1000, KEY_STRIDE = 7919, TEMPLATES_MAX = 256, PORTS_MAX = 16 };
 enum { READ_BYTES_MIN = 4096, SMALL_RESPONSE_BYTES = 4096, SWEEP_MICROS = 10000, BACKOFF_MICROS = 25000, BACKOFF_DOUBLINGS_MAX = 8 };
 enum { BUCKETS_PER_DOUBLING = 64, BUCKETS = 32 * BUCKETS_PER_DOUBLING, EVENTS_MAX = 256, PRINTED_BYTES_MAX = 500 };
+enum { CONNECT_MICROS = 60000000 };
 
 static struct {
   long started, succeeded, failed, skipped, throttled, timeouts, faults, bytes, longest_micros, longest_gap_micros;
@@ -196,6 +197,7 @@ static void open_connection(struct connection *connection) {
   int on = 1;
   connection->socket = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
   if (connection->socket < 0) err(1, "socket");
+  connection->opening = true;
   setsockopt(connection->socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   (void)connect(connection->socket, (struct sockaddr *)&address, sizeof address);
   if (epoll_ctl(poller, EPOLL_CTL_ADD, connection->socket, &event) != 0) err(1, "epoll_ctl");
@@ -211,6 +213,14 @@ static bool would_block(const struct connection *connection, long result) {
   return error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
 }
 
+/* The timeout of the first request starts after the handshakes, which take long when one thread opens thousands of connections. */
+static void finish_opening(struct connection *connection) {
+  connection->opening = false;
+  for (struct client *client = connection->clients; client < connection->clients + streams; client++) {
+    if (client->state == SENT) client->deadline_micros = now_micros() + timeout_micros;
+  }
+}
+
 static void flush(struct connection *connection) {
   struct buffer *output = &connection->output;
   while (output->size > 0) {
@@ -219,6 +229,7 @@ static void flush(struct connection *connection) {
       if (!would_block(connection, count)) disconnect(connection, false);
       return;
     }
+    if (connection->opening) finish_opening(connection);
     output->size -= count;
     memmove(output->data, output->data + count, output->size);
   }
@@ -244,8 +255,8 @@ static void receive(struct connection *connection, bool closing) {
 static void start_attempt(struct client *client) {
   client->attempt++;
   client->state = SENT;
-  client->deadline_micros = now_micros() + timeout_micros;
   if (client->connection->socket == 0) open_connection(client->connection);
+  client->deadline_micros = now_micros() + (client->connection->opening ? CONNECT_MICROS : timeout_micros);
   protocol_send(client);
 }
 

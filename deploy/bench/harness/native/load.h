@@ -11,6 +11,7 @@ struct buffer {
 
 struct connection {
   int socket, port; /* socket is 0 while the connection is closed */
+  bool opening;     /* until the first write succeeds */
   struct ssl_st *tls;
   struct buffer input, output;
   struct client *clients; /* the first of those that share this connection */

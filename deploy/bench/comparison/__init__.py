@@ -1,1 +1,0 @@
-"""The sections of deploy/bench/compare, with their clusters and load generators."""

@@ -1,0 +1,86 @@
+"""The slowest put and strong read when a server is killed, frozen or shut down.
+
+Uses the main configuration. The fault affects the server that leads the most partitions, and the clients use the other two,
+with retries. A frozen server, like a lost zone, closes no connection. Takes about 10 minutes.
+"""
+
+import signal
+import time
+from collections.abc import Generator, Iterator, Mapping
+from functools import partial
+
+from harness import method, orders
+from harness.builds import Build
+from harness.load import Load
+from harness.options import (
+    Options,
+    Parser,
+    add_baseline,
+    add_partitions,
+    add_rate,
+    add_rounds,
+    add_servers,
+    cluster,
+    some_of,
+)
+from harness.processes import BenchmarkError, progress
+from harness.results import Table, comparison_table
+from harness.stator import Stator
+
+FAULTS = {"killed": signal.SIGKILL, "frozen": signal.SIGSTOP, "shut-down": signal.SIGTERM}
+PUT, GET = orders.WORKLOADS["put"], orders.WORKLOADS["get"]
+CLIENTS = 1000
+SHUTDOWN_SECONDS = 60
+
+
+def add_options(parser: Parser) -> None:
+    add_baseline(parser)
+    parser.add_argument("--faults", type=some_of(FAULTS), default="all", metavar="NAME,..", help=f"some of {', '.join(FAULTS)} (default: all)")
+    add_rate(parser, 100, "puts, and as many reads,")
+    add_partitions(parser)
+    add_servers(parser, warmup=20)
+    add_rounds(parser, 5, 6, "length of the load before each fault, and during it")
+
+
+def measure(options: Options, builds: Mapping[str, Build]) -> Iterator[Table]:
+    measures = method.repeat_scenario(builds, cluster(options), partial(rounds, options), options.rounds)
+    load = f"The other two servers are offered {options.rate} puts and {options.rate} strong reads per second, for {options.seconds:g} s from the fault."
+    conditions = f"Measured on {cluster(options)}, and an election timeout of 1 s. {load} Clients make up to 10 attempts. {method.describe_rounds(options.rounds)}"
+    yield comparison_table("failover", conditions, measures)
+
+
+def rounds(options: Options, stator: Stator) -> Generator[method.Figures, None, None]:
+    orders.create_tables(stator, [PUT, GET], options.items)
+    while True:
+        yield {f"{fault.capitalize().replace('-', ' ')}: {title}": value for fault in options.faults for title, value in fail_server(options, stator, fault).items()}
+
+
+def fail_server(options: Options, stator: Stator, fault: str) -> method.Figures:
+    with PUT.load(stator, options.items) as puts, GET.load(stator, options.items) as gets:
+        method.warm_up([[puts, gets]], options.warmup)
+    server = stator.leader()
+    process, others = stator.processes[server], stator.endpoint([each for each in range(3) if each != server])
+    with Load(others, PUT.request, CLIENTS, options.items) as puts, Load(others, GET.request, CLIENTS, options.items) as gets:
+        puts.start(options.rate)
+        gets.start(options.rate)
+        time.sleep(options.seconds)
+        before = max(puts.report().longest_ms, gets.report().longest_ms)
+        progress(f"Sending {FAULTS[fault].name} to server {server}")
+        process.send_signal(FAULTS[fault])
+        time.sleep(options.seconds)
+        put, get = puts.pause(), gets.pause()
+    if not put.succeeded or not get.succeeded:
+        raise BenchmarkError(f"no request succeeded while a server was {fault}")
+    if fault == "frozen":
+        process.send_signal(signal.SIGCONT)
+    else:
+        process.stop(FAULTS[fault], SHUTDOWN_SECONDS)
+        process.start()
+    stator.await_ready()
+    return {
+        "slowest request before the fault, ms": before,
+        "slowest put, ms": put.longest_ms,
+        "slowest read, ms": get.longest_ms,
+        "attempts that failed or were throttled": sum(each.faults + each.timeouts + each.throttled for each in (put, get)),
+        "requests that failed or were not sent": sum(each.failed + each.skipped for each in (put, get)),
+    }

@@ -1,0 +1,1 @@
+"""The other databases that Stator is compared with."""
