@@ -6,6 +6,10 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "stator.metadata" (dict "root" . "name" "permanent-values" "component" "permanent-values") | nindent 2 }}
+  annotations:
+    # The volumes outlast an uninstall, and storage pods can outlast a rollback to a chart without this object.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Delete=false
 immutable: true
 data:
   {{- range $name, $value := include "stator.permanentValues" . | fromJson }}

@@ -29,11 +29,13 @@ final class ScaleIn {
 
   private final KubernetesApi api;
   private final String selector;
+  private final String memberSelector;
   private final ClusterAddress cluster;
 
   ScaleIn(KubernetesApi api, ReleaseOption release, ClusterAddress cluster) {
     this.api = api;
     this.selector = release.selector(Workloads.STORAGE_NODE);
+    this.memberSelector = release.selector(Workloads.CONTROL_PLANE);
     this.cluster = cluster;
   }
 
@@ -42,7 +44,9 @@ final class ScaleIn {
     keptPods.forEach(leaving::remove);
     var claims = claimsByPod();
     // Pods that were never scheduled, as after a misspelt zone, may have no control plane to ask.
-    if (leaving.stream().allMatch(pod -> isPending(claims, pod))) {
+    // A node whose volume was replaced also has a pending claim, so a running cluster is asked.
+    if (leaving.isEmpty()
+        || (leaving.stream().allMatch(pod -> isPending(claims, pod)) && !hasReadyMember())) {
       System.out.println("No storage node has to be drained.");
       return;
     }
@@ -77,6 +81,11 @@ final class ScaleIn {
         System.out.println("Deleted the volume " + claim + ".");
       }
     }
+  }
+
+  private boolean hasReadyMember() throws IOException, InterruptedException {
+    return Workloads.read(api, memberSelector).pods().stream()
+        .anyMatch(pod -> pod.state() == Workloads.State.READY);
   }
 
   private Map<String, JsonNode> claimsByPod() throws IOException, InterruptedException {
