@@ -39,7 +39,7 @@ class ErrorTextTest {
         ClusterCheck=1 DiskFacts=2 FaultCauseCodec=2 KinesisDestination=1 PeerClient=1
       Messages and codes of DynamoDB's API, which conformance tests fix:
         CallResult=2 ErrorText=1 LegacyErrorMessages=2 RequestAuditor=1 RestoreBackupCommand=1
-        SerializationErrors=1 StartKeyRules=1 Violation=1
+        SerializationErrors=1 StartKeyRules=1 ThrottlingFinding=5 Violation=1
       Untranslated text of a library or service that has no code for the error:
         ChannelDiagnosis=2 CsvRowReader=2 DiagnosticsClient=1 JsonItemReader=2 MachineFacts=1
         PeerConnection=1 S3Calls=1 TlsFailure=1 TlsFailures=2 VaultClient=1

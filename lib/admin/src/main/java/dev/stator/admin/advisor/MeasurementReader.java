@@ -10,6 +10,8 @@ import dev.stator.model.history.LoadPeriod;
 import dev.stator.model.history.UsageKey;
 import dev.stator.rpc.control.HistoryClient;
 import dev.stator.rpc.control.RefusedException;
+import dev.stator.runtime.retry.Poll;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +35,7 @@ public final class MeasurementReader {
   public void awaitReports(AdviceScope scope) throws InterruptedException {
     var period = period(scope);
     if (period != null) {
-      Thread.sleep(period.pendingMillis());
+      Poll.of(Poll.NO_TIMEOUT, Duration.ofMillis(period.pendingMillis())).pause();
     }
   }
 

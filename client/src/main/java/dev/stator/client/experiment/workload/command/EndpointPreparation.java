@@ -76,7 +76,7 @@ record EndpointPreparation(Routers routers, Consumer<String> progress) {
       progress.accept(
           "Press Ctrl-C within %d seconds to stop. --yes skips this pause."
               .formatted(WARNING_PAUSE.toSeconds()));
-      Thread.sleep(WARNING_PAUSE);
+      Poll.of(Poll.NO_TIMEOUT, WARNING_PAUSE).pause();
     }
   }
 }

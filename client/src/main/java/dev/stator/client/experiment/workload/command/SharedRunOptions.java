@@ -2,6 +2,7 @@ package dev.stator.client.experiment.workload.command;
 
 import dev.stator.client.CommandFailure;
 import dev.stator.client.experiment.workload.value.Share;
+import dev.stator.runtime.retry.Poll;
 import dev.stator.runtime.text.Figures;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,6 +87,6 @@ final class SharedRunOptions {
           "Choose a later time for all generators.");
     }
     progress.accept("waiting until " + start);
-    Thread.sleep(wait);
+    Poll.of(Poll.NO_TIMEOUT, wait).pause();
   }
 }
