@@ -9,8 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "workload",
     mixinStandardHelpOptions = true,
-    description =
-        "Load-tests your own tables and access patterns: will they throttle, where, and at what cost?",
+    description = "Load-tests your own tables and access patterns for throttling and cost.",
     subcommands = {NewCommand.class, ValidateCommand.class, RunCommand.class},
     footer = {
       "",
