@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.testing.Await;
 import dev.stator.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -141,8 +142,11 @@ class ZoneLossDuringMoveTest {
             assertTrue(node.equals(TARGET) || request.getEntriesCount() == 0, "dropped"));
     start(List.of(LEADER, FOLLOWER, TARGET));
 
-    // The second entry follows a commit of the first, or a resignation for lack of progress.
-    cluster.await("the target has two more entries", () -> lastIndex(TARGET) > joint + 1);
+    cluster.await("the target has the term's first entry", () -> lastIndex(TARGET) > joint);
+    Await.throughout(
+        "the leader commits nothing",
+        ELECTION_TIMEOUT.multipliedBy(4),
+        () -> cluster.log(LEADER).status().committedIndex() < joint);
     for (var node : List.of(LEADER, TARGET)) {
       assertEquals(Held.BOTH, held(node));
       assertEquals(
