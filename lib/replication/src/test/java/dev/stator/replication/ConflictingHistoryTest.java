@@ -192,7 +192,7 @@ class ConflictingHistoryTest {
     restoreN2AndElect();
     cluster.put("later");
     crash("n2");
-    start("n2"); // its vote is remembered
+    startUnchecked("n2"); // its vote is remembered until the directory is found to be current
     cluster.awaitServing();
 
     cluster.server("n2").setLogsOutdated(true);
