@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  *       has got that history again.
  *   <li>A replica cannot know whether its last entries were committed. Before it lets a leader
  *       replace them, it asks the voters whether an old copy has voted, which makes this a conflict
- *       too. It waits a few seconds for a voter whose directory is still being checked.
+ *       too. It waits a few seconds for a first answer, and for a voter whose directory is still
+ *       being checked.
  *   <li>A replica that is detected as an old copy after it has voted is suspended until it has
  *       compared the logs of all voters. If each is a prefix of the longest, it resumes.
  * </ul>
@@ -190,13 +191,17 @@ public final class HistoryGuard {
     long deadline = System.nanoTime() + UNCHECKED_WAIT.toNanos();
     var latest = new TreeMap<String, Report>(); // an unchecked voter may miss a later timeout
     while (true) {
-      latest.putAll(ask(replica.voters(), TAIL_ANSWER_TIMEOUT));
+      var voters = replica.voters();
+      latest.putAll(ask(voters, TAIL_ANSWER_TIMEOUT));
       var reports = latest.values();
       if (anyVotedFrom(reports, DirectoryState.OLD_COPY)) {
         foundConflict(leaderId, difference);
         return;
       }
-      if (!anyVotedFrom(reports, DirectoryState.UNCHECKED) || System.nanoTime() - deadline >= 0) {
+      // A short pause of this process times out all calls, and leaves only its own report.
+      boolean unanswered = reports.size() == 1 && voters.size() > 1;
+      boolean undecided = unanswered || anyVotedFrom(reports, DirectoryState.UNCHECKED);
+      if (!undecided || System.nanoTime() - deadline >= 0) {
         replaceable = last;
         return;
       }

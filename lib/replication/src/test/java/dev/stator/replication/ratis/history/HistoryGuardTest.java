@@ -119,6 +119,7 @@ class HistoryGuardTest {
 
   @Test
   void theVotersAreAskedAgainForEachNewTail() throws IOException {
+    replica.answers("n2", new Report(CURRENT, REPLACES_TAIL));
     assertThrows(IOException.class, () -> guard.admitLeader("n2", 2, REPLACES_TAIL));
     guard.admitLeader("n2", 2, REPLACES_TAIL);
 
@@ -134,6 +135,20 @@ class HistoryGuardTest {
         "n3", new Report(UNCHECKED, REPLACES_TAIL), null, new Report(OLD_COPY, REPLACES_TAIL));
     assertThrows(IOException.class, () -> guard.admitLeader("n2", 2, REPLACES_TAIL));
     assertTrue(guard.hasConflict());
+  }
+
+  @Test
+  void theTailIsKeptWhileNoVoterAnswers() {
+    replica.answers("n2", null, new Report(OLD_COPY, REPLACES_TAIL));
+    assertThrows(IOException.class, () -> guard.admitLeader("n2", 2, REPLACES_TAIL));
+    assertTrue(guard.hasConflict());
+  }
+
+  @Test
+  void oneAnswerIsEnoughToReplaceTheTail() throws IOException {
+    replica.answers("n2", new Report(CURRENT, REPLACES_TAIL), new Report(OLD_COPY, REPLACES_TAIL));
+    assertThrows(IOException.class, () -> guard.admitLeader("n2", 2, REPLACES_TAIL));
+    guard.admitLeader("n2", 2, REPLACES_TAIL);
   }
 
   @Test
