@@ -158,9 +158,11 @@ class ConflictingHistoryTest {
         Duration.ofSeconds(2),
         () -> cluster.log("n2").status().leader() == null);
 
+    // Otherwise a notice of the conflict could be accepted before the recovery and handled after.
+    cluster.beforeOpen(
+        server -> server.recovery().rejectPeers(Map.of(cluster.groupId(), List.of("n2", "n3"))));
     start("n1");
     var recovery = cluster.server("n1").recovery();
-    recovery.rejectPeers(Map.of(cluster.groupId(), List.of("n2", "n3")));
     recovery.forceSoleVoter(
         cluster.groupId(), cluster.peers().getFirst(), 1_000, cluster.state("n1"), List.of());
 
@@ -306,9 +308,15 @@ class ConflictingHistoryTest {
     return GroupFolders.find(dir.resolve(id), cluster.groupId()).resolve(name);
   }
 
-  /** Stops servers, and leaves their entries only in their logs. */
+  /**
+   * Stops servers, and leaves their entries only in their logs. It skips the leadership transfer,
+   * which would log another entry.
+   */
   private void crash(String... ids) {
     for (String id : ids) {
+      if (cluster.logs().containsKey(id)) {
+        cluster.server(id).drain(Duration.ZERO);
+      }
       cluster.stop(id);
       cluster.setDisk(id, new ListState.Disk());
     }

@@ -78,6 +78,9 @@ class ZoneLossDuringMoveTest {
   @AutoClose private final RpcHooks hooks = new RpcHooks();
   @AutoClose private LoopbackCluster cluster;
 
+  /** The index of the entry with each configuration of the move, once it has been sent. */
+  private final Map<Held, Long> indexes = new ConcurrentHashMap<>();
+
   /** Only a restart shortens the election timeout, so the loss of the leader needs one. */
   static Stream<Arguments> cases() {
     var cases = new ArrayList<Arguments>();
@@ -134,7 +137,8 @@ class ZoneLossDuringMoveTest {
   @Test
   void aJointConfigurationCommitsNothingWithoutAMajorityOfTheOldVoters() throws IOException {
     moveUntil(Step.JOINT_ON_THE_TARGET);
-    long joint = lastIndex(TARGET);
+    long joint = indexes.get(Held.BOTH);
+    long term = cluster.log(LEADER).status().term();
     crash(NODES);
     hooks.onAppend(
         cluster,
@@ -142,7 +146,9 @@ class ZoneLossDuringMoveTest {
             assertTrue(node.equals(TARGET) || request.getEntriesCount() == 0, "dropped"));
     start(List.of(LEADER, FOLLOWER, TARGET));
 
-    cluster.await("the target has the term's first entry", () -> lastIndex(TARGET) > joint);
+    cluster.await(
+        "the target has the term's first entry",
+        () -> cluster.server(TARGET).recovery().logEnd(cluster.groupId()).last().term() > term);
     Await.throughout(
         "the leader commits nothing",
         ELECTION_TIMEOUT.multipliedBy(4),
@@ -168,10 +174,10 @@ class ZoneLossDuringMoveTest {
   void aSourceThatLeadsHandsOverToARunningVoterBeforeAnyChange() throws IOException {
     cluster = startVoters();
     cluster.put("before");
+    cluster.await("n2 has the log", () -> lastIndex("n2") == lastIndex("n1"));
+    crash(List.of("n2")); // early, because a transfer before n1 notices would take a minute
     cluster.peers().add(cluster.newPeer("n4"));
     start(List.of("n4"));
-    cluster.await("n2 has the log", () -> lastIndex("n2") == lastIndex("n1"));
-    crash(List.of("n2"));
     var wanted = peers(List.of("n2", "n3", "n4"));
 
     cluster.await(
@@ -195,7 +201,6 @@ class ZoneLossDuringMoveTest {
     }
     cluster.peers().add(cluster.newPeer(TARGET));
     cluster.start(cluster.peers().getLast(), List.of());
-    var indexes = new ConcurrentHashMap<Held, Long>();
     hooks.onAppend(
         cluster,
         (node, request) -> {
