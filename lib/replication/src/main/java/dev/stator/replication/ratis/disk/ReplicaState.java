@@ -27,6 +27,10 @@ record ReplicaState(
     VoteRestriction restriction) {
   private static final int FORMAT = 1;
 
+  ReplicaState {
+    founders = List.copyOf(founders);
+  }
+
   ReplicaState with(RaftStorageMetadata next) {
     return new ReplicaState(founders, next, voters, restriction);
   }
