@@ -20,7 +20,7 @@ public record Environment(Map<String, String> variables, Path workingDirectory, 
   /** Variables of the launcher, the client commands, trigger commands and the chaos tests. */
   private static final Pattern TOOL_VARIABLE =
       Pattern.compile(
-          "STATOR_(CONFIG|JAVA_OPTS|NO_BUILD|DEBUG|NAMESPACE|CONNECT_TIMEOUT|LAB|LAB_FAULTS|LAUNCHER|RUN_DIR|CONTAINER_VOLUME|PARENT_COMMAND|TRIGGER|SHARD|CHAOS_.*)");
+          "STATOR_(CONFIG|JAVA_OPTS|NO_BUILD|NO_JDK_DOWNLOAD|JDK_MIRROR|DEBUG|NAMESPACE|CONNECT_TIMEOUT|LAB|LAB_FAULTS|LAUNCHER|RUN_DIR|CONTAINER_VOLUME|PARENT_COMMAND|TRIGGER|SHARD|CHAOS_.*)");
 
   /** Kubernetes sets these for every Service whose name starts with "stator". */
   private static final Pattern SERVICE_LINK_NAME =
