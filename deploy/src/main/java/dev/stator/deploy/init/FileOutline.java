@@ -39,9 +39,13 @@ final class FileOutline {
       Pattern.compile(
           "(?:/0)?(?:/Table|/TableDescription)?/(TableName(?==)|KeySchema(?=\\[)|AttributeDefinitions(?=\\[)).*");
 
+  private static final Pattern TERRAFORM =
+      Pattern.compile("/(format_version=|terraform_version=|(?:planned_)?values/root_module\\{)");
+
   private final Path file;
   private final Map<String, Place> arrays = new LinkedHashMap<>();
   private final Set<String> tableMembers = new HashSet<>();
+  private final Set<String> terraformMembers = new HashSet<>();
   private boolean template;
   private boolean model;
   private boolean otherFields;
@@ -95,6 +99,8 @@ final class FileOutline {
       recognize(path + "=" + (path.endsWith("/Type") ? json.getText() : ""));
     } else if (token == JsonToken.START_ARRAY) {
       recognize(path + "[");
+    } else if (depth == 2 && path.endsWith("/root_module")) {
+      recognize(path + "{");
     }
     if (depth == DEPTH_MAX || !token.isStructStart()) {
       json.skipChildren();
@@ -129,6 +135,9 @@ final class FileOutline {
   private void recognize(String feature) {
     template |= TEMPLATE.matcher(feature).matches();
     model |= MODEL.matcher(feature).matches();
+    if (TERRAFORM.matcher(feature).matches()) {
+      terraformMembers.add(feature);
+    }
     var table = TABLE.matcher(feature);
     if (table.matches()) {
       tableMembers.add(table.group(1));
@@ -136,7 +145,12 @@ final class FileOutline {
   }
 
   boolean definesTables() {
-    return template || model || tableMembers.size() > 1;
+    return template || model || isTerraform() || tableMembers.size() > 1;
+  }
+
+  /** Whether the file is the output of {@code terraform show -json}. */
+  boolean isTerraform() {
+    return terraformMembers.size() > 2;
   }
 
   boolean isWorkbenchModel() {

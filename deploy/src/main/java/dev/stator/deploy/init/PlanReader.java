@@ -39,6 +39,8 @@ final class PlanReader {
       Pattern.compile(
           "(?i)\\..*|readme(\\.txt)?|.*\\.md|~\\$.*|thumbs\\.db|desktop\\.ini|__MACOSX");
   private static final Pattern YAML = Pattern.compile("(?i).*\\.ya?ml");
+  private static final Pattern FORMAT_EXTENSIONS =
+      Pattern.compile("(?i)(?<=.)(?:\\.(?:json|jsonl|ndjson|csv|tsv|txt|ion|gz|zstd?))++$");
   private static final String CONDITION_FALSE = "Skipped, because its table's Condition is false.";
 
   private final Path root;
@@ -154,11 +156,15 @@ final class PlanReader {
           definitions.add(label, document);
         }
       }
+    } else if (outline.isTerraform()) {
+      definitions.addTerraform(label, file);
     } else if (outline.isWorkbenchModel()) {
       for (var document : JsonDocument.read(file, Set.of("TableData", "TableFacets"))) {
         definitions.add(label, document);
         for (var table : document.get("DataModel").list()) {
-          seeds.add(new SeedFile(label, table.get("TableName"), file, /* format= */ null));
+          seeds.add(
+              new SeedFile(
+                  label, table.get("TableName"), file, /* format= */ null, /* optional= */ false));
         }
       }
     } else if (outline.definesTables()) {
@@ -181,6 +187,9 @@ final class PlanReader {
     String format = seed.format();
     if (table == null && definitions.isOmitted(name)) {
       notes.accept(seed.table().place().note(CONDITION_FALSE));
+    } else if (table == null && seed.optional()) {
+      notes.accept(
+          seed.table().place().note("Skipped, because no file defines " + quote(name) + "."));
     } else if (table == null) {
       throw seed.table().error("No file defines the table " + quote(name) + ". " + knownTables());
     } else if (format == null) {
@@ -207,7 +216,7 @@ final class PlanReader {
     } catch (CommandFailure e) {
       throw new InitException(OptionsFile.of(path) + ": " + e.getMessage());
     }
-    var names = candidateNames(path);
+    var names = candidateNames(path, /* withPrefixes= */ !isKnown(stem(path)));
     var owner =
         Stream.concat(names.stream().map(this::tableByName), names.stream().map(this::table))
             .filter(Objects::nonNull)
@@ -217,15 +226,37 @@ final class PlanReader {
       outline.arrays().forEach((name, place) -> assignArray(name, place, options));
     } else if (owner != null) {
       add(owner, whole);
+      noteIfOnlyPrefix(path, owner);
     } else if (names.stream().anyMatch(definitions::isOmitted)) {
       notes.accept(new Place(path, 1).note(CONDITION_FALSE));
     } else if (outline != null && outline.syntaxError() != null) {
       throw outline.syntaxError();
     } else {
       throw new InitException(
-          "%s: The file defines no table, and is not named after one. %s"
+          "%s: The file defines no table, and is not named after one. %s If the directory is a project, give --init its template."
               .formatted(path, knownTables()));
     }
+  }
+
+  private void noteIfOnlyPrefix(Path path, TableSpec owner) {
+    if (candidateNames(path, /* withPrefixes= */ false).stream()
+        .noneMatch(name -> isNameOf(owner, name))) {
+      notes.accept(
+          TerminalText.escape(
+              "%s: note: Loaded into %s, although its name only begins with the table's. If that is right, move it into a directory %2$s."
+                  .formatted(path, owner.name())));
+    }
+  }
+
+  /** Whether a table has this name, even one that is renamed or not created. */
+  private boolean isKnown(String name) {
+    return definitions.isOmitted(name)
+        || definitions.tables().stream().anyMatch(table -> isNameOf(table, name));
+  }
+
+  private static boolean isNameOf(TableSpec table, String name) {
+    return name.equalsIgnoreCase(table.name())
+        || table.aliases().stream().anyMatch(name::equalsIgnoreCase);
   }
 
   /** Whether the arrays of a file are the rows of the tables whose names they have. */
@@ -261,12 +292,23 @@ final class PlanReader {
         : "The tables are " + GroupedNotices.list(names) + ".";
   }
 
-  /** Returns the file's name with ever fewer extensions, and then its directories, inner first. */
-  private List<String> candidateNames(Path path) {
+  /** Returns the file's name without the extensions of formats and compressions. */
+  private static String stem(Path path) {
+    return FORMAT_EXTENSIONS.matcher(name(path)).replaceFirst("");
+  }
+
+  /**
+   * Returns the file's name with ever fewer extensions, and then its directories, inner first.
+   *
+   * @param withPrefixes whether to include names that are shorter than the {@link #stem}
+   */
+  private List<String> candidateNames(Path path, boolean withPrefixes) {
     var names = new ArrayList<String>();
     String name = name(path);
-    for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
-      if (end < name.length() || Files.isDirectory(path) || !name.contains(".")) {
+    int stemLength = stem(path).length();
+    int shortest = withPrefixes ? 1 : stemLength;
+    for (int end = name.length(); end >= shortest; end = name.lastIndexOf('.', end - 1)) {
+      if (end < name.length() || Files.isDirectory(path) || end == stemLength) {
         names.add(name.substring(0, end));
       }
     }

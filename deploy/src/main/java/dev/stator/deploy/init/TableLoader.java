@@ -62,6 +62,7 @@ final class TableLoader {
     if (liftsLimits()) {
       restoreTags(description.path("TableArn").asText());
     }
+    tagStream(description);
     enableTimeToLive();
     calls.awaitActive();
     return count;
@@ -88,6 +89,15 @@ final class TableLoader {
     if (spec.request().has("Tags")) {
       calls.awaitActive();
       calls.require("TagResource", resource.set("Tags", spec.request().get("Tags")));
+    }
+  }
+
+  private void tagStream(JsonNode description) throws InterruptedException {
+    if (spec.streamTags() != null) {
+      String arn = description.path("LatestStreamArn").asText();
+      ObjectNode resource = spec.request().objectNode().put("ResourceArn", arn);
+      calls.awaitActive();
+      calls.require("TagResource", resource.set("Tags", spec.streamTags()));
     }
   }
 

@@ -73,7 +73,9 @@ final class LocalInit {
         new Deployment(
             settings.get(SharedSettings.ACCOUNT),
             regions,
-            settings.find(PARAMETERS).orElse(Map.of()));
+            settings.find(PARAMETERS).orElse(Map.of()),
+            System.getenv(),
+            settings.isSet(SharedSettings.REGION) || settings.isSet(LocalRegionsMode.REGIONS));
     this.process = process;
     this.namespaces = settings.get(NAMESPACES);
     process.closing.add(() -> closed.complete(null));
@@ -96,7 +98,8 @@ final class LocalInit {
   /** A comma starts the next assignment only if a name and "=" follow, so values can be lists. */
   private static Map<String, String> assignments(String text) {
     var values = new HashMap<String, String>();
-    for (String assignment : Values.text(text).split(",\\s*(?=[\\w:./()~@-]+\\s*=)", -1)) {
+    for (String assignment :
+        Values.text(text).split(",\\s*(?=[\\w:./()~@-][\\w:./()~@\\[\\]\"-]*\\s*=)", -1)) {
       String[] parts = assignment.split("=", 2);
       if (parts.length < 2 || parts[0].isBlank()) {
         throw Values.expected("NAME=VALUE", assignment);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -143,6 +144,30 @@ class IgnoredInputTest extends PlanFixture {
     replace("t.yaml", "expires", "'" + name + "'");
     assertEquals(name, read("").getFirst().spec().timeToLiveAttribute());
     assertNoted("is used literally");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "TYPE, Properties: {TABLE, Tags: [{Key: a, Value: b}, {Key: c, Value: !ImportValue c}]}",
+        "Type: 'AWS::Serverless::SimpleTable', Properties: {Tags: {a: b, c: !Ref Unset}}",
+        "Type: 'AWS::DynamoDB::GlobalTable', Properties: {TABLE, Replicas: [{Region: us-east-1, Tags: [{Key: a, Value: b}, {Key: !Ref Unset}]}]}"
+      })
+  void aTagThatCannotBeResolvedIsSkipped(String resource) throws Exception {
+    define("{Parameters: {Unset: {Type: String}}, Resources: {Orders: {" + resource + "}}}");
+    assertTags(read("").getFirst(), Map.of("a", "b"));
+    assertNoted("The tag is ignored");
+  }
+
+  @Test
+  void aStreamsTagsAreChecked() throws Exception {
+    define(
+        "Resources: {A: {TYPE, Properties: {TABLE, StreamSpecification: {StreamViewType: KEYS_ONLY, Tags: [{Key: own, Value: b}, !Ref Unset]}}}}");
+    var table = read("").getFirst();
+    assertTags(table, Map.of());
+    assertEquals("[{\"Key\":\"own\",\"Value\":\"b\"}]", String.valueOf(table.spec().streamTags()));
+    replace("t.yaml", "own", "'aws:own'");
+    assertRejected("Tag Key cannot be prefixed");
   }
 
   @Test

@@ -86,6 +86,7 @@ class InitPlanTest {
     assertEquals(
         List.of(
             "template.yaml:26: note: Ignored in Orders: KMSMasterKeyId.",
+            "template.yaml:61: note: Audit is not created, because IsProd is false.",
             "template.yaml:62: note: Auto scaling is ignored in Prices. The capacity stays fixed.",
             "template.yaml:72: note: The settings of the replica in eu-west-1 are ignored.",
             "template.yaml:71: note: Prices gets no replica in \"eu-west-1\". Add --regions to run more regions.",

@@ -165,6 +165,17 @@ class InitializerTest {
         call("ListTagsOfResource", "{\"ResourceArn\": " + arn + "}").path("Tags").toString());
   }
 
+  @Test
+  void aStreamGetsItsTags() throws Exception {
+    define(
+        "Tagged", "StreamSpecification: {StreamViewType: KEYS_ONLY, Tags: [{Key: a, Value: b}]}");
+    run(plan(files));
+    var arn = calls("Tagged").describe().path("LatestStreamArn");
+    assertEquals(
+        "[{\"Key\":\"a\",\"Value\":\"b\"}]",
+        call("ListTagsOfResource", "{\"ResourceArn\": " + arn + "}").path("Tags").toString());
+  }
+
   private void define(String table, String properties) throws IOException {
     Files.writeString(
         files.resolve("t.yaml"),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.stator.deploy.init.definition.Deployment;
 import dev.stator.deploy.init.document.InitException;
 import dev.stator.testing.Checkout;
@@ -21,6 +22,7 @@ abstract class PlanFixture {
   @TempDir Path directory;
   final List<String> notes = new ArrayList<>();
   Map<String, String> parameters = Map.of();
+  boolean choseRegion;
 
   void write(String name, String text) throws IOException {
     Files.createDirectories(directory.resolve(name).getParent());
@@ -46,7 +48,8 @@ abstract class PlanFixture {
             "012345678901",
             List.of("us-east-1", "eu-west-1"),
             parameters,
-            Map.of("OWNER", "process"));
+            Map.of("OWNER", "process"),
+            choseRegion);
     var plan = InitPlan.read(directory.resolve(path), deployment, notes::add);
     plan.checkItems(_ -> true, notes::add);
     return plan.tables();
@@ -70,6 +73,16 @@ abstract class PlanFixture {
         .path("Tags")
         .forEach(tag -> tags.put(tag.get("Key").asText(), tag.get("Value").asText()));
     assertEquals(expected, tags);
+  }
+
+  /**
+   * @param members JSON without its braces, and with single quotes
+   */
+  static void assertRequest(InitPlan.Table table, String members) throws IOException {
+    var json = new ObjectMapper();
+    assertEquals(
+        json.readTree("{" + members.replace('\'', '"') + "}"),
+        json.readTree(table.spec().request().toString()));
   }
 
   void assertRejected(String message) {

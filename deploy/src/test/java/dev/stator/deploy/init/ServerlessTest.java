@@ -175,6 +175,46 @@ class ServerlessTest extends PlanFixture {
   }
 
   @Test
+  void anotherRegionOfTheServiceRenamesNoTableAndIsNoted() throws Exception {
+    write("serverless.yml", SERVICE.formatted("!Sub orders-${AWS::Region}"));
+    assertTables("", "orders-us-east-1");
+    assertEquals(List.of(), notes);
+    replace("serverless.yml", "provider:", "provider:\n  region: eu-west-1");
+    assertTables("", "orders-us-east-1");
+    assertNoted("add --region eu-west-1");
+    parameters = Map.of("AWS::Region", "eu-west-1");
+    assertTables("", "orders-eu-west-1");
+  }
+
+  @Test
+  void theSeedPluginIsReadAndOtherPluginsAreNoted() throws Exception {
+    write("serverless.yml", SERVICE.formatted("orders"));
+    write("a.json", "[{\"id\": \"1\"}]");
+    replace(
+        "serverless.yml",
+        "custom:\n",
+        """
+        custom:
+          seed:
+            first: {table: orders, sources: [a.json]}
+            shared: {table: elsewhere, sources: [a.json]}
+            missing: {table: orders, sources: [gone.json]}
+        """);
+    assertFiles(read("").getFirst());
+    replace(
+        "serverless.yml",
+        "provider:",
+        "plugins: [serverless-dynamodb-seed, '${env:NONE}', serverless-dynamodb-ttl]\nprovider:");
+    assertFiles(read("").getFirst(), "a.json");
+    assertNoted("no file defines \"elsewhere\"");
+    assertNoted("The seed is ignored");
+    assertNoted("The plugin \"serverless-dynamodb-ttl\" is not run");
+    parameters = Map.of("opt:seed", "shared");
+    assertFiles(read("").getFirst());
+    assertNoted("The seed first is not selected");
+  }
+
+  @Test
   void aConfigurationInCodeIsNotRun() throws IOException {
     write("serverless.ts", "export default {};");
     assertRejected("serverless print");

@@ -1,8 +1,12 @@
 package dev.stator.deploy.init;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TableNamingTest extends PlanFixture {
   private static final String STACK =
@@ -51,6 +55,39 @@ class TableNamingTest extends PlanFixture {
     write("Orders/data.csv", "id\n1\n");
     write("Orders.json", "{\"data\": [{\"id\": \"2\"}]}");
     assertFiles(read("").getFirst(), "data.csv", "Orders.json");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Orders.archive.json, true",
+    "orders.2.csv.json, true",
+    "Orders.archive, true",
+    "Orders.JSON, false",
+    "Orders.csv.txt, false",
+    "Orders/Orders.archive.json, false"
+  })
+  void aFileWhoseNameOnlyBeginsWithATablesGetsANote(String name, boolean noted) throws Exception {
+    write("a.yaml", STACK.formatted("TableName: Orders"));
+    write(name, "{\"id\": \"1\"}");
+    write(name + ".options", "--format json");
+    assertEquals(1, read("").getFirst().items().size());
+    assertEquals(noted, notes.toString().contains("Loaded into Orders, although"), notes::toString);
+  }
+
+  @Test
+  void theItemsOfARenamedOrOmittedTableDoNotGoToItsPrefix() throws Exception {
+    write("a.yaml", STACK.formatted("TableName: Orders"));
+    write("b.yaml", STACK.formatted("TableName: Orders.archive"));
+    write("Orders.archive.json", "{\"id\": \"1\"}");
+    parameters = Map.of("Orders.archive", "history");
+    assertFiles(read("").getFirst());
+    assertFiles(read("").getLast(), "Orders.archive.json");
+    parameters = Map.of();
+    replace("b.yaml", "Properties", "Condition: Never, Properties");
+    replace("b.yaml", "Resources", "Conditions: {Never: !Equals [a, b]}\nResources");
+    assertFiles(read("").getFirst());
+    assertNoted("Table is not created, because Never is false");
+    assertNoted("Orders.archive.json:1: note: Skipped");
   }
 
   @Test

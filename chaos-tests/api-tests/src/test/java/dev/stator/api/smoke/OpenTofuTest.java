@@ -110,19 +110,59 @@ class OpenTofuTest {
     }
   }
 
-  /**
-   * Returns the page. The mirror's first directory is the host in the provider's source address.
-   */
+  /** Also records the files that {@code TerraformTest} reads. */
+  @Test
+  void initReadsThePlanAndTheState() throws IOException {
+    var sample = Checkout.ROOT.resolve("deploy/src/test/resources/init-projects/terraform");
+    for (String module : List.of("", "events")) {
+      var copy = Files.createDirectories(directory.resolve(module));
+      Files.copy(sample.resolve(module).resolve("main.tf"), copy.resolve("main.tf"));
+      writeVersions(copy);
+    }
+    var output = Files.createDirectories(Path.of("target/terraform").toAbsolutePath());
+    var server = TestProcess.stator("local", "--single-node", "--in-memory");
+    try (var network = new PrivateNetwork(directory)) {
+      try (var stator = LocalStator.start(network.enter(server))) {
+        tofu(network, stator, "init", "-plugin-dir=" + PLUGINS);
+        tofu(network, stator, "plan", "-out=plan");
+        Files.writeString(output.resolve("plan.json"), tofu(network, stator, "show", "plan"));
+        tofu(network, stator, "apply", "plan");
+        Files.writeString(output.resolve("state.json"), tofu(network, stator, "show"));
+      }
+      for (String file : List.of("plan.json", "state.json")) {
+        var command =
+            TestProcess.stator(
+                "local",
+                "--single-node",
+                "--in-memory",
+                "--init=" + output.resolve(file),
+                "--init-parameters=users=people,module.events[\"audit\"].aws_dynamodb_table.this=events");
+        try (var _ = LocalStator.start(network.enter(command))) {
+          assertContains(
+              network.call("127.0.0.1", 8000, "test", "ListTables", "{}").text(),
+              "[\"events\",\"people\",\"shop-orders\"]");
+        }
+      }
+    }
+  }
+
+  /** Returns the page. */
   private String writeConfiguration(String path) throws IOException {
-    Prerequisites.program("tofu");
-    Prerequisites.require(Files.isDirectory(PLUGINS), PLUGINS + " does not exist");
     var page = Files.readString(Checkout.ROOT.resolve(path));
     Files.write(
         directory.resolve("main.tf"),
         HCL_BLOCK.matcher(page).results().map(block -> block.group(1)).toList());
+    writeVersions(directory);
+    return page;
+  }
+
+  /** The mirror's first directory is the host in the provider's source address. */
+  private static void writeVersions(Path module) throws IOException {
+    Prerequisites.program("tofu");
+    Prerequisites.require(Files.isDirectory(PLUGINS), PLUGINS + " does not exist");
     try (var hosts = Files.list(PLUGINS)) {
       Files.writeString(
-          directory.resolve("versions.tf"),
+          module.resolve("versions.tf"),
           """
           terraform {
             required_providers {
@@ -132,13 +172,14 @@ class OpenTofuTest {
           """
               .formatted(hosts.findFirst().orElseThrow().getFileName()));
     }
-    return page;
   }
 
-  private String tofu(PrivateNetwork network, LocalStator stator, String... arguments) {
+  private String tofu(PrivateNetwork network, LocalStator stator, String... arguments)
+      throws IOException {
     var command = TestProcess.command(new ArrayList<>(List.of("tofu")));
     command.command().addAll(List.of(arguments));
-    command.command().addAll(List.of("-no-color", "-input=false"));
+    boolean show = arguments[0].equals("show");
+    command.command().addAll(2, List.of("-no-color", show ? "-json" : "-input=false"));
     var environment = command.directory(directory.toFile()).environment();
     if (stator.endpoint().getScheme().equals("https")) {
       stator.asAdministrator(command);
@@ -146,6 +187,8 @@ class OpenTofuTest {
     // Only the documented provider block may select the endpoints.
     environment.keySet().removeIf(name -> name.matches("AWS_ENDPOINT_URL|TF_.*|(?i:.*_proxy)"));
     environment.put("HOME", directory.toString());
+    var settings = Files.writeString(directory.resolve("tofurc"), "");
+    environment.put("TF_CLI_CONFIG_FILE", settings.toString());
     environment.put("TF_VAR_stator_endpoint", stator.endpoint().toString());
     try (var process = TestProcess.start(network.enter(command))) {
       var result = process.awaitExit(COMMAND_TIMEOUT);

@@ -1,12 +1,16 @@
 package dev.stator.deploy.init.definition;
 
+import dev.stator.client.TerminalText;
+import dev.stator.deploy.init.document.InitException;
 import dev.stator.deploy.init.document.Node;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -88,6 +92,41 @@ public final class Definitions {
     pending.add(new Pending(members.place().file(), step));
   }
 
+  /** Adds the output of {@code terraform show -json}. */
+  public void addTerraform(String label, Path file) throws IOException {
+    for (var document : TerraformTables.read(file)) {
+      var terraform = new TerraformTables(document, notes);
+      if (terraform.tables().isEmpty()) {
+        notes.accept(document.place().note("The plan or state has no tables."));
+      }
+      for (var resource : terraform.tables()) {
+        pending.add(new Pending(file, () -> putTerraformTable(label, terraform, resource)));
+      }
+    }
+  }
+
+  private void putTerraformTable(String label, TerraformTables terraform, Node resource) {
+    String address = TerraformTables.address(resource);
+    var declared = TerraformTables.name(resource);
+    var names = new LinkedHashSet<>(List.of(address, resource.require("name").text()));
+    if (declared.isPresent()) {
+      names.add(declared.text());
+    }
+    var aliases = UserParameters.qualified(label, names);
+    var name = parameters.tableName(aliases, resource.place()).or(declared);
+    if (!name.isPresent()) {
+      throw resource.error(
+          "The table's name is known only after apply. Set it with --init-parameters '%s=NAME'"
+              .formatted(address));
+    }
+    try {
+      put(terraform.convert(resource).with("TableName", name), null, aliases);
+    } catch (InitException e) {
+      // The whole file is usually one line.
+      throw new InitException(e.text() + " The resource is " + TerminalText.escape(address) + ".");
+    }
+  }
+
   /** Adds a stack and its nested stacks. Returns the number of their tables. */
   public int addStack(StackSource stack) {
     return addStack(stack, Set.of(), 0);
@@ -156,7 +195,8 @@ public final class Definitions {
                         .tags()
                         .withAll(
                             tags.isList() ? StackTags.fromList(tags, parent::evaluate) : tags)),
-            outer.nestedTemplates());
+            outer.nestedTemplates(),
+            outer.region());
     return addStack(stack, inherited, depth + 1);
   }
 

@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
  * @param arguments the values that the tool or the parent stack gives to parameters
  * @param tags a map of the tags that every table of the stack gets
  * @param nestedTemplates returns the template of a nested stack's resource, or an absent value
+ * @param region returns the value of AWS::Region, given the server's region
  */
 public record StackSource(
     String label,
@@ -18,7 +19,19 @@ public record StackSource(
     Node template,
     Node arguments,
     Node tags,
-    UnaryOperator<Node> nestedTemplates) {
+    UnaryOperator<Node> nestedTemplates,
+    UnaryOperator<String> region) {
+  /** A stack in the server's region. */
+  public StackSource(
+      String label,
+      Node name,
+      Node template,
+      Node arguments,
+      Node tags,
+      UnaryOperator<Node> nestedTemplates) {
+    this(label, name, template, arguments, tags, nestedTemplates, UnaryOperator.identity());
+  }
+
   /** Returns the name of a stack to which its files give none. */
   public static Node defaultName(Node template) {
     return Node.of(template.place(), "local");

@@ -31,11 +31,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the members of a CreateTable request into a {@link TableSpec}. The API model gives each
  * value its type, and the router's rules check the request, so that no table fails on creation
- * after others were created. It also accepts TimeToLiveSpecification, and Replicas as region names.
+ * after others were created. It also accepts TimeToLiveSpecification, a stream's Tags, and Replicas
+ * as region names.
  */
 final class TableChecker {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final String TIME_TO_LIVE = "TimeToLiveSpecification";
+  private static final String STREAM = "StreamSpecification";
   private static final Set<String> UNSUPPORTED =
       Set.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode");
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\s*\\w+[:(]|#\\{AWS::");
@@ -59,6 +61,10 @@ final class TableChecker {
               .formatted(quote(name.text())));
     }
     var members = withoutCustomerKey(table).without(TIME_TO_LIVE, "Replicas");
+    var stream = members.get(STREAM);
+    if (stream.isMap()) {
+      members = members.with(STREAM, stream.without("Tags"));
+    }
     var request = structure(members, model.input("CreateTable"));
     return new TableSpec(
         table.place(),
@@ -67,6 +73,7 @@ final class TableChecker {
         request,
         schema(table, request),
         timeToLive(table),
+        streamTags(members, stream),
         replicaRegions(table));
   }
 
@@ -137,6 +144,20 @@ final class TableChecker {
       throw setting.error(e.text());
     }
     return setting.get("AttributeName").text();
+  }
+
+  /** A stream's tags have the same rules as a table's. */
+  private @Nullable JsonNode streamTags(Node members, Node stream) {
+    if (!stream.has("Tags")) {
+      return null;
+    }
+    if (!stream.get("StreamEnabled").flag()) {
+      throw stream.error("A stream that is not enabled cannot have Tags. Remove them");
+    }
+    var tagged = members.with("Tags", stream.get("Tags")).at(stream.get("Tags").place());
+    var request = structure(tagged, model.input("CreateTable"));
+    var _ = schema(tagged, request);
+    return request.get("Tags");
   }
 
   private List<String> replicaRegions(Node table) {

@@ -1,5 +1,6 @@
 package dev.stator.deploy.init.definition;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.stator.deploy.init.document.Place;
 import dev.stator.model.table.TableSchema;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param aliases the names by which files and parameters can refer to it; the first has its stack
  * @param request the CreateTable request; not to be changed
  * @param schema serves only to check items
+ * @param streamTags the Tags of a TagResource request for its stream; not to be changed
  * @param replicaRegions the other regions of this process that get a replica
  */
 public record TableSpec(
@@ -23,6 +25,7 @@ public record TableSpec(
     ObjectNode request,
     TableSchema schema,
     @Nullable String timeToLiveAttribute,
+    @Nullable JsonNode streamTags,
     List<String> replicaRegions) {
   public String name() {
     return schema.name();
@@ -33,6 +36,7 @@ public record TableSpec(
         && logicalId.equals(other.logicalId)
         && request.equals(other.request)
         && Objects.equals(timeToLiveAttribute, other.timeToLiveAttribute)
+        && Objects.equals(streamTags, other.streamTags)
         && replicaRegions.equals(other.replicaRegions);
   }
 }

@@ -216,7 +216,7 @@ final class Template {
   }
 
   /** Returns the chosen branch of an Fn::If without evaluating it, or else the value itself. */
-  private Node branch(Node value) {
+  Node branch(Node value) {
     if (!value.has("Fn::If") || value.fields().size() > 1) {
       return value;
     }
@@ -342,7 +342,7 @@ final class Template {
     }
     String value =
         switch (name) {
-          case "AWS::Region" -> deployment.region();
+          case "AWS::Region" -> source.region().apply(deployment.region());
           case "AWS::AccountId" -> deployment.account();
           case "AWS::Partition" -> "aws";
           case "AWS::URLSuffix" -> "amazonaws.com";
@@ -350,7 +350,7 @@ final class Template {
           case "AWS::StackId" ->
               "arn:aws:cloudformation:%s:%s:stack/%s/00000000-0000-0000-0000-000000000000"
                   .formatted(
-                      deployment.region(),
+                      source.region().apply(deployment.region()),
                       deployment.account(),
                       reference("AWS::StackName", use).text());
           default -> throw use.error("There is no pseudo parameter " + quote(name));

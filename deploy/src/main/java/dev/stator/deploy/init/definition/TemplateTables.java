@@ -56,7 +56,7 @@ final class TemplateTables {
             if (template.creates(resource)) {
               tables.put(id, convert(id, resource));
             } else {
-              omit(id);
+              omit(id, resource.get("Condition"));
             }
           } else if (resource.has("Type") && resource.get("Type").isText()) {
             rejectMisspeltType(resource.get("Type"));
@@ -70,7 +70,11 @@ final class TemplateTables {
     return omitted;
   }
 
-  private void omit(String id) {
+  private void omit(String id, Node condition) {
+    notes.accept(
+        condition
+            .place()
+            .note("%s is not created, because %s is false.".formatted(id, condition.text())));
     omitted.addAll(template.aliases(id));
     try {
       omitted.add(template.tableName(id).text());
@@ -114,7 +118,7 @@ final class TemplateTables {
     var ignored = new ArrayList<String>();
     var evaluated =
         template.evaluate(
-            resource.get("Properties"),
+            new TemplateTags(template, notes).withoutUnresolved(resource.get("Properties")),
             field -> {
               String name =
                   amplify ? AmplifyTables.cloudFormationName(field.getKey()) : field.getKey();

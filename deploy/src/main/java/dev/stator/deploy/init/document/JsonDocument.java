@@ -2,6 +2,7 @@ package dev.stator.deploy.init.document;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.stator.archive.text.json.ByteOrderMarkFilter;
 import dev.stator.archive.text.json.JsonItemReader;
@@ -11,19 +12,29 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Reads JSON, which may have comments and trailing commas. */
 public final class JsonDocument {
+  /** Chooses the fields to leave out, which then do not count towards the size limit. */
+  public interface Filter {
+    /**
+     * @param field the parser's position at the field's name
+     * @param earlier the fields of the same object that were read before this one
+     */
+    boolean skips(JsonStreamContext field, Map<String, Node> earlier);
+  }
+
   private final Documents size = new Documents();
   private final Path file;
   private final JsonParser json;
-  private final Set<String> skipped;
+  private final Filter filter;
 
-  private JsonDocument(Path file, JsonParser json, Set<String> skipped) {
+  private JsonDocument(Path file, JsonParser json, Filter filter) {
     this.file = file;
     this.json = json;
-    this.skipped = skipped;
+    this.filter = filter;
   }
 
   /**
@@ -32,9 +43,15 @@ public final class JsonDocument {
    * @param skipped the names of fields to leave out, below the top two levels
    */
   public static List<Node> read(Path file, Set<String> skipped) throws IOException {
+    return read(
+        file,
+        (field, _) -> field.getNestingDepth() > 2 && skipped.contains(field.getCurrentName()));
+  }
+
+  public static List<Node> read(Path file, Filter filter) throws IOException {
     try (var text = Documents.open(file);
         var json = JsonFactories.EDITED_ITEMS.createParser(new ByteOrderMarkFilter(text))) {
-      var document = new JsonDocument(file, json, skipped);
+      var document = new JsonDocument(file, json, filter);
       var roots = new ArrayList<Node>();
       try {
         while (json.nextToken() != null) {
@@ -74,13 +91,13 @@ public final class JsonDocument {
     var fields = new LinkedHashMap<String, Node>();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       var namePlace = place();
-      String name = size.count(namePlace, json.currentName());
-      boolean skips = skipped.contains(name) && json.getParsingContext().getNestingDepth() > 2;
+      String name = json.currentName();
+      boolean skips = filter.skips(json.getParsingContext(), fields);
       json.nextToken();
       if (skips) {
         json.skipChildren();
       } else {
-        Documents.put(fields, name, value(namePlace));
+        Documents.put(fields, size.count(namePlace, name), value(namePlace));
       }
     }
     return Node.of(place, fields);

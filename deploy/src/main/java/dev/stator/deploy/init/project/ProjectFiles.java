@@ -6,6 +6,7 @@ import dev.stator.deploy.init.document.InitException;
 import dev.stator.deploy.init.document.JsonDocument;
 import dev.stator.deploy.init.document.Node;
 import dev.stator.deploy.init.document.Place;
+import dev.stator.deploy.init.document.TomlDocument;
 import dev.stator.deploy.init.document.YamlDocument;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -66,7 +67,8 @@ final class ProjectFiles {
   }
 
   /**
-   * Returns the document of a JSON or YAML file, or an absent value if it is missing or empty.
+   * Returns the document of a JSON, TOML or YAML file, or an absent value if it is missing or
+   * empty.
    *
    * @param skipped the names of JSON fields to leave out
    */
@@ -95,6 +97,9 @@ final class ProjectFiles {
       return List.of();
     }
     try {
+      if (name(file).endsWith(".toml")) {
+        return List.of(TomlDocument.read(file));
+      }
       return name(file).endsWith(".json")
           ? JsonDocument.read(file, Set.of(skipped))
           : YamlDocument.read(file);

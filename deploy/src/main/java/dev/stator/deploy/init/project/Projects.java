@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 /** Recognizes projects, and adds their stacks to the definitions. */
 public final class Projects {
   private static final String SERVICE = "serverless\\.(ya?ml|json)";
+  private static final String TERRAFORM = "[^.].*\\.(tf|tofu|tfstate|tfplan)";
   private static final String AMPLIFY_OUTPUT = ".amplify/artifacts/cdk.out";
   private static final String CDK_COMMAND = "cdk synth";
 
@@ -38,12 +39,18 @@ public final class Projects {
   public boolean addDirectory(Path directory) {
     boolean assembly = CloudAssembly.isOne(directory);
     var stacks = assembly ? CloudAssembly.stacks(directory, CDK_COMMAND) : stacks(directory);
-    if (!assembly && stacks.isEmpty()) {
-      ProjectFiles.list(directory, "serverless.*").forEach(Projects::rejectUnsupported);
+    boolean sam = !assembly && stacks.isEmpty();
+    if (sam) {
+      stacks = SamProject.stacks(directory, deployment, definitions.parameters(), notes);
+    }
+    if (sam && stacks.isEmpty()) {
+      ProjectFiles.list(directory, "serverless.*|" + TERRAFORM)
+          .forEach(Projects::rejectUnsupported);
       return false;
     }
     add(directory, stacks);
-    String known = "\\..*|" + (assembly ? CloudAssembly.GENERATED : SERVICE);
+    String known =
+        "\\..*|" + (assembly ? CloudAssembly.GENERATED : sam ? SamProject.FILES : SERVICE);
     if (!ProjectFiles.list(directory, "(?!(?:" + known + ")$).*").isEmpty()) {
       note(
           directory,
@@ -55,6 +62,11 @@ public final class Projects {
   /** Returns false if the file's name does not identify it as part of a project. */
   public boolean addFile(Path file) {
     rejectUnsupported(file);
+    if (SamProject.isConfiguredTemplate(file)) {
+      note(
+          file,
+          "The samconfig file beside it is ignored. To use its stack name, parameters and region, give --init the directory.");
+    }
     if (AmplifyBackend.isTemplate(file)) {
       add(file, List.of(AmplifyBackend.stack(file)));
       return true;
@@ -116,6 +128,11 @@ public final class Projects {
       throw new InitException(
           file
               + ": Serverless Compose is not supported. Use a directory with a link to each service.");
+    }
+    if (name.matches(TERRAFORM)) {
+      throw new InitException(
+          file
+              + ": Stator reads only the JSON of a Terraform plan or state. Run `terraform plan -out=plan` and `terraform show -json plan > plan.json`, and give --init that file.");
     }
     if (name.startsWith("serverless.") && ProjectFiles.isCode(file)) {
       throw new InitException(

@@ -5,22 +5,29 @@ import static dev.stator.archive.text.ItemBuilder.quote;
 import dev.stator.deploy.init.definition.Deployment;
 import dev.stator.deploy.init.definition.StackSource;
 import dev.stator.deploy.init.definition.UserParameters;
+import dev.stator.deploy.init.document.InitException;
 import dev.stator.deploy.init.document.Node;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The stacks of a serverless.yml, and the seed files of its DynamoDB plugin. */
+/** The stacks of a serverless.yml, and the seed files of its DynamoDB plugins. */
 final class ServerlessService {
+  private static final String LOCAL_PLUGINS = "serverless-dynamodb(-local)?";
+  private static final String SEED_PLUGINS = "serverless-(v3-)?dynamodb-seed";
+
   private final Path directory;
   private final ServerlessVariables variables;
   private final Node config;
   private final UserParameters parameters;
   private final Consumer<String> notes;
   private final String name;
+  private boolean notedRegion;
 
   ServerlessService(
       Node document, Deployment deployment, UserParameters parameters, Consumer<String> notes) {
@@ -54,7 +61,8 @@ final class ServerlessService {
             template(config.get("resources")),
             Node.of(provider.place(), arguments),
             provider.get("stackTags"),
-            this::nestedTemplate));
+            this::nestedTemplate,
+            this::region));
     custom()
         .get("additionalStacks")
         .fields()
@@ -66,13 +74,58 @@ final class ServerlessService {
                     template(stack),
                     stack.newMap(),
                     stack.get("Tags"),
-                    this::nestedTemplate)));
+                    this::nestedTemplate,
+                    this::region)));
     noteIgnored(custom(), "capacities", "Auto scaling is not set up.");
     noteIgnored(custom(), "globalTables", "Plugins are not run.");
     noteIgnored(config, "constructs", "Plugins are not run.");
     noteIgnored(config, "Resources", "Move it below resources.");
     noteIgnored(plugin(), "migration", "Tables are read from resources.");
+    for (var plugin : plugins()) {
+      if (plugin.text().toLowerCase(Locale.ROOT).contains("dynamodb")
+          && !plugin.text().matches(LOCAL_PLUGINS + "|" + SEED_PLUGINS)) {
+        notes.accept(plugin.place().note("The plugin " + quote(plugin.text()) + " is not run."));
+      }
+    }
     return stacks;
+  }
+
+  /** AWS::Region stays the server's region, because a change could rename or remove tables. */
+  private String region(String own) {
+    try {
+      String declared = variables.region();
+      if (!declared.equals(own) && !notedRegion) {
+        notedRegion = true;
+        notes.accept(
+            config
+                .get("provider")
+                .place()
+                .note(
+                    "AWS::Region is the server's region %s, not the service's. To change that, add --region %s or --init-parameters AWS::Region=%2$s."
+                        .formatted(own, declared)));
+      }
+    } catch (InitException _) {
+      // The service's region need not be resolvable.
+    }
+    return own;
+  }
+
+  private List<Node> plugins() {
+    try {
+      var plugins = config.get("plugins");
+      return (plugins.isMap() ? plugins.get("modules") : plugins)
+          .list().stream().filter(ServerlessService::isResolvableText).toList();
+    } catch (InitException _) {
+      return List.of(); // No table depends on the list.
+    }
+  }
+
+  private static boolean isResolvableText(Node value) {
+    try {
+      return value.isText();
+    } catch (InitException _) {
+      return false; // The other plugins still count.
+    }
   }
 
   private void noteIgnored(Node owner, String field, String explanation) {
@@ -157,14 +210,51 @@ final class ServerlessService {
         requireOnly(source, "table", "sources", "rawsources");
         var table = source.require("table");
         var reference = table.has("Ref") ? table.get("Ref") : table;
-        source.get("sources").list().forEach(path -> files.add(seedFile(reference, path, "json")));
+        source
+            .get("sources")
+            .list()
+            .forEach(path -> files.add(seedFile(reference, path, "json", /* optional= */ false)));
         source
             .get("rawsources")
             .list()
-            .forEach(path -> files.add(seedFile(reference, path, "dynamodb-json")));
+            .forEach(path ->
+                files.add(seedFile(reference, path, "dynamodb-json", /* optional= */ false)));
       }
     }
+    if (plugins().stream().anyMatch(plugin -> plugin.text().matches(SEED_PLUGINS))) {
+      unlessInvalid(config, () -> addNamedSeeds(files));
+    }
     return files;
+  }
+
+  /** Adds the seeds of serverless-dynamodb-seed. */
+  private void addNamedSeeds(List<SeedFile> files) {
+    String given = Objects.requireNonNullElse(parameters.get(name, "opt:seed"), "true");
+    var chosen = List.of(given.strip().split("\\s*,\\s*", -1));
+    for (var entry : custom().get("seed").fields().entrySet()) {
+      var seed = entry.getValue();
+      if (given.equals("true") || chosen.contains(entry.getKey())) {
+        unlessInvalid(seed, () -> files.addAll(filesOfNamedSeed(seed)));
+      } else if (!given.equals("false")) {
+        notes.accept(seed.place().note("The seed " + entry.getKey() + " is not selected."));
+      }
+    }
+  }
+
+  private List<SeedFile> filesOfNamedSeed(Node seed) {
+    var table = Node.of(seed.get("table").place(), seed.require("table").text());
+    return seed.require("sources").list().stream()
+        .map(path -> seedFile(table, path, "json", /* optional= */ true))
+        .toList();
+  }
+
+  /** A seed of that plugin can be meant for another service's table, so it rejects no service. */
+  private void unlessInvalid(Node seed, Runnable step) {
+    try {
+      step.run();
+    } catch (InitException e) {
+      notes.accept(seed.place().note("The seed is ignored. " + e.text()));
+    }
   }
 
   private static void requireOnly(Node map, String... known) {
@@ -207,7 +297,7 @@ final class ServerlessService {
     return Stream.of(names).map(all::get).toList();
   }
 
-  private SeedFile seedFile(Node table, Node path, String format) {
+  private SeedFile seedFile(Node table, Node path, String format, boolean optional) {
     // The plugin appends the path to the service's directory, even if it starts with a slash.
     var file =
         ProjectFiles.existing(
@@ -217,6 +307,6 @@ final class ServerlessService {
           "Stator does not run code. Save the items of %s as JSON, or add --init-parameters opt:seed=false"
               .formatted(path.text()));
     }
-    return new SeedFile(name, table, file, format);
+    return new SeedFile(name, table, file, format, optional);
   }
 }

@@ -62,6 +62,10 @@ final class ServerlessVariables {
     return stage(0);
   }
 
+  String region() {
+    return providerOption("region", deployment.region(), 0);
+  }
+
   private String stage(int depth) {
     boolean outer = resolvingStage;
     resolvingStage = true;
