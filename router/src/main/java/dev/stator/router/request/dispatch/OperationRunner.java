@@ -239,8 +239,7 @@ public final class OperationRunner {
     /** False for the console and for requests of this process. */
     private final boolean mayHaveFaults;
 
-    private final ThrottledCalls.Attempt attempt;
-
+    private ThrottledCalls.@Nullable Attempt attempt;
     private byte[] body = new byte[0];
     private @Nullable Principal principal;
     private @Nullable RequestContext context;
@@ -251,7 +250,14 @@ public final class OperationRunner {
       this.mayHaveFaults = principal == null;
       this.request = request;
       this.entry = entry;
-      this.attempt = throttledCalls.attempt(request::header);
+    }
+
+    /** Only retries and throttled requests need it. The parts of a batch can ask concurrently. */
+    private synchronized ThrottledCalls.Attempt attempt() {
+      if (attempt == null) {
+        attempt = throttledCalls.attempt(request::header);
+      }
+      return attempt;
     }
 
     Reply execute() {
@@ -296,7 +302,7 @@ public final class OperationRunner {
           return tooLarge();
         }
         if (e.code().isThrottling()) {
-          attempt.throttled();
+          attempt().throttled();
         }
         if (context != null) {
           context.overloadCause(e.overloadCause());
@@ -363,7 +369,7 @@ public final class OperationRunner {
         return RequestIds.ofAttempt(request::header);
       }
       var id = RequestIds.of(caller, request::header, body, body.length);
-      if (!id.isNew() && attempt.hasNoEarlierEffect()) {
+      if (!id.isNew() && attempt().hasNoEarlierEffect()) {
         Objects.requireNonNull(context).markEarlierAttemptsThrottled();
       }
       return id;

@@ -65,7 +65,7 @@ class AllocationTest {
         2_500, "reading GetItem", reading("GetItem", "{'TableName':'Music','Key':" + KEY + "}"));
     router.call("PutItem", "{'TableName':'Music','Item':" + ITEM + "}");
     assertAtMost(
-        8_400,
+        8_200,
         "GetItem of 1 KB",
         router.repeated("GetItem", "{'TableName':'Music','Key':" + KEY + "}"));
   }
@@ -74,6 +74,6 @@ class AllocationTest {
   void aPutItem() {
     var put = "{'TableName':'Music','Item':" + ITEM + "}";
     assertAtMost(9_800, "reading PutItem", reading("PutItem", put));
-    assertAtMost(17_000, "PutItem of 1 KB", router.repeated("PutItem", put));
+    assertAtMost(16_600, "PutItem of 1 KB", router.repeated("PutItem", put));
   }
 }
