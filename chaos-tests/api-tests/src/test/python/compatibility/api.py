@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import select
 import ssl
 import time
 from collections.abc import Callable
@@ -22,23 +23,21 @@ class Response(NamedTuple):
     body: str
 
 
-def request(
-    port: int,
-    method: str,
-    path: str,
-    headers: Json | None = None,
-    body: str | None = None,
-    tls: ssl.SSLContext | None = None,
+def exchange(
+    connection: http.client.HTTPConnection, method: str, path: str, headers: Json | None, body: str | None
 ) -> Response:
-    connection = (
-        http.client.HTTPSConnection("127.0.0.1", port, timeout=TIMEOUT_SECONDS, context=tls)
-        if tls
-        else http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_SECONDS)
-    )
-    with contextlib.closing(connection):
+    try:
         connection.request(method, path, body, headers or {})
         reply = connection.getresponse()
         return Response(reply.status, reply.getheader("Content-Type", "").split(";")[0], reply.read().decode())
+    except Exception:
+        connection.close()
+        raise
+
+
+def request(port: int, method: str, path: str, headers: Json | None = None, body: str | None = None) -> Response:
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_SECONDS)) as connection:
+        return exchange(connection, method, path, headers, body)
 
 
 def parse(text: str | bytes) -> Json:
@@ -55,6 +54,15 @@ class Api:
         self.port = port
         self.clock = clock
         self.admin = admin
+        self.connection: http.client.HTTPSConnection | None = None
+
+    def secure_connection(self, tls: ssl.SSLContext) -> http.client.HTTPSConnection:
+        """Reuses one connection, because a TLS handshake costs the server far more than a request."""
+        if self.connection is None:
+            self.connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=TIMEOUT_SECONDS, context=tls)
+        elif self.connection.sock and select.select([self.connection.sock], [], [], 0)[0]:
+            self.connection.close()  # The server has closed it. The next request connects again.
+        return self.connection
 
     def date(self) -> str:
         return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(self.clock()))
@@ -68,7 +76,7 @@ class Api:
         headers = headers | {"Host": f"127.0.0.1:{self.port}", "X-Amz-Date": self.date()}
         headers.pop("Authorization", None)
         headers["Authorization"] = self.admin.authorization(method, path, headers, body or "", service)
-        return request(self.port, method, path, headers, body, self.admin.tls)
+        return exchange(self.secure_connection(self.admin.tls), method, path, headers, body)
 
     def call(self, operation: str, **members: Any) -> Json:
         """Like an SDK, repeats a request that gets ServiceUnavailable."""
