@@ -20,6 +20,7 @@ import dev.stator.chaos.workload.RegisterWorkload;
 import dev.stator.chaos.workload.ScanWorkload;
 import dev.stator.chaos.workload.SetWorkload;
 import dev.stator.chaos.workload.StreamWorkload;
+import dev.stator.chaos.workload.Workload;
 import dev.stator.chaos.workload.cache.CacheWorkload;
 import dev.stator.chaos.workload.transaction.SdkWorkload;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class Scenario implements AutoCloseable {
                     new Part<>(new StreamWorkload(), DynamoStore::streamed)),
                 SdkWorkload.all().stream()
                     .<Part<?>>map(workload -> new Part<DynamoStore>(workload, store -> store)))
-            .filter(part -> options.load().includes(part.workload().name()))
+            .filter(part -> runs(options, part.workload()))
             .toList();
     this.keys = new KeyRotation(cluster, options.seed());
     this.restores = options.restores() ? new RestoreCheck(cluster, options, runLog) : null;
@@ -92,6 +93,14 @@ final class Scenario implements AutoCloseable {
     this.vectors =
         options.vectors() ? new VectorCheck(cluster, options.reshapings(), runLog) : null;
     this.reshaper = new Reshaper(cluster.admin(), options.reshapings(), options.seed(), runLog);
+  }
+
+  /**
+   * Behind a proxy, every load has the counters, because they show a retry that is applied twice.
+   */
+  private static boolean runs(Options options, Workload<?> workload) {
+    return options.load().includes(workload.name())
+        || (options.proxy() != null && workload instanceof CounterWorkload);
   }
 
   void play() throws IOException, InterruptedException {
