@@ -30,6 +30,12 @@ record FencedStore(ObjectStore store, ReplacementFence fence) implements ObjectS
   }
 
   @Override
+  public void deleteBatch(List<String> names) throws IOException {
+    fence.requireNotReplaced();
+    store.deleteBatch(names);
+  }
+
+  @Override
   public InputStream get(String name) throws IOException {
     return store.get(name);
   }

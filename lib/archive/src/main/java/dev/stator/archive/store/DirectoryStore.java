@@ -107,7 +107,11 @@ public final class DirectoryStore implements ObjectStore {
   @Override
   public List<ListedObject> list(String prefix, String after, int limit) throws IOException {
     var objects = new ArrayList<ListedObject>();
-    walk(prefix, after, object -> objects.size() < limit && objects.add(object));
+    walk(
+        prefix,
+        after,
+        Math.clamp(limit, PAGE_SIZE, LISTING_BATCH_SIZE - 1) + 1,
+        object -> objects.size() < limit && objects.add(object));
     return objects;
   }
 
@@ -117,18 +121,19 @@ public final class DirectoryStore implements ObjectStore {
     walk(
         prefix,
         "",
+        LISTING_BATCH_SIZE,
         object -> {
           visitor.visit(object);
           return true;
         });
   }
 
-  private void walk(String prefix, String after, DirectoryListing.Visitor visitor)
+  private void walk(String prefix, String after, int batchSize, DirectoryListing.Visitor visitor)
       throws IOException {
     NameChecks.prefix(prefix);
     String directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);
     if (find(directory) != null) {
-      new DirectoryListing(tree, base, prefix, LISTING_BATCH_SIZE).walk(directory, after, visitor);
+      new DirectoryListing(tree, base, prefix, batchSize).walk(directory, after, visitor);
     }
   }
 
@@ -138,28 +143,30 @@ public final class DirectoryStore implements ObjectStore {
     if (find(prefix) == null) {
       return List.of();
     }
-    return new DirectoryListing(tree, base, prefix, Integer.MAX_VALUE)
-        .entries(prefix, "").stream()
-            .map(ListedObject::name)
-            .filter(name -> name.endsWith("/"))
-            .map(name -> name.substring(prefix.length(), name.length() - 1))
-            .sorted(NameChecks.UTF8_ORDER)
-            .toList();
+    return new DirectoryListing(tree, base, prefix, Integer.MAX_VALUE).subdirectories();
   }
 
   @Override
   public void delete(String name) throws IOException {
-    if (stat(name) == null) {
-      return;
+    deleteBatch(List.of(name));
+  }
+
+  @Override
+  public void deleteBatch(List<String> names) throws IOException {
+    var deleted = new ArrayList<Path>();
+    for (String name : names) {
+      if (stat(name) != null) {
+        var file = tree.resolve(base + name);
+        try {
+          Files.deleteIfExists(file);
+        } catch (AccessDeniedException e) {
+          throw DirectoryTree.denied(e);
+        }
+        removeEmptyParents(file);
+        deleted.add(file);
+      }
     }
-    var file = tree.resolve(base + name);
-    try {
-      Files.deleteIfExists(file);
-    } catch (AccessDeniedException e) {
-      throw DirectoryTree.denied(e);
-    }
-    removeEmptyParents(file);
-    tree.fsyncParents(file);
+    tree.fsyncParents(deleted);
   }
 
   private void removeEmptyParents(Path file) throws IOException {

@@ -12,6 +12,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -114,14 +116,20 @@ final class DirectoryTree {
   }
 
   /** Fsyncs every level, because a concurrent writer may have created one and not fsynced it. */
-  void fsyncParents(Path file) throws IOException {
-    var directory = file;
-    while (!directory.equals(root)) {
-      directory = parentOf(directory);
+  void fsyncParents(List<Path> files) throws IOException {
+    var directories = new LinkedHashSet<Path>();
+    for (var file : files) {
+      var directory = file;
+      while (!directory.equals(root)) {
+        directory = parentOf(directory);
+        directories.add(directory);
+      }
+    }
+    for (var directory : directories) {
       try {
         DurableFile.fsync(directory);
       } catch (NoSuchFileException e) {
-        // A concurrent delete removed it. The fsync of its parent covers that.
+        // A delete removed it. The fsync of its parent covers that.
       }
     }
   }

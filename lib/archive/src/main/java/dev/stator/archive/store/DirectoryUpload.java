@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +93,7 @@ final class DirectoryUpload extends ObjectUpload {
     for (int attempt = 1; ; attempt++) {
       try {
         stored = publish();
-        tree.fsyncParents(target);
+        tree.fsyncParents(List.of(target));
         return HexFormat.of().formatHex(md5);
       } catch (NoSuchFileException e) {
         // A concurrent delete removed the parent directory while it was empty.

@@ -110,12 +110,34 @@ public interface ObjectStore {
   /** Deletes an object if it exists. */
   void delete(String name) throws IOException;
 
+  /**
+   * Deletes up to {@link #PAGE_SIZE} objects in any order, with as few requests as the store
+   * allows. After a failure, any of them may remain.
+   */
+  default void deleteBatch(List<String> names) throws IOException {
+    for (String name : names) {
+      delete(name);
+    }
+  }
+
   /** Deletes all objects with a prefix, which must not be empty. This is not atomic. */
   default void deleteAll(String prefix) throws IOException {
     if (prefix.isEmpty()) {
       throw new IllegalArgumentException("the prefix is empty");
     }
-    forEach(prefix, object -> delete(object.name()));
+    var names = new ArrayList<String>();
+    forEach(
+        prefix,
+        object -> {
+          names.add(object.name());
+          if (names.size() == PAGE_SIZE) {
+            deleteBatch(List.copyOf(names));
+            names.clear();
+          }
+        });
+    if (!names.isEmpty()) {
+      deleteBatch(names);
+    }
   }
 
   /** Returns the object's path or URL, for messages. */

@@ -1,21 +1,32 @@
 package dev.stator.archive.store;
 
+import dev.stator.runtime.concurrent.Parallel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
+import software.amazon.awssdk.services.s3.model.DeletedObject;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 
 /** An object store below a prefix of an S3 bucket. */
 final class S3Store implements ObjectStore {
+  private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
   private static final String LISTING_PROBE = "listing-probe/";
   private static final int LISTING_PROBE_DELETIONS = 4;
+  private static final int PARALLEL_DELETES = 32;
 
   private final S3Connection connection;
   private final String bucket;
@@ -172,6 +183,47 @@ final class S3Store implements ObjectStore {
               request -> request.bucket(bucket).key(target.key()).expectedBucketOwner(owner)));
     } catch (MissingObjectException e) {
       // Amazon S3 reports success for a missing object, but some other services do not.
+    }
+  }
+
+  /**
+   * Some services lack DeleteObjects. Each object that it does not report as deleted therefore gets
+   * its own request, which also gives the reason for a refusal.
+   */
+  @Override
+  public void deleteBatch(List<String> names) throws IOException {
+    for (String name : names) {
+      NameChecks.name(name);
+    }
+    var deletedKeys = names.size() > 1 ? tryDeleteObjects(names) : Set.<String>of();
+    var remaining = names.stream().filter(name -> !deletedKeys.contains(base + name)).toList();
+    try {
+      Parallel.run(remaining.size(), PARALLEL_DELETES, i -> delete(remaining.get(i)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("The deletion in " + describe("") + " was interrupted.");
+    }
+  }
+
+  /** Returns the keys that the service reports as deleted. */
+  private Set<String> tryDeleteObjects(List<String> names) throws IOException {
+    var objects =
+        names.stream().map(name -> ObjectIdentifier.builder().key(base + name).build()).toList();
+    var request =
+        DeleteObjectsRequest.builder()
+            .bucket(bucket)
+            .expectedBucketOwner(owner)
+            .delete(delete -> delete.objects(objects))
+            .build();
+    try {
+      return target("").call(s3 -> s3.deleteObjects(request)).deleted().stream()
+          .map(DeletedObject::key)
+          .collect(Collectors.toSet());
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      LOG.debug("DeleteObjects failed, so each object gets its own request: {}", e.getMessage());
+      return Set.of();
     }
   }
 

@@ -156,18 +156,33 @@ class DirectoryStoreTest extends ObjectStoreContract {
 
   @Test
   void largeDirectoryIsListedInBatches() throws IOException {
-    var all = List.of("a", "b-1", "b/1", "b/2", "b/3", "b0", "c");
+    var all = List.of("a", "b-1-1", "b-1/1", "b-2", "b/1", "b/2", "b/3", "b0", "c/1");
     for (String name : all) {
       archive.put(name, CONTENT);
     }
     var tree = new DirectoryTree(path(""), new MountCheck(path(""), InstantSource.system()));
     var listing = new DirectoryListing(tree, "archive/", "", 2);
-    var visited = new ArrayList<ListedObject>();
 
-    listing.walk("", "", visited::add);
+    for (int i = 0; i <= all.size(); i++) {
+      var visited = new ArrayList<ListedObject>();
+      listing.walk("", i == 0 ? "" : all.get(i - 1), visited::add);
+      assertEquals(all.subList(i, all.size()), names(visited));
+    }
+    assertEquals(List.of("a", "b"), List.copyOf(listing.entries("", "", "").keySet()));
+  }
 
-    assertEquals(all, names(visited));
-    assertEquals(all.subList(0, 2), names(listing.entries("", "")));
+  /** Reading the attributes of a symbolic link fails the listing. */
+  @Test
+  void aListingReadsOnlyTheAttributesOfItsPage() throws IOException {
+    for (String name : List.of("d/2", "d/3")) {
+      archive.put(name, CONTENT);
+    }
+    for (String name : List.of("d/1", "d/4")) {
+      Files.createSymbolicLink(path("archive/" + name), path("archive/d/2"));
+    }
+
+    assertEquals(List.of("d/2"), names(archive.list("d/", "d/10", 1)));
+    assertCode(ObjectStoreException.ACCESS_DENIED, () -> archive.list("d/", "d/10", 3));
   }
 
   @Test

@@ -129,6 +129,16 @@ abstract class ObjectStoreContract {
   }
 
   @Test
+  void aBatchDeletesExactlyItsObjects() throws IOException {
+    for (String name : List.of("a/1", "a/10", "a/2/x", "a/3 +%41&<", "b")) {
+      archive.put(name, CONTENT);
+    }
+    archive.deleteBatch(List.of());
+    archive.deleteBatch(List.of("a/1", "a/2/x", "a/3 +%41&<", "absent"));
+    assertEquals(List.of("a/10", "b"), names(archive.list("")));
+  }
+
+  @Test
   void namesThatCouldLeaveTheStoreAreRejected() {
     for (String name :
         List.of(
@@ -147,6 +157,7 @@ abstract class ObjectStoreContract {
       assertCode(ObjectStoreException.INVALID_NAME, () -> archive.get(name));
       assertCode(ObjectStoreException.INVALID_NAME, () -> archive.list(name));
       assertCode(ObjectStoreException.INVALID_NAME, () -> archive.delete(name));
+      assertCode(ObjectStoreException.INVALID_NAME, () -> archive.deleteBatch(List.of("a", name)));
     }
     for (String bucket :
         List.of("", ".", "..", "../archive", "a/b", "/a", "a b", "arn:aws:s3:::a")) {

@@ -28,6 +28,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -200,6 +201,35 @@ class S3RequestsTest {
     assertTrue(failure.getMessage().contains(expected), failure.getMessage());
     assertFalse(failure.getMessage().contains("hunter2"), failure.getMessage());
     assertNull(failure.getCause());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, a b c, ''", "200, a c, b", "200, '', a b c", "501, '', a b c"})
+  void objectsThatABatchDoesNotReportAsDeletedAreDeletedSingly(
+      int status, String reported, String expected) throws IOException {
+    var single = new ConcurrentSkipListSet<String>();
+    serve(exchange -> {
+      if (exchange.getRequestMethod().equals("DELETE")) {
+        single.add(exchange.getRequestURI().getPath().replace("/backups/", ""));
+        reply(exchange, 204, "");
+      } else {
+        String keys = reported.replaceAll("\\w", "<Deleted><Key>$0</Key></Deleted>");
+        reply(
+            exchange,
+            status,
+            status == 200 ? "<DeleteResult>" + keys + "</DeleteResult>" : error("NotImplemented"));
+      }
+    });
+    stores.archive().deleteBatch(List.of("a", "b", "c"));
+    assertEquals(expected, String.join(" ", single));
+    assertEquals(1 + single.size(), requests.size());
+    assertTrue(requests.getFirst().containsKey("Content-MD5"));
+  }
+
+  @Test
+  void aRefusedBatchFails() throws IOException {
+    serve(exchange -> reply(exchange, 403, error("AccessDenied")));
+    assertEquals("S3AccessDenied", failure(() -> stores.archive().deleteBatch(List.of("a", "b"))));
   }
 
   @Test
