@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,16 +56,17 @@ final class ArchiveCollector {
   private static final long DELETED_BYTES_MAX = 2 << 20;
 
   private static final int RECORD_BYTES = 1_000;
+  private static final int PARALLEL_PASSES = 8;
 
   private final PitrCluster cluster;
   private final ArchiveRecords records;
   private final ArchiveLoop loop;
   private final FailureLog failures;
   private final Set<String> sealed = new HashSet<>();
-  private final Map<String, Pruned> pruned = new HashMap<>();
+  private final Map<String, RetentionWorker> workers = new HashMap<>();
+  private final Semaphore slots = new Semaphore(PARALLEL_PASSES, /* fair= */ true);
+  private final CleanupLag lag;
   private long sweepAtMillis;
-
-  private record Pruned(long stateSequence, long millis) {}
 
   ArchiveCollector(
       PitrCluster cluster, ArchiveRecords records, ArchiveLoop loop, FailureLog failures) {
@@ -72,6 +74,17 @@ final class ArchiveCollector {
     this.records = records;
     this.loop = loop;
     this.failures = failures;
+    this.lag = new CleanupLag(cluster::monotonicMillis);
+  }
+
+  /** Callable from any thread. */
+  CleanupLag lag() {
+    return lag;
+  }
+
+  /** Interrupts all passes. Call it after the last step. */
+  void stop() {
+    workers.values().forEach(RetentionWorker::stop);
   }
 
   void step() throws IOException, InterruptedException {
@@ -79,7 +92,7 @@ final class ArchiveCollector {
     archives.sort(Comparator.comparingLong(PitrArchive::endedMillis).reversed());
     var ids = archives.stream().map(PitrArchive::id).collect(Collectors.toSet());
     sealed.retainAll(ids);
-    pruned.keySet().retainAll(ids);
+    workers.entrySet().removeIf(each -> !ids.contains(each.getKey()) && each.getValue().stop());
     long deletedBytes = 0;
     for (var archive : archives) {
       if (archive.state() == State.DELETED) {
@@ -97,6 +110,8 @@ final class ArchiveCollector {
     if (used && cluster.time().isConfirmed() && cluster.monotonicMillis() >= sweepAtMillis) {
       sweepAtMillis = cluster.monotonicMillis() + GRACE_MILLIS;
       sweep();
+      // The sweep has deleted the expired archives that have no record.
+      lag.retain(ids);
       sweepAtMillis = cluster.monotonicMillis() + SWEEP_INTERVAL_MILLIS;
     }
   }
@@ -105,7 +120,14 @@ final class ArchiveCollector {
       throws IOException, InterruptedException {
     long now = cluster.time().earliestMillis();
     switch (archive.state()) {
-      case ACTIVE -> prune(archive, now);
+      case ACTIVE ->
+          workers
+              .computeIfAbsent(
+                  archive.id(),
+                  _ ->
+                      new RetentionWorker(
+                          cluster, loop, ArchiveLayout.of(archive), slots, lag, failures))
+              .step(archive);
       case EXTERNAL -> {
         // The record is the only place for what this cluster has found in another's archive.
         long lifetime =
@@ -120,6 +142,7 @@ final class ArchiveCollector {
         if (loop.isWriting(archive.id())) {
           return;
         }
+        lag.begin(archive.id(), archive.table().name());
         long expiry =
             archive.state() == State.DELETED ? archive.expiryMillis() : archive.endedMillis();
         if (!sealed.contains(archive.id())) {
@@ -139,33 +162,9 @@ final class ArchiveCollector {
             && expired) {
           purge(ArchiveLayout.of(archive));
         }
+        lag.end(archive.id());
       }
     }
-  }
-
-  private void prune(PitrArchive archive, long now) throws IOException {
-    var tip = loop.published(archive.id());
-    var last = pruned.get(archive.id());
-    if (tip == null
-        || (last != null
-            && last.stateSequence() == tip.head().stateSequence()
-            && Math.abs(now - last.millis()) < SWEEP_INTERVAL_MILLIS)
-        || hasLostState(archive, now)
-        || ArchiveRecords.inUse(cluster.image(), now).test(archive)) {
-      return;
-    }
-    ChainPruner.prune(cluster.store(), ArchiveLayout.of(archive), tip, now);
-    pruned.put(archive.id(), new Pruned(tip.head().stateSequence(), now));
-  }
-
-  /** Whether the state may omit intact objects. They are kept for the recovery period. */
-  private boolean hasLostState(PitrArchive archive, long now) {
-    // The tip can be newer than the caller's record.
-    var current = PitrProperties.find(cluster.image(), archive.tableKey(), archive.id());
-    return current == null
-        || current.integrity().damage().stream()
-            .anyMatch(
-                damage -> damage.isLost() && now - damage.foundMillis() < archive.recoveryMillis());
   }
 
   /** Returns false if a job reads the archive, or the record has changed. */
@@ -234,7 +233,10 @@ final class ArchiveCollector {
     long planned = sweepAtMillis;
     // If this fails, the next sweep finds the locator.
     sweepAtMillis = cluster.monotonicMillis() + GRACE_MILLIS;
+    String tableKey = layout.tableKey();
+    lag.begin(layout.archiveId(), tableKey.substring(tableKey.lastIndexOf('/') + 1));
     ChainPruner.purge(cluster.store(), layout);
+    lag.end(layout.archiveId());
     sweepAtMillis = planned;
     LOG.info("Deleted the expired archive {} of table {}", layout.archiveId(), layout.tableKey());
   }

@@ -20,14 +20,20 @@ final class PitrMetrics extends Collector {
   private final String memberId;
   private final FailureLog failures;
   private final Supplier<@Nullable PitrCluster> leading;
+  private final Supplier<@Nullable CleanupLag> cleanup;
 
   /** When this member first saw each archive that has no window, by ID. */
   private Map<String, Long> startedMillis = Map.of();
 
-  PitrMetrics(String memberId, FailureLog failures, Supplier<@Nullable PitrCluster> leading) {
+  PitrMetrics(
+      String memberId,
+      FailureLog failures,
+      Supplier<@Nullable PitrCluster> leading,
+      Supplier<@Nullable CleanupLag> cleanup) {
     this.memberId = memberId;
     this.failures = failures;
     this.leading = leading;
+    this.cleanup = cleanup;
   }
 
   @Override
@@ -63,6 +69,13 @@ final class PitrMetrics extends Collector {
                 "Failed steps of PITR archives, which are retried",
                 MEMBER)
             .addMetric(List.of(memberId), (double) failures.count());
-    return List.of(lag, failed);
+    var pending = cleanup.get();
+    var cleanupLag =
+        new GaugeMetricFamily(
+                "stator_control_plane_pitr_cleanup_lag_seconds",
+                "Longest time that the cleanup of a PITR archive has been due",
+                MEMBER)
+            .addMetric(List.of(memberId), pending == null ? 0 : pending.millis() / 1_000.0);
+    return List.of(lag, cleanupLag, failed);
   }
 }

@@ -6,6 +6,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.pitr.PitrSettings;
 import dev.stator.runtime.concurrent.Parallel;
+import dev.stator.runtime.health.Finding;
 import io.prometheus.client.Collector;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,15 +25,22 @@ public final class PitrService implements ControlService {
 
   private final FailureLog failures = new FailureLog();
   private final AtomicReference<@Nullable PitrCluster> leading = new AtomicReference<>();
+  private final AtomicReference<@Nullable CleanupLag> cleanup = new AtomicReference<>();
   private final PitrMetrics metrics;
 
   public PitrService(String memberId) {
-    this.metrics = new PitrMetrics(memberId, failures, leading::get);
+    this.metrics = new PitrMetrics(memberId, failures, leading::get, cleanup::get);
   }
 
   @Override
   public List<Collector> metrics() {
     return List.of(metrics);
+  }
+
+  @Override
+  public List<Finding> findings(DataServices services) {
+    var lag = cleanup.get();
+    return lag == null ? List.of() : lag.findings();
   }
 
   @Override
@@ -68,11 +76,14 @@ public final class PitrService implements ControlService {
               lookups.step();
             });
     leading.set(cluster);
+    cleanup.set(collector.lag());
     try {
       Parallel.run(steps.size(), steps.size(), i -> repeat(steps.get(i)));
     } finally {
       leading.compareAndSet(cluster, null);
+      cleanup.compareAndSet(collector.lag(), null);
       loop.stop();
+      collector.stop();
     }
   }
 

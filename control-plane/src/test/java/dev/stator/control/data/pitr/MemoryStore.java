@@ -24,7 +24,10 @@ final class MemoryStore implements ObjectStore {
   final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
   final AtomicInteger reads = new AtomicInteger();
   final AtomicInteger writes = new AtomicInteger();
+  final AtomicInteger listings = new AtomicInteger();
+  final AtomicInteger deletions = new AtomicInteger();
   boolean down;
+  boolean refusesDeletions;
 
   /** Asked before and after each write, so that a failed write may have taken effect. */
   BooleanSupplier writeFails = () -> false;
@@ -36,6 +39,10 @@ final class MemoryStore implements ObjectStore {
 
   List<String> names(String part) {
     return objects.keySet().stream().filter(name -> name.contains(part)).toList();
+  }
+
+  int calls() {
+    return reads.get() + writes.get() + listings.get() + deletions.get();
   }
 
   private void check(boolean write) throws IOException {
@@ -103,7 +110,8 @@ final class MemoryStore implements ObjectStore {
   @Override
   public List<ListedObject> list(String prefix, String after, int limit) throws IOException {
     check(false);
-    return objects.tailMap(prefix, true).entrySet().stream()
+    listings.incrementAndGet();
+    return objects.tailMap(after.compareTo(prefix) > 0 ? after : prefix, true).entrySet().stream()
         .takeWhile(each -> each.getKey().startsWith(prefix))
         .filter(each -> each.getKey().compareTo(after) > 0)
         .limit(limit)
@@ -127,8 +135,19 @@ final class MemoryStore implements ObjectStore {
 
   @Override
   public void delete(String name) throws IOException {
-    check(true);
-    objects.remove(name);
+    deleteBatch(List.of(name));
+  }
+
+  @Override
+  public void deleteBatch(List<String> names) throws IOException {
+    if (refusesDeletions || names.size() > PAGE_SIZE) {
+      throw new IOException("the deletion is refused");
+    }
+    deletions.incrementAndGet();
+    for (String name : names) {
+      check(true);
+      objects.remove(name);
+    }
   }
 
   @Override

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Segment(
     String previousId, ChainHead last, long mergedFiles, long writtenMillis, String files) {
+  /** A directory store reads all names for each page. */
+  private static final int LISTING_SIZE = 20 * ObjectStore.PAGE_SIZE;
+
   /** Returns the numbers at which segments start, from {@code first} on. */
   static NavigableSet<Long> list(ObjectStore store, ArchiveLayout layout, long first)
       throws IOException {
@@ -30,12 +33,12 @@ public record Segment(
     String after = layout.segment(first - 1);
     List<ListedObject> page;
     do {
-      page = store.list(layout.segments(), after, ObjectStore.PAGE_SIZE);
+      page = store.list(layout.segments(), after, LISTING_SIZE);
       for (var object : page) {
         after = object.name();
         starts.add(ArchiveLayout.sequenceOf(after, layout.segments()));
       }
-    } while (page.size() == ObjectStore.PAGE_SIZE);
+    } while (page.size() == LISTING_SIZE);
     return starts.tailSet(first, true);
   }
 
