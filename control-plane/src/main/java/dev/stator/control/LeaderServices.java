@@ -241,6 +241,8 @@ final class LeaderServices {
     register(new ClusterHealthMetrics(memberId, balancerLog, reports, member.clock()::millis));
     addLeaderFindings(Finding.Check.LOAD, _ -> LoadFindings.ofCpu(balancer));
     addLeaderFindings(Finding.Check.LOAD, _ -> LoadFindings.ofReplicas(member.metadata(), reports));
+    addLeaderFindings(
+        Finding.Check.LOAD, _ -> LoadFindings.ofPresplits(member.metadata(), reports));
     addMapFindings();
     startClock();
     startLeaderPlacement();

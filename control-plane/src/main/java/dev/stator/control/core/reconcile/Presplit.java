@@ -36,7 +36,7 @@ public final class Presplit {
 
   /** The origin of a table's initial split jobs. */
   public static String origin(TableRecord table) {
-    return "table " + ClusterCodec.tableKey(table);
+    return JobRecord.PRESPLIT + ClusterCodec.tableKey(table);
   }
 
   /**
@@ -95,13 +95,38 @@ public final class Presplit {
 
   /** Half of the limits is left for other splits and for drains. */
   private static boolean hasRoom(Metadata metadata, NodeReports reports) {
-    var image = metadata.image();
+    return metadata.replicas().total() < budget(metadata, reports);
+  }
+
+  /** Whether the room that is left may not suffice for more than one further table. */
+  public static boolean isShortOfRoom(Metadata metadata, NodeReports reports) {
+    return metadata.replicas().total() >= budget(metadata, reports) * 3 / 4;
+  }
+
+  private static long budget(Metadata metadata, NodeReports reports) {
     long limits =
-        image.nodes().values().stream()
+        metadata.image().nodes().values().stream()
             .filter(NodeRecord::takesReplicas)
             .mapToLong(node -> reports.replicasMax(node.nodeId()))
             .sum();
-    return metadata.replicas().total() < limits / 2;
+    return limits / 2;
+  }
+
+  /** Returns the active tables with too few partitions, while the nodes have no room for more. */
+  public static List<TableRecord> skipped(Metadata metadata, NodeReports reports) {
+    if (hasRoom(metadata, reports)) {
+      return List.of();
+    }
+    var image = metadata.image();
+    return image.tables().values().stream()
+        .filter(table -> table.status() == Status.ACTIVE && table.partitions() > 1)
+        .filter(table ->
+            Keyspace.tableRanges(table.schema()).stream()
+                    .flatMap(range -> image.partitionMap().overlapping(range).stream())
+                    .distinct()
+                    .count()
+                < table.partitions())
+        .toList();
   }
 
   private static long failures(Metadata metadata, TableRecord table, Bytes cut) {

@@ -4,6 +4,7 @@ import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.metadata.MetadataCommand.SubmitJob;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.nodes.NodeReports;
+import dev.stator.control.core.reconcile.Presplit;
 import dev.stator.control.core.reconcile.ReconcileContext.DeposedException;
 import dev.stator.control.placement.balance.policy.BalancerPolicy;
 import dev.stator.control.placement.balance.policy.Plan;
@@ -20,6 +21,7 @@ import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
 import dev.stator.model.cluster.ScanInterval;
 import dev.stator.model.heat.ClusterHeat;
+import dev.stator.model.settings.BalancerSettings;
 import dev.stator.model.settings.BalancerState;
 import dev.stator.proto.balancer.BalancerStatus;
 import io.prometheus.client.Collector;
@@ -41,6 +43,8 @@ import org.slf4j.LoggerFactory;
  * the policy needs a history of measurements to say what it would do. They run outside the
  * reconcile loop, which would confirm the leadership through the log for every round. A deposed
  * leader may therefore plan, but it cannot commit a job.
+ *
+ * <p>The exception is {@link LeftoverMerges}, which only a pause stops.
  */
 public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
@@ -57,6 +61,7 @@ public final class Balancer {
   private final BalancerMetrics metrics;
   private volatile History history = History.NONE;
   private volatile @Nullable Summary summary;
+  private LeftoverMerges leftovers = new LeftoverMerges();
 
   /** The control plane's log, as this member has it. */
   public interface ControlLog {
@@ -129,6 +134,7 @@ public final class Balancer {
           refused.add(action.job());
         }
       }
+      mergeLeftover(term, round);
     } catch (DeposedException e) {
       LOG.info("The balancer's round ends early: {}", e.getMessage());
     } catch (InterruptedException e) {
@@ -137,6 +143,23 @@ public final class Balancer {
     history =
         new History(term, state != BalancerState.AWAITING_UPGRADE, round.plan().memory(), refused);
     return INTERVAL;
+  }
+
+  private void mergeLeftover(long term, Round round) throws InterruptedException {
+    var metadata = log.metadata();
+    if (history.term() != term || BalancerSettings.PAUSED.get(metadata.image())) {
+      leftovers = new LeftoverMerges();
+      return;
+    }
+    var action =
+        leftovers.plan(
+            metadata,
+            round.snapshot().partitions(),
+            Presplit.isShortOfRoom(metadata, reports),
+            TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong()));
+    if (action != null) {
+      var _ = submit(term, action);
+    }
   }
 
   private @Nullable Summary summarize(long term, Round round) {

@@ -4,6 +4,7 @@ import static dev.stator.runtime.health.Finding.Check.LOAD;
 
 import dev.stator.control.core.metadata.Metadata;
 import dev.stator.control.core.nodes.NodeReports;
+import dev.stator.control.core.reconcile.Presplit;
 import dev.stator.control.core.reconcile.ReplicaCounts;
 import dev.stator.model.cluster.ReplicasPerNode;
 import dev.stator.runtime.health.Finding;
@@ -34,6 +35,17 @@ public final class LoadFindings {
       }
     }
     return findings;
+  }
+
+  public static List<Finding> ofPresplits(Metadata metadata, NodeReports reports) {
+    var tables = Presplit.skipped(metadata, reports);
+    return tables.isEmpty()
+        ? List.of()
+        : List.of(
+            LOAD.warning(
+                tables.stream().map(table -> "table " + table.name()).sorted().toList(),
+                "The table has fewer partitions than its throughput calls for. Pre-splitting has stopped, because the nodes hold half of their replica limit.",
+                "Merge unused partitions or add storage nodes. Then update the table, or split it with 'stator cluster split'."));
   }
 
   public static List<Finding> ofCpu(Balancer balancer) {

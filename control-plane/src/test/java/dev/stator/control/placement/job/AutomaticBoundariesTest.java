@@ -43,13 +43,12 @@ class AutomaticBoundariesTest extends ControlPlaneFixture {
   }
 
   @Test
-  void theBalancerCannotMergeInitialPreSplitOrOperatorPartitions() throws InterruptedException {
+  void theBalancerCannotMergeInitialOrOperatorPartitions() throws InterruptedException {
     cluster(3);
-    create("Music", 0x70000000, 2);
     submit(new JobSpec.Split(1, null, 0));
     control.settle();
     var partitions = List.copyOf(image().partitions().values());
-    assertEquals(7, partitions.size());
+    assertEquals(4, partitions.size());
 
     for (int i = 1; i < partitions.size(); i++) {
       var merge =

@@ -25,6 +25,9 @@ public record JobRecord(
   /** Starts the origin of the balancer's jobs. A space and the name of a rule follow. */
   public static final String BALANCER = "balancer";
 
+  /** Starts the origin of a table's pre-split jobs. The table's key follows. */
+  public static final String PRESPLIT = "table ";
+
   public enum State {
     RUNNING,
     DONE,

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param active all replicas were created; requests are served
  * @param adopted the partitions that were merged into it, directly or indirectly, oldest first. It
  *     serves requests for their IDs
- * @param automaticBoundary a split by the balancer chose {@code start}, so the balancer may merge
- *     this partition into the previous one
+ * @param automaticBoundary a split by the balancer or a pre-split chose {@code start}, so the
+ *     balancer may merge this partition into the previous one
  */
 public record PartitionRecord(
     long partitionId,

@@ -18,6 +18,9 @@ public final class ClusterVersion {
    */
   public static final int FENCED_JOBS = 3;
 
+  /** The first version in which the boundaries of a pre-split can be merged automatically. */
+  public static final int MERGEABLE_PRESPLITS = 5;
+
   /** Tests lower the newest version with this property, to run a cluster of mixed releases. */
   private static final String NEWEST_PROPERTY = "stator.test.newestVersion";
 

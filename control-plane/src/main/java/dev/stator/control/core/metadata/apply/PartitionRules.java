@@ -6,8 +6,10 @@ import dev.stator.control.core.metadata.MetadataCommand.SplitPartition;
 import dev.stator.control.core.metadata.MetadataResult;
 import dev.stator.control.core.metadata.MetadataResult.Done;
 import dev.stator.control.core.metadata.MetadataResult.Refused;
+import dev.stator.model.cluster.JobRecord;
 import dev.stator.model.cluster.JobSpec;
 import dev.stator.model.cluster.PartitionRecord;
+import dev.stator.model.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -126,8 +128,14 @@ final class PartitionRules {
             leastLeading(draft, parent),
             true,
             List.of(),
-            job.automatic()));
+            makesAutomaticBoundary(draft, job)));
     return DONE;
+  }
+
+  private static boolean makesAutomaticBoundary(MetadataDraft draft, JobRecord split) {
+    return split.automatic()
+        || (split.origin().startsWith(JobRecord.PRESPLIT)
+            && draft.clusterVersion() >= ClusterVersion.MERGEABLE_PRESPLITS);
   }
 
   /**
