@@ -5,6 +5,7 @@ import dev.stator.control.data.pitr.chain.ManifestChain.Tip;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.PropertyChange;
 import dev.stator.model.pitr.PitrArchive;
+import dev.stator.model.pitr.Window;
 import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.proto.pitr.PitrProperties;
 import java.io.IOException;
@@ -248,13 +249,34 @@ final class ArchiveLoop {
         index.put(archive.id(), tip.head());
       }
     }
-    index.flush();
+    flush(index, tips);
     boolean leads = publish(progress, tips, drained, ofAll);
     published.putAll(tips);
     ended.forEach(ArchiveWorker::confirm);
     if (leads) {
+      flush(index, tips);
       index.deleteMerged();
     }
+  }
+
+  /**
+   * Stores the index, and marks the heads that are far ahead of the map. Otherwise the next leader
+   * would take a round that follows an outage and was not published for an older copy of the map.
+   * The marks are removed right after the publication, so that such a copy is still detected.
+   */
+  private void flush(HeadIndex index, Map<String, Tip> tips) throws IOException {
+    var image = cluster.image();
+    long watermark = PitrProperties.watermarkMillis(image);
+    for (var archive : records.active(image)) {
+      var tip = tips.get(archive.id());
+      if (tip != null) {
+        long closed = tip.head().closedMillis();
+        boolean ahead =
+            archive.current() && closed - watermark > ArchiveWriter.AHEAD_OF_MAP_MILLIS_MAX;
+        index.setUnpublished(archive.id(), ahead ? new Window(watermark, closed) : null);
+      }
+    }
+    index.flush();
   }
 
   private static boolean hasOpenWindow(Tip tip) {

@@ -125,7 +125,7 @@ final class ArchiveWorker {
     incompleteRounds = 0;
     var current = writer;
     if (current == null || (current.isBroken() && current.stop())) {
-      current = ArchiveWriter.open(cluster, archive, heads.get(archive.id()));
+      current = ArchiveWriter.open(cluster, archive, heads);
       writer = current;
     }
     if (current.isBroken()) {

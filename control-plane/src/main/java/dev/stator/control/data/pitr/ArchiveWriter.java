@@ -11,6 +11,7 @@ import dev.stator.control.data.capture.Round;
 import dev.stator.control.data.pitr.chain.ArchiveLayout;
 import dev.stator.control.data.pitr.chain.ArchiveState;
 import dev.stator.control.data.pitr.chain.ChainHead;
+import dev.stator.control.data.pitr.chain.HeadIndex;
 import dev.stator.control.data.pitr.chain.Locator;
 import dev.stator.control.data.pitr.chain.ManifestChain;
 import dev.stator.control.data.pitr.chain.ManifestChain.Tip;
@@ -50,9 +51,10 @@ final class ArchiveWriter {
 
   /**
    * If the head index is further ahead of the map, the cluster was returned to an older copy of its
-   * directories, and the archive has changes that the table lacks.
+   * directories, and the archive has changes that the table lacks. The exception is the first round
+   * after an outage, until it is published; see {@link HeadIndex#isUnpublished}.
    */
-  private static final long AHEAD_OF_MAP_MILLIS_MAX = Duration.ofMinutes(2).toMillis();
+  static final long AHEAD_OF_MAP_MILLIS_MAX = Duration.ofMinutes(2).toMillis();
 
   /** A time that gains more than this on the monotonic time has jumped. */
   private static final long STEP_MILLIS_MAX = 15_000;
@@ -93,11 +95,9 @@ final class ArchiveWriter {
         gapMillis == 0 ? lastAdvance : new Reading(gapMillis, cluster.monotonicMillis());
   }
 
-  /**
-   * @param known the archive's entry in the head index
-   */
-  static ArchiveWriter open(PitrCluster cluster, PitrArchive archive, @Nullable ChainHead known)
+  static ArchiveWriter open(PitrCluster cluster, PitrArchive archive, HeadIndex heads)
       throws IOException, InterruptedException {
+    var known = heads.get(archive.id());
     var layout = ArchiveLayout.of(archive);
     Locator.growing(layout).write(cluster.store());
     var chain = openChain(cluster, archive, known);
@@ -121,7 +121,8 @@ final class ArchiveWriter {
       if (known == null || !chain.tip().head().accountsFor(publishedMillis)) {
         writer.endSpan("The object store lacks a part of its archive.");
       } else if (record.current()
-          && known.closedMillis() - publishedMillis > AHEAD_OF_MAP_MILLIS_MAX) {
+          && known.closedMillis() - publishedMillis > AHEAD_OF_MAP_MILLIS_MAX
+          && !heads.isUnpublished(archive.id(), PitrProperties.watermarkMillis(image))) {
         writer.endSpan("Its archive is newer than the cluster.");
       } else {
         chain.closeAt(publishedMillis);

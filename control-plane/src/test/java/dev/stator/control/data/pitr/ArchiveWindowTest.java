@@ -117,7 +117,7 @@ class ArchiveWindowTest {
     pitr.rounds(3);
     assertEquals(
         List.of(cluster.nowMillis, stuckAt), List.of(pitr.latest(healthy), pitr.latest(stuck)));
-    var metrics = new PitrMetrics("m", pitr.leader.failures(), () -> cluster).collect();
+    var metrics = new PitrMetrics("m", pitr.leader.failures(), () -> cluster, () -> null).collect();
     assertEquals(
         List.of(0.0, 20.0),
         metrics.getFirst().samples.stream().map(sample -> sample.value).toList());
@@ -138,7 +138,7 @@ class ArchiveWindowTest {
     cluster.unavailable.add("slow");
     pitr.writeAndRound(slow);
 
-    var writer = ArchiveWriter.open(cluster, record, pitr.leader.loop().heads().get(record.id()));
+    var writer = ArchiveWriter.open(cluster, record, pitr.leader.loop().heads());
 
     assertEquals(pitr.windows(slow), writer.tip().windows());
   }
@@ -202,6 +202,39 @@ class ArchiveWindowTest {
     pitr.rounds(2);
     String watermark = cluster.image().properties().get(PitrProperties.WATERMARK);
     pitr.writeAndAdvance(table, Duration.ofHours(1));
+    cluster.set(PitrProperties.WATERMARK, watermark);
+    pitr.failOver();
+    pitr.rounds(2);
+    assertEquals(2, pitr.windows(table).size());
+  }
+
+  @Test
+  void leadersThatFailToPublishAfterAnOutageLeaveNoGap() throws Exception {
+    var table = pitr.archivedTable("orders", 35);
+    pitr.rounds(2);
+    cluster.proposalFails = () -> true;
+    long duringOutage = pitr.writeAndAdvance(table, Duration.ofHours(22));
+    pitr.failOver();
+    pitr.writeAndAdvance(table, Duration.ofHours(1));
+    cluster.proposalFails = () -> false;
+    pitr.failOver();
+    pitr.rounds(2);
+
+    assertEquals(1, pitr.windows(table).size());
+    assertEquals(1, store.names("base.json").size());
+    pitr.assertRestores(table, duringOutage);
+    pitr.assertRestores(table, cluster.nowMillis);
+  }
+
+  @Test
+  void anUnpublishedRoundDoesNotHideAnOlderCopyOfTheCluster() throws Exception {
+    var table = pitr.archivedTable("orders", 35);
+    pitr.rounds(2);
+    String watermark = cluster.image().properties().get(PitrProperties.WATERMARK);
+    pitr.writeAndAdvance(table, Duration.ofHours(1));
+    cluster.proposalFails = () -> true;
+    pitr.writeAndAdvance(table, Duration.ofHours(1));
+    cluster.proposalFails = () -> false;
     cluster.set(PitrProperties.WATERMARK, watermark);
     pitr.failOver();
     pitr.rounds(2);

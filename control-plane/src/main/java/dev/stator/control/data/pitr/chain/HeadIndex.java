@@ -1,9 +1,12 @@
 package dev.stator.control.data.pitr.chain;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.stator.archive.file.CorruptObjectException;
 import dev.stator.archive.file.ManifestFiles;
 import dev.stator.archive.file.RotatingDocument;
 import dev.stator.archive.store.ObjectStore;
+import dev.stator.model.pitr.Window;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +32,10 @@ public final class HeadIndex {
   private final RotatingDocument object;
   private final Map<String, ChainHead> heads = new ConcurrentHashMap<>();
 
+  private final Map<String, Window> unpublished = new ConcurrentHashMap<>();
+
   private Map<String, ChainHead> stored = Map.of();
+  private Map<String, Window> storedUnpublished = Map.of();
 
   /**
    * A time after the last archived change. Every closed time is stored again when it passes this
@@ -37,8 +43,17 @@ public final class HeadIndex {
    */
   private long settledMillis;
 
-  /** The heads by archive ID. */
-  record Document(Map<String, ChainHead> heads) {}
+  /**
+   * @param heads by archive ID
+   * @param unpublished by archive ID, see {@link #setUnpublished}
+   */
+  record Document(
+      Map<String, ChainHead> heads,
+      @JsonInclude(Include.NON_EMPTY) Map<String, Window> unpublished) {
+    Document {
+      unpublished = unpublished == null ? Map.of() : unpublished;
+    }
+  }
 
   private HeadIndex(RotatingDocument object) {
     this.object = object;
@@ -57,6 +72,10 @@ public final class HeadIndex {
           throw new IOException("The control plane has just replaced " + store.describe(name));
         }
         document.heads().forEach(index::put);
+        document
+            .unpublished()
+            .forEach((id, period) ->
+                index.unpublished.merge(id, period, (a, b) -> a.toMillis() > b.toMillis() ? a : b));
       } catch (CorruptObjectException e) {
         LOG.error("Ignoring an index of PITR archives: {}", e.getMessage());
       }
@@ -78,15 +97,38 @@ public final class HeadIndex {
 
   public void remove(String archiveId) {
     heads.remove(archiveId);
+    unpublished.remove(archiveId);
+  }
+
+  /**
+   * Records that an archive's head is far ahead of the map only because the map has not published
+   * the latest round.
+   *
+   * @param period from the map's watermark to the head's closed time, or null to remove the record
+   */
+  public void setUnpublished(String archiveId, @Nullable Window period) {
+    unpublished.compute(archiveId, (_, _) -> period);
+  }
+
+  /** Whether a map with this watermark lacks only the round that produced the archive's head. */
+  public boolean isUnpublished(String archiveId, long watermarkMillis) {
+    var period = unpublished.get(archiveId);
+    var head = heads.get(archiveId);
+    return period != null
+        && head != null
+        && period.toMillis() == head.closedMillis()
+        && period.fromMillis() <= watermarkMillis;
   }
 
   /** Writes the object if a chain has changed, or if the stored closed times are old. */
   public synchronized void flush() throws IOException {
     var current = Map.copyOf(heads);
-    if (isStored(current)) {
+    var periods = Map.copyOf(unpublished);
+    if (isStored(current) && periods.equals(storedUnpublished)) {
       return;
     }
-    object.write(new Document(current));
+    object.write(new Document(current, periods));
+    storedUnpublished = periods;
     settledMillis =
         current.entrySet().stream()
             .filter(each ->

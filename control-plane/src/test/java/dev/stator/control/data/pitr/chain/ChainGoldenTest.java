@@ -80,7 +80,12 @@ class ChainGoldenTest {
     check(
         golden,
         "head index",
-        new HeadIndex.Document(Map.of("archive", head)),
+        new HeadIndex.Document(Map.of("archive", head), Map.of()),
+        HeadIndex.Document.class);
+    check(
+        golden,
+        "head index after an outage",
+        new HeadIndex.Document(Map.of("archive", head), Map.of("archive", new Window(1, 5_000))),
         HeadIndex.Document.class);
     golden.check(
         "record",
