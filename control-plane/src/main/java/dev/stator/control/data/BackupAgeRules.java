@@ -19,12 +19,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Reports data that no recent backup protects. The rules read only the cluster map. */
+/**
+ * Reports data that no recent backup protects, and backups that should be gone. The rules read only
+ * the cluster map.
+ */
 public final class BackupAgeRules {
   private static final Duration PITR_LAG_WARNING = Duration.ofSeconds(30);
 
   /** The same as in the alert rules. */
   private static final Duration PITR_LAG_FAILURE = Duration.ofMinutes(2);
+
+  private final BackupCleanupRules cleanup = new BackupCleanupRules();
 
   /** The archives of the last check by their text, so that only changed ones are decoded. */
   private Map<String, PitrArchive> decoded = Map.of();
@@ -50,6 +55,7 @@ public final class BackupAgeRules {
     var schedules = BackupSchedules.all(image);
     schedules.forEach(schedule -> findings.addAll(schedule(image, schedule, nowMillis)));
     findings.addAll(CoverageRules.check(image, schedules, nowMillis));
+    findings.addAll(cleanup.check(image, schedules, nowMillis));
     return findings;
   }
 

@@ -69,7 +69,11 @@ class BackupAgeRulesTest {
 
   /** Returns the record of a backup that a cluster has just started. */
   private static BackupRecord backup(ClusterImage cluster) {
-    var submission = BackupRequests.create(cluster, TABLE, "name", "", HOUR);
+    return backup(cluster, "");
+  }
+
+  private static BackupRecord backup(ClusterImage cluster, String schedule) {
+    var submission = BackupRequests.create(cluster, TABLE, "name", schedule, HOUR);
     var properties = cluster.propertySet();
     for (var change : submission.changes()) {
       properties = properties.with(change.key(), change.value());
@@ -172,6 +176,35 @@ class BackupAgeRulesTest {
     assertFinding(HOUR, "WARNING table Orders: Point-in-time recovery is disabled");
     enablePitr();
     assertFinding(HOUR, "");
+  }
+
+  @Test
+  void theLeftoversOfAScheduleOfAnEarlierReleaseAreNamed() {
+    var schedule = new BackupSchedule("hourly", List.of(), HOUR, HOUR, 2, 0);
+    var backup = backup(image, "hourly").with(BackupRecord.Status.AVAILABLE);
+    image = new ClusterImage("c", 1, Map.of(), new TreeMap<>(), Map.of()).withClusterVersion(5);
+    apply(BackupRecords.put(image, backup));
+    apply(BackupSchedules.add(schedule));
+    assertFinding(2 * HOUR, "");
+    assertFinding(
+        3 * HOUR,
+        "WARNING table Orders: Schedule hourly is from an earlier release, so it keeps 1 backup ");
+
+    apply(BackupSchedules.replace(image, schedule.withExpiresDeletedTables(true)));
+    assertFinding(4 * HOUR, "");
+  }
+
+  @Test
+  void aDeletionThatTakesOverAnHourIsReported() {
+    image = cluster("127.0.0.1");
+    var backup = backup(image).with(BackupRecord.Status.DELETING);
+    apply(BackupRecords.put(image, backup));
+    assertFinding(5 * HOUR, "");
+    assertFinding(6 * HOUR, "");
+    assertFinding(
+        7 * HOUR, "WARNING backup " + backup.id() + ": The backup was deleted over an hour ago");
+    apply(BackupRecords.remove(image, backup));
+    assertFinding(8 * HOUR, "");
   }
 
   private void enablePitr() {

@@ -211,6 +211,9 @@ public final class BackupSchedules {
       if (schedule.cluster()) {
         out.writeBooleanField("cluster", true);
       }
+      if (schedule.expiresDeletedTables()) {
+        out.writeBooleanField("expiresDeletedTables", true);
+      }
     });
   }
 
@@ -224,6 +227,7 @@ public final class BackupSchedules {
         tree.number("period"),
         (int) tree.number("keepCount"),
         tree.number("keepMillis"),
-        tree.flag("cluster"));
+        tree.flag("cluster"),
+        tree.flag("expiresDeletedTables"));
   }
 }

@@ -146,7 +146,8 @@ final class AddScheduleCommand implements Callable<Integer> {
           "The schedule needs a retention.", "Give --keep, --keep-for or both.");
     }
     if (keepCount != null && keepCount < 1) {
-      throw CommandFailure.usage("--keep must be at least 1.", "The newest backup is always kept.");
+      throw CommandFailure.usage(
+          "--keep must be at least 1.", "The newest backup of an existing table is always kept.");
     }
     return new BackupSchedule(
         name,

@@ -6,6 +6,7 @@ import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.BackupSchedules;
 import dev.stator.proto.tablebackup.ClusterBackupRecords;
+import dev.stator.proto.tablebackup.DeletedTables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,8 @@ public final class BackupScheduler implements ControlService {
           continue;
         }
         long now = time.nowMillis();
-        if (!schedules.isEmpty() && !ClusterBackupRecords.isRestoring(image)) {
+        if ((!schedules.isEmpty() || !DeletedTables.all(image).isEmpty())
+            && !ClusterBackupRecords.isRestoring(image)) {
           for (var step : SchedulePlanner.plan(image, time)) {
             if (services.change(step.changes())) {
               LOG.info("{}", step.description());

@@ -12,6 +12,7 @@ import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.model.tablebackup.ScheduledRun;
 import dev.stator.proto.tablebackup.BackupRecords;
 import dev.stator.proto.tablebackup.BackupSchedules;
+import dev.stator.proto.tablebackup.DeletedTables;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -55,11 +56,52 @@ final class SchedulePlanner {
       backups.add(backup);
       planner.damage.put(backup.id(), backup.check().problem());
     }
-    for (var schedule : BackupSchedules.all(image)) {
+    var schedules = BackupSchedules.all(image);
+    var deleted = planner.deletedTables(schedules, backups);
+    var deletedMillis = DeletedTables.all(image);
+    deletedMillis.keySet().retainAll(deleted.keySet());
+    for (var schedule : schedules) {
       planner.planRuns(schedule);
-      planner.planRetention(schedule, backups);
+      planner.planRetention(schedule, backups, deletedMillis);
     }
+    planner.planDeletionTimes(deleted);
     return planner.steps;
+  }
+
+  /** Returns the names of the deleted tables whose last backups will expire, by UUID. */
+  private Map<String, String> deletedTables(
+      List<BackupSchedule> schedules, List<BackupRecord> backups) {
+    var names = new HashMap<String, String>();
+    var expiring = schedules.stream().filter(BackupSchedule::expiresDeletedTables).toList();
+    if (!expiring.isEmpty() && image.clusterVersion() >= DeletedTables.SINCE_VERSION) {
+      for (var backup : DeletedTables.backupsOf(image, backups)) {
+        if (expiring.stream().anyMatch(schedule -> schedule.owns(backup, image.clusterId()))) {
+          names.put(backup.table().tableUuid(), backup.table().name());
+        }
+      }
+    }
+    return names;
+  }
+
+  /** A time in the future came from a wrong clock, and is replaced. */
+  private void planDeletionTimes(Map<String, String> deleted) {
+    var recorded = DeletedTables.all(image);
+    long latestMillis = time.latestMillis();
+    deleted.forEach((uuid, name) -> {
+      Long millis = recorded.remove(uuid);
+      if (millis == null || millis > latestMillis + BackupSchedule.CLOCK_TOLERANCE_MILLIS) {
+        steps.add(
+            new Step(
+                "Table " + name + " was deleted, so all its scheduled backups will expire",
+                List.of(DeletedTables.put(image, uuid, latestMillis))));
+      }
+    });
+    for (String uuid : recorded.keySet()) {
+      steps.add(
+          new Step(
+              "No schedule expires backups of the deleted table " + uuid + " any more",
+              List.of(DeletedTables.remove(image, uuid))));
+    }
   }
 
   private void planRuns(BackupSchedule schedule) {
@@ -134,18 +176,19 @@ final class SchedulePlanner {
         List.of(BackupSchedules.putRun(image, schedule, table, run.failed(why))));
   }
 
-  private void planRetention(BackupSchedule schedule, List<BackupRecord> backups) {
-    for (var backup : schedule.expired(backups, image.clusterId(), time.earliestMillis())) {
+  private void planRetention(
+      BackupSchedule schedule, List<BackupRecord> backups, Map<String, Long> deletedMillis) {
+    for (var backup :
+        schedule.expired(backups, image.clusterId(), deletedMillis, time.earliestMillis())) {
       if (!BackupRequests.isBeingRead(image, backup, time.earliestMillis())) {
         var changes = new ArrayList<>(List.of(BackupRequests.delete(image, backup, nowMillis)));
         // Someone may be deleting the newest backup, which would make this the last one.
         backups.stream()
-            .filter(other ->
-                other.schedule().equals(schedule.name())
-                    && other.clusterId().equals(backup.clusterId()))
+            .filter(other -> schedule.owns(other, backup.clusterId()))
             .filter(other -> other.table().tableUuid().equals(backup.table().tableUuid()))
             .filter(other -> other.status() == BackupRecord.Status.AVAILABLE)
             .max(Comparator.comparing(BackupRecord::id))
+            .filter(newest -> !newest.equals(backup))
             .ifPresent(newest -> changes.add(BackupRecords.put(image, newest)));
         add(schedule, "deleted the expired backup " + backup.arn(), changes);
       }

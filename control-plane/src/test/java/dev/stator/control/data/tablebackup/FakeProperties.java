@@ -74,6 +74,16 @@ final class FakeProperties implements PropertyWriter {
     return true;
   }
 
+  /** Replaces the tables by those of another map. */
+  void setTables(FakeProperties other) {
+    image =
+        other.image.withClusterVersion(image.clusterVersion()).withProperties(image.propertySet());
+  }
+
+  void setClusterVersion(int version) {
+    image = image.withClusterVersion(version);
+  }
+
   /** Submits a backup as CreateBackup does. */
   BackupRecord request(String table, String schedule, long nowMillis) {
     var submission =

@@ -12,7 +12,9 @@ import dev.stator.model.tablebackup.BackupRecord;
 import dev.stator.model.tablebackup.BackupSchedule;
 import dev.stator.proto.tablebackup.BackupRecords;
 import dev.stator.proto.tablebackup.BackupSchedules;
+import dev.stator.proto.tablebackup.DeletedTables;
 import java.time.LocalTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -116,10 +118,11 @@ class SchedulePlannerTest {
 
     var schedule = BackupSchedules.all(cluster.image()).getFirst();
     var oldest = cluster.available().getFirst();
-    assertEquals(List.of(), schedule.expired(List.of(oldest, damaged), "cluster", YEAR));
+    assertEquals(List.of(), schedule.expired(List.of(oldest, damaged), "cluster", Map.of(), YEAR));
     assertEquals(
         List.of(damaged, oldest),
-        schedule.expired(List.of(oldest, damaged, cluster.available().getLast()), "cluster", YEAR));
+        schedule.expired(
+            List.of(oldest, damaged, cluster.available().getLast()), "cluster", Map.of(), YEAR));
   }
 
   @Test
@@ -174,6 +177,101 @@ class SchedulePlannerTest {
     run(HOUR, null);
     run(HOUR + 1, null);
     assertEquals(List.of(HOUR, HOUR), times());
+  }
+
+  @Test
+  void aDeletedTableLosesOneBackupInEachPeriodAfterItsDeletion() {
+    addExpiring(3, 0);
+    for (int hour = 1; hour <= 3; hour++) {
+      run(hour * HOUR, null);
+    }
+    deleteTable();
+
+    var counts = new ArrayList<Integer>();
+    for (long millis : new long[] {0, HOUR - 1, HOUR, 2 * HOUR, 3 * HOUR - 1, 3 * HOUR}) {
+      run(YEAR + millis, null);
+      counts.add(times().size());
+    }
+
+    assertEquals(List.of(3, 3, 2, 1, 1, 0), counts);
+    assertEquals(Map.of(), DeletedTables.all(cluster.image()));
+  }
+
+  @Test
+  void theLastBackupOfADeletedTableStaysForTheWholeRetentionHoweverOldItIs() {
+    addExpiring(0, 5 * HOUR);
+    run(HOUR, null);
+    run(2 * HOUR, null);
+    run(YEAR, new DataJob.Failure("Code", "The store is full."));
+    deleteTable();
+
+    run(YEAR + HOUR, null);
+    run(YEAR + 6 * HOUR, null);
+    assertEquals(List.of(2 * HOUR), times());
+    run(YEAR + 6 * HOUR + 1, null);
+    assertEquals(List.of(), times());
+  }
+
+  @Test
+  void aScheduleOfAnEarlierReleaseKeepsTheBackupsThatAnotherOneExpires() {
+    addExpiring(1, 0);
+    var earlier =
+        new BackupSchedule("earlier", List.of(FakeProperties.tableKey("a")), HOUR, HOUR, 1, HOUR);
+    assertTrue(cluster.change(List.of(BackupSchedules.add(earlier))));
+    run(HOUR, null);
+    deleteTable();
+
+    run(2 * HOUR, null);
+    run(YEAR, null);
+
+    assertEquals(
+        List.of("earlier"), cluster.available().stream().map(BackupRecord::schedule).toList());
+  }
+
+  @Test
+  void beforeFinalizationADeletedTableKeepsItsBackups() {
+    cluster.setClusterVersion(4);
+    addExpiring(1, HOUR);
+    run(HOUR, null);
+    deleteTable();
+    run(2 * HOUR, null);
+    run(YEAR, null);
+    assertEquals(List.of(HOUR), times());
+    assertEquals(Map.of(), DeletedTables.all(cluster.image()));
+  }
+
+  @Test
+  void wrongClocksNeitherShortenNorProlongTheRetentionOfADeletedTable() {
+    addExpiring(1, 0);
+    run(HOUR, null);
+    deleteTable();
+    run(new ClusterTime(HOUR, HOUR, YEAR));
+    run(3 * HOUR, null);
+    run(new ClusterTime(YEAR, 3 * HOUR, YEAR));
+    assertEquals(List.of(HOUR), times());
+    run(4 * HOUR, null);
+    assertEquals(List.of(), times());
+  }
+
+  /** A metadata restore can bring a table back. */
+  @Test
+  void aTableThatExistsAgainKeepsItsLastBackup() {
+    addExpiring(1, HOUR);
+    run(HOUR, null);
+    deleteTable();
+    run(HOUR, null);
+    cluster.setTables(new FakeProperties("cluster", "a"));
+    run(YEAR, new DataJob.Failure("Code", "The store is full."));
+    assertEquals(List.of(HOUR), times());
+  }
+
+  private void addExpiring(int keepCount, long keepMillis) {
+    var schedule = add(List.of("a"), keepCount, keepMillis).withExpiresDeletedTables(true);
+    assertTrue(cluster.change(List.of(BackupSchedules.replace(cluster.image(), schedule))));
+  }
+
+  private void deleteTable() {
+    cluster.setTables(new FakeProperties("cluster"));
   }
 
   private BackupSchedule add(List<String> tables, int keepCount, long keepMillis) {

@@ -194,11 +194,15 @@ public final class BackupAdmin {
             "There is a limit of " + SCHEDULES_MAX + " schedules.",
             "One schedule can cover many tables.");
       }
-      return new Edit<>(List.of(BackupSchedules.add(schedule)), schedule);
+      var added = schedule.withExpiresDeletedTables(!schedule.cluster());
+      return new Edit<>(List.of(BackupSchedules.add(added)), added);
     });
   }
 
-  /** Replaces a schedule by one with the same name, unless it has changed since it was read. */
+  /**
+   * Replaces a schedule by one with the same name, unless it has changed since it was read. The
+   * rule for deleted tables stays as it was.
+   */
   public BackupSchedule replace(BackupSchedule expected, BackupSchedule changed) {
     return update(image -> {
       if (!BackupSchedules.all(image).contains(expected)) {
@@ -206,7 +210,8 @@ public final class BackupAdmin {
             "The schedule " + expected.name() + " was changed or removed in the meantime.",
             "Look at it again.");
       }
-      return new Edit<>(List.of(BackupSchedules.replace(image, changed)), changed);
+      var stored = changed.withExpiresDeletedTables(expected.expiresDeletedTables());
+      return new Edit<>(List.of(BackupSchedules.replace(image, stored)), stored);
     });
   }
 

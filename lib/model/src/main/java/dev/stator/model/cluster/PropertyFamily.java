@@ -119,7 +119,8 @@ public enum PropertyFamily {
       6,
       "Remove backup schedules, or let them cover fewer tables.",
       key("backup-schedule/", ROUTER, "BackupSchedules"),
-      tableKey("backup-schedule/", ROUTER, "BackupSchedules")),
+      tableKey("backup-schedule/", ROUTER, "BackupSchedules"),
+      key("backup-deleted-table/", CONTROL_PLANE, "DeletedTables")),
 
   DATA_JOBS(
       Content.STATE,

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * When to back up which tables, and how long to keep the backups. Stored in the cluster property
@@ -17,6 +18,8 @@ import java.util.List;
  * @param keepCount how many backups of each table to keep, or 0 for no limit
  * @param keepMillis how long to keep a backup, or 0 for no limit
  * @param cluster whether each run makes one cluster backup instead of a backup of each table
+ * @param expiresDeletedTables whether retention also removes the last backups of deleted tables. It
+ *     is false for a schedule that a release before 0.5.0 added.
  */
 public record BackupSchedule(
     String name,
@@ -25,7 +28,8 @@ public record BackupSchedule(
     long periodMillis,
     int keepCount,
     long keepMillis,
-    boolean cluster) {
+    boolean cluster,
+    boolean expiresDeletedTables) {
   /** Starts the property key of every schedule. */
   public static final String PREFIX = "backup-schedule/";
 
@@ -44,6 +48,18 @@ public record BackupSchedule(
     }
   }
 
+  /** Creates a schedule that keeps the last backups of deleted tables. */
+  public BackupSchedule(
+      String name,
+      List<String> tables,
+      long firstMillis,
+      long periodMillis,
+      int keepCount,
+      long keepMillis,
+      boolean cluster) {
+    this(name, tables, firstMillis, periodMillis, keepCount, keepMillis, cluster, false);
+  }
+
   /** Creates a schedule that backs up each table on its own. */
   public BackupSchedule(
       String name,
@@ -53,6 +69,16 @@ public record BackupSchedule(
       int keepCount,
       long keepMillis) {
     this(name, tables, firstMillis, periodMillis, keepCount, keepMillis, false);
+  }
+
+  public BackupSchedule withExpiresDeletedTables(boolean expires) {
+    return new BackupSchedule(
+        name, tables, firstMillis, periodMillis, keepCount, keepMillis, cluster, expires);
+  }
+
+  /** Whether this schedule made a backup in a cluster. */
+  public boolean owns(BackupRecord backup, String clusterId) {
+    return backup.schedule().equals(name) && backup.clusterId().equals(clusterId);
   }
 
   /** Returns how many runs the retention keeps. */
@@ -80,7 +106,14 @@ public record BackupSchedule(
       return this;
     }
     return new BackupSchedule(
-        name, tables, firstMillis % periodMillis, periodMillis, keepCount, keepMillis, cluster);
+        name,
+        tables,
+        firstMillis % periodMillis,
+        periodMillis,
+        keepCount,
+        keepMillis,
+        cluster,
+        expiresDeletedTables);
   }
 
   /** Returns the time of the first run after {@code millis}. */
@@ -102,15 +135,24 @@ public record BackupSchedule(
 
   /**
    * Returns the backups that retention removes. Only complete backups that this schedule made in
-   * this cluster count, and the newest one of each table always stays. A backup with a future date
-   * neither expires nor displaces another. A damaged one displaces none, and expires only after a
-   * newer intact one exists.
+   * this cluster count, and the newest one of each existing table always stays. A backup with a
+   * future date neither expires nor displaces another. A damaged one displaces none, and expires
+   * only after a newer intact one exists.
+   *
+   * <p>For a deleted table, each period since the deletion counts as a newer backup, and the age of
+   * the newest backup counts from the deletion. That backup therefore stays for the whole
+   * retention, however old it was.
+   *
+   * @param deletedMillis when each deleted table was found to be gone, by UUID
    */
-  public List<BackupRecord> expired(List<BackupRecord> backups, String clusterId, long nowMillis) {
+  public List<BackupRecord> expired(
+      List<BackupRecord> backups,
+      String clusterId,
+      Map<String, Long> deletedMillis,
+      long nowMillis) {
     var newestFirst =
         backups.stream()
-            .filter(
-                backup -> backup.schedule().equals(name) && backup.clusterId().equals(clusterId))
+            .filter(backup -> owns(backup, clusterId))
             .filter(BackupRecord::isStored)
             .filter(backup -> retentionStartMillis(backup) <= nowMillis + CLOCK_TOLERANCE_MILLIS)
             .sorted(Comparator.comparing(BackupRecord::id).reversed())
@@ -123,9 +165,13 @@ public record BackupSchedule(
       if (backup.status() == BackupRecord.Status.AVAILABLE) {
         seenByTable.put(table, rank);
       }
-      boolean tooMany = keepCount > 0 && rank > keepCount;
-      boolean tooOld = keepMillis > 0 && nowMillis - retentionStartMillis(backup) > keepMillis;
-      if (rank > 1 && (tooMany || tooOld)) {
+      Long deleted = expiresDeletedTables ? deletedMillis.get(table) : null;
+      long missedRuns = deleted == null ? 0 : Math.max(0, nowMillis - deleted) / periodMillis;
+      long startMillis =
+          Math.max(retentionStartMillis(backup), deleted != null && rank == 1 ? deleted : 0);
+      boolean tooMany = keepCount > 0 && rank + missedRuns > keepCount;
+      boolean tooOld = keepMillis > 0 && nowMillis - startMillis > keepMillis;
+      if ((rank > 1 || deleted != null) && (tooMany || tooOld)) {
         expired.add(backup);
       }
     }
