@@ -33,6 +33,8 @@ public final class MetadataArchiver implements ControlService {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataArchiver.class);
   private static final Duration OBSERVE_PAUSE = Duration.ofMillis(50);
   private static final Duration STORE_INTERVAL = Duration.ofMillis(500);
+
+  /** Also bounds the versions of a period's head in a versioned bucket. */
   private static final Duration PERIOD_MAX = Duration.ofDays(1);
 
   /** Bounds the changes of a period, and so also those that wait in memory. */
@@ -145,8 +147,8 @@ public final class MetadataArchiver implements ControlService {
               || chars > PERIOD_CHARS_MAX
               || writes >= PERIOD_WRITES_MAX
               || nowMillis < observedMillis - ClusterTime.TOLERANCE_MILLIS
-              || (chars > 0
-                  && waiting.isEmpty()
+              || (waiting.isEmpty()
+                  && failure.isEmpty()
                   && nowMillis - startMillis > PERIOD_MAX.toMillis());
       if (!ended) {
         waiting.addAll(added);
