@@ -79,7 +79,7 @@ class AutoRejoinTest {
       awaitReady(id);
       assertEquals(ALL, member(id).voters().stream().sorted().toList());
       assertTrue(isStarted(id));
-      assertTrue(supervisor(id).joined().toCompletableFuture().isDone());
+      Await.until(id + " has joined", () -> supervisor(id).joined().toCompletableFuture().isDone());
     }
     for (String id : ALL) {
       Await.until("all nodes", () -> member(id).image().nodes().keySet().containsAll(nodes));
@@ -178,6 +178,7 @@ class AutoRejoinTest {
   void aSecondProcessWithAMembersIdTakesNoVoteAway() throws Exception {
     formCluster();
     String id = ALL.stream().filter(each -> !member(each).leads()).findFirst().orElseThrow();
+    supervisor(id).drain(Await.TIMEOUT); // It must never lead, because the copy does not call it.
     var self = TestControlPlane.newPeer(id);
     var listed = peers.stream().map(each -> each.id().equals(id) ? self : each).toList();
     var config = TestControlPlane.autoRejoinConfig(self, folder.resolve("copy"), listed);
@@ -215,7 +216,7 @@ class AutoRejoinTest {
       start("c3");
       Await.until("repeated requests", () -> voteRequests.get() > 3 || isStarted("c3"));
       assertFalse(isStarted("c3"));
-      assertTrue(waitsFor("c3", "is rejoining"));
+      awaitWaiting("c3", "is rejoining");
     }
   }
 
