@@ -2,7 +2,6 @@ package dev.stator.api.lifecycle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.HostPort;
 import dev.stator.client.support.http.ClientSecurity;
@@ -67,18 +66,16 @@ class SharedSettingsTest {
         "CreateTable",
         ",'BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'S'}]");
     IntStream.range(0, 3).forEach(this::awaitTable);
-    var healthy = doctor();
-    assertTrue(
-        healthy.output().contains("no server reports a different setting"), healthy.output());
+    awaitDoctor("no server reports a different setting");
 
     var added = router("--account 000000000000");
+    added.awaitReady();
     added.process().awaitOutput("The router finds no tables");
-    var failed = doctor();
+    var failed = awaitDoctor("The router finds no tables");
     assertEquals(1, failed.exitCode(), failed.output());
-    assertTrue(failed.output().contains("The router finds no tables"), failed.output());
 
     List.of(first, second, third).forEach(Server::close);
-    router("");
+    router(""); // Without servers, it is ready only until it detects its isolation.
     awaitTable(3);
   }
 
@@ -90,9 +87,7 @@ class SharedSettingsTest {
   }
 
   private Server router(String flags) throws IOException {
-    var router = start(3, ("router --control-plane " + list(0, 1, 2) + " " + flags).strip());
-    router.awaitReady();
-    return router;
+    return start(3, ("router --control-plane " + list(0, 1, 2) + " " + flags).strip());
   }
 
   /** Replaces the machine's process, and keeps its directory. */
@@ -114,9 +109,20 @@ class SharedSettingsTest {
         .collect(Collectors.joining(","));
   }
 
-  private TestProcess.Result doctor() {
-    return TestProcess.run(
-        TestProcess.stator("doctor", "--json", "--control-plane", list(0, 1, 2)));
+  /** The doctor omits a router until that has connected to the leader in the background. */
+  private TestProcess.Result awaitDoctor(String text) {
+    var results = new ArrayList<TestProcess.Result>();
+    Await.until(
+        "the doctor reports: " + text,
+        () -> {
+          var result =
+              TestProcess.run(
+                  TestProcess.stator("doctor", "--json", "--control-plane", list(0, 1, 2)));
+          System.out.println(result.output());
+          results.add(result);
+          return result.output().contains(text);
+        });
+    return results.getLast();
   }
 
   private void awaitTable(int machine) {
