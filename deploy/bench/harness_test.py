@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import tempfile
 import threading
 import unittest
@@ -12,7 +13,7 @@ from pathlib import Path
 from typing import cast
 from unittest import mock
 
-from harness import dynamodb, manual, method
+from harness import dynamodb, manual, method, processes
 from harness.builds import find_build, with_aot_cache
 from harness.load import CHOOSE_NEXT, KEY, Endpoint, Load, Sample
 from harness.processes import BenchmarkError, Cpu, Servers
@@ -113,6 +114,16 @@ class ResultsTest(unittest.TestCase):
             self.assertTrue(with_aot_cache(build).has_aot_cache)
             self.assertEqual(expected, len(trainings.read_text()))
         self.assertFalse(build.has_aot_cache)
+
+
+class PortsTest(unittest.TestCase):
+    def test_a_chosen_port_is_claimed_before_a_server_binds_it(self) -> None:
+        first = processes.free_ports()
+        with socket.socket(type=socket.SOCK_DGRAM) as claim, self.assertRaises(OSError):
+            claim.bind(("127.0.0.1", first))
+        processes.UNUSED_PORT_BLOCKS.append(first)
+        self.assertNotEqual(first, processes.free_ports())
+        socket.create_server(("127.0.0.1", first)).close()
 
 
 @contextmanager

@@ -18,6 +18,8 @@ STARTED = time.monotonic()
 STOP_SECONDS = 10
 PORT_BLOCK = 10
 UNUSED_PORT_BLOCKS = random.sample(range(10_000, 20_000, PORT_BLOCK), 1000)  # below the ports of outgoing connections
+CLAIMED_BLOCKS_MAX = 20  # bounds the open files; older blocks are in use or no longer needed
+PORT_CLAIMS: list[ExitStack] = []
 
 
 class BenchmarkError(Exception):
@@ -46,12 +48,20 @@ def require(program: str, installation: str) -> str:
 
 
 def free_ports() -> int:
-    """Returns the first of PORT_BLOCK consecutive free ports."""
+    """Returns the first of PORT_BLOCK consecutive free ports.
+
+    A server binds its ports some time after they are chosen. Stator and its tests therefore claim a port by holding the UDP
+    port of the same number, and so does this function.
+    """
     while True:
         first = UNUSED_PORT_BLOCKS.pop()
         with suppress(OSError), ExitStack() as sockets:
             for port in range(first, first + PORT_BLOCK):
-                sockets.enter_context(socket.create_server(("127.0.0.1", port)))
+                sockets.enter_context(socket.socket(type=socket.SOCK_DGRAM)).bind(("127.0.0.1", port))
+                socket.create_server(("127.0.0.1", port)).close()
+            PORT_CLAIMS.append(sockets.pop_all())
+            if len(PORT_CLAIMS) > CLAIMED_BLOCKS_MAX:
+                PORT_CLAIMS.pop(0).close()
             return first
 
 
