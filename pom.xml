@@ -302,6 +302,21 @@
   </build>
 
   <profiles>
+    <!-- Without ./build, Maven runs the quick tier. -->
+    <profile>
+      <id>quick-tier</id>
+      <activation><property><name>!stator.test.tier</name></property></activation>
+      <properties>
+        <excludedGroups>slow,soak</excludedGroups>
+        <stator.test.oneLayout>true</stator.test.oneLayout>
+      </properties>
+    </profile>
+    <!-- -Dtest also finds @Slow tests. This profile must follow the one that it overrides. -->
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><excludedGroups>soak</excludedGroups></properties>
+    </profile>
     <!-- Stator replaces final fields of Ratis (JEP 500). JDK 25 rejects this option. -->
     <profile>
       <id>jdk-26</id>

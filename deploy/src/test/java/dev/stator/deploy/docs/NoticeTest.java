@@ -3,6 +3,7 @@ package dev.stator.deploy.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.stator.testing.Checkout;
+import dev.stator.testing.ServerJars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -15,7 +16,7 @@ class NoticeTest {
   @Test
   void everyShippedLibraryIsListed() throws IOException {
     var listed = listedArtifacts().asMatchPredicate();
-    try (var jars = Files.list(Checkout.ROOT.resolve("deploy/target/stator/lib"))) {
+    try (var jars = Files.list(ServerJars.require().resolve("lib"))) {
       var unlisted =
           jars.map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
               .filter(artifact -> !isStatorModule(artifact) && !listed.test(artifact))

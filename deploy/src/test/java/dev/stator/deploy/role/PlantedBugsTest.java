@@ -2,7 +2,7 @@ package dev.stator.deploy.role;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.stator.testing.Checkout;
+import dev.stator.testing.ServerJars;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class PlantedBugsTest extends RoleFixture {
 
   @Test
   void theFlagIsAcceptedInABuiltCheckout() {
-    System.setProperty(HOME, Checkout.ROOT.resolve("deploy/target/stator").toString());
+    System.setProperty(HOME, ServerJars.require().toString());
 
     assertEquals("halt", check(NODE_A + " --planted-bug halt").value("planted-bug"));
   }

@@ -1,6 +1,9 @@
 package dev.stator.deploy.setup;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +31,50 @@ class BuildScriptTest extends ScriptFixture {
   void theWrapperReplacesAnUnsuitableMaven(String version, String chosen) throws IOException {
     maven(version);
     assertContains(run("bash build library", 0), chosen + " install ");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ItemTest                   | lib/model        | false
+          dev.a.Item*#method         | lib/model        | false
+          dev/a/*Test                | lib/model,router | false
+          ItemTest, ScanTest.java    | lib/model,router | false
+          ServerTest                 | deploy           | true
+          ItemTest,ApiTest           | lib/model,chaos-tests/api-tests | true
+          ItemTest,UnknownTest       |                  | true
+          !ItemTest                  |                  | true
+          """)
+  void onlyBuildsWhatItsTestsNeed(String pattern, String modules, boolean packages)
+      throws IOException {
+    write("lib/model/src/test/java/dev/a/ItemTest.java", "");
+    write("router/src/test/java/dev/a/ScanTest.java", "");
+    write("deploy/src/test/java/dev/b/ServerTest.java", "LocalStator.singleNode()");
+    write("chaos-tests/api-tests/src/test/java/dev/b/ApiTest.java", "");
+    String output = runTests("test --only '" + pattern + "'");
+    var selected = Pattern.compile("-pl (\\S+) -am -Dtest=").matcher(output);
+    assertEquals(modules, selected.find() ? selected.group(1) : null, output);
+    assertEquals(packages, output.contains(" package "), output);
+    assertEquals(!packages, output.contains("-Dstator.test.checkJars"), output);
+  }
+
+  /** Without this property, pom.xml and {@code DefaultTier} would select the quick tier. */
+  @ParameterizedTest
+  @CsvSource({"test, 1", "integration, 2", "soak, 1"})
+  void everyRunNamesItsTier(String tier, int runs) throws IOException {
+    var commands =
+        runTests(tier).lines().filter(line -> line.matches("installed.* test .*")).toList();
+    assertEquals(runs, commands.size(), commands::toString);
+    commands.forEach(command -> assertContains(command, " -Dstator.test.tier=" + tier + " "));
+  }
+
+  private String runTests(String arguments) throws IOException {
+    maven("Apache Maven 3.9.0");
+    program("deploy/bin/stator", ":");
+    write(".ci/test-summary.awk", "");
+    return run("bash build " + arguments, 0);
   }
 
   private void maven(String version) throws IOException {

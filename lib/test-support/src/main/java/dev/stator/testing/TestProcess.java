@@ -64,6 +64,7 @@ public final class TestProcess implements AutoCloseable {
 
   /** Prepares a {@code stator} command that runs the distribution built from this checkout. */
   public static ProcessBuilder stator(String... arguments) {
+    ServerJars.require();
     var command = new ArrayList<>(List.of(arguments));
     command.addFirst(Checkout.LAUNCHER.toString());
     return command(command);
