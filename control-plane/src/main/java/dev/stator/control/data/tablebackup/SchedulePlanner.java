@@ -75,7 +75,10 @@ final class SchedulePlanner {
     var expiring = schedules.stream().filter(BackupSchedule::expiresDeletedTables).toList();
     if (!expiring.isEmpty() && image.clusterVersion() >= DeletedTables.SINCE_VERSION) {
       for (var backup : DeletedTables.backupsOf(image, backups)) {
-        if (expiring.stream().anyMatch(schedule -> schedule.owns(backup, image.clusterId()))) {
+        if (expiring.stream()
+            .anyMatch(schedule ->
+                schedule.owns(backup, image.clusterId())
+                    && schedule.expiresAfterDeletion(backup))) {
           names.put(backup.table().tableUuid(), backup.table().name());
         }
       }

@@ -229,6 +229,23 @@ class SchedulePlannerTest {
   }
 
   @Test
+  void aScheduleWithAReusedNameKeepsTheLastBackupOfATableThatItDoesNotList() {
+    add(List.of("a"), 1, 0);
+    run(HOUR, null);
+    deleteTable();
+    var reused =
+        new BackupSchedule("hourly", List.of(FakeProperties.tableKey("b")), HOUR, HOUR, 1, 0)
+            .withExpiresDeletedTables(true);
+    assertTrue(cluster.change(List.of(BackupSchedules.replace(cluster.image(), reused))));
+
+    run(2 * HOUR, null);
+    run(YEAR, null);
+
+    assertEquals(List.of(HOUR), times());
+    assertEquals(Map.of(), DeletedTables.all(cluster.image()));
+  }
+
+  @Test
   void beforeFinalizationADeletedTableKeepsItsBackups() {
     cluster.setClusterVersion(4);
     addExpiring(1, HOUR);

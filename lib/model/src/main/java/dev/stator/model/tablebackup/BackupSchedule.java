@@ -81,6 +81,18 @@ public record BackupSchedule(
     return backup.schedule().equals(name) && backup.clusterId().equals(clusterId);
   }
 
+  /**
+   * Whether a backup may expire as the last one of a deleted table. A removed schedule of the same
+   * name can have left backups of other tables.
+   */
+  public boolean expiresAfterDeletion(BackupRecord backup) {
+    var table = backup.table();
+    return expiresDeletedTables
+        && (tables.isEmpty()
+            || tables.contains(
+                ClusterImage.tableKey(table.account(), table.region(), table.name())));
+  }
+
   /** Returns how many runs the retention keeps. */
   public long keptRuns() {
     long byAge = keepMillis == 0 ? Long.MAX_VALUE : keepMillis / periodMillis + 1;
@@ -165,7 +177,7 @@ public record BackupSchedule(
       if (backup.status() == BackupRecord.Status.AVAILABLE) {
         seenByTable.put(table, rank);
       }
-      Long deleted = expiresDeletedTables ? deletedMillis.get(table) : null;
+      Long deleted = expiresAfterDeletion(backup) ? deletedMillis.get(table) : null;
       long missedRuns = deleted == null ? 0 : Math.max(0, nowMillis - deleted) / periodMillis;
       long startMillis =
           Math.max(retentionStartMillis(backup), deleted != null && rank == 1 ? deleted : 0);
