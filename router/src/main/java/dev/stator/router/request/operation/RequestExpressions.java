@@ -47,6 +47,11 @@ public final class RequestExpressions {
     return read;
   }
 
+  /** For an action of a transaction, in which DynamoDB ignores placeholders without expression. */
+  public static RequestExpressions ofTransactionAction(Members action, Expressions expressions) {
+    return new RequestExpressions(action, expressions);
+  }
+
   /** Reads the projection of a read by key, in either form. Returns null for the whole item. */
   public static @Nullable Projection keyReadProjection(Members members, Expressions expressions) {
     var compiled = of(members, expressions, WITHOUT_VALUES, LEGACY_PROJECTION);

@@ -96,6 +96,19 @@ class TransactWriteItemsTest {
   }
 
   @Test
+  void acceptsPlaceholdersOnlyInAnActionWithoutExpression() {
+    String names = ",'ExpressionAttributeNames':{'#v':'version'}";
+    String values = ",'ExpressionAttributeValues':{':v':{'N':'1'}}";
+    items.put(item("unused", 1)).ok();
+    tx.write(tx.action("Delete", "unused", names + values)).is("{}");
+    items.get("unused").is("{}");
+    var refused =
+        tx.write(
+            tx.action("Delete", "unused", names + ",'ConditionExpression':'attribute_exists(pk)'"));
+    assertTrue(refused.message().contains("unused in expressions"), refused.message());
+  }
+
+  @Test
   void takesOneHundredActions() {
     tx.write(times(100, i -> tx.put("many" + i, i))).is("{}");
     IntStream.range(0, 100).forEach(i -> items.holds(item("many" + i, i), "many" + i));

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** TransactGetItems: reads up to 100 items as they were at one moment. */
 public final class TransactGetItems implements OperationHandler {
-  private static final List<String> EXPRESSIONS = List.of("ProjectionExpression");
-
   private record Get(String tableName, Bytes key, @Nullable Projection projection) {}
 
   /** The result, and the table of each part as the request names it. */
@@ -62,7 +60,7 @@ public final class TransactGetItems implements OperationHandler {
 
   private static Get read(Members get, Call call) {
     var key = get.item("Key");
-    var expressions = RequestExpressions.of(get, call.expressions(), EXPRESSIONS, List.of());
+    var expressions = RequestExpressions.ofTransactionAction(get, call.expressions());
     var projection = expressions.projection();
     expressions.rejectUnused();
     return new Get(get.requiredText("TableName"), key, projection);

@@ -10,7 +10,6 @@ import dev.stator.router.request.plan.WriteOptions;
 import dev.stator.router.request.plan.WritePlan;
 import dev.stator.router.request.validation.Members;
 import dev.stator.router.security.access.ItemAction;
-import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -21,17 +20,11 @@ import java.util.function.Function;
  */
 record WriteAction(
     String tableName, ItemAction permission, Function<TableRecord, WritePlan> compiler) {
-  private static final List<String> CONDITION = List.of("ConditionExpression");
-  private static final List<String> UPDATE_AND_CONDITION =
-      List.of("UpdateExpression", "ConditionExpression");
-
   static WriteAction read(Members element, Expressions parser) {
     var action = onlyAction(element);
     boolean updates = element.has("Update");
     var keyed = action.item(element.has("Put") ? "Item" : "Key");
-    var expressions =
-        RequestExpressions.of(
-            action, parser, updates ? UPDATE_AND_CONDITION : CONDITION, List.of());
+    var expressions = RequestExpressions.ofTransactionAction(action, parser);
     var update = updates ? expressions.update() : null;
     var options =
         new WriteOptions(
