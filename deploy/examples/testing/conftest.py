@@ -21,7 +21,20 @@ def stator(operation: str, **request: object) -> None:
     urlopen(Request(ENDPOINT, json.dumps(request).encode(), headers)).close()
 
 
+def client() -> Any:
+    return boto3.client("dynamodb", "us-east-1", endpoint_url=ENDPOINT, aws_access_key_id=KEY, aws_secret_access_key="test")
+
+
 @pytest.fixture
 def dynamodb() -> Any:
     stator("ResetNamespace")
-    return boto3.client("dynamodb", "us-east-1", endpoint_url=ENDPOINT, aws_access_key_id=KEY, aws_secret_access_key="test")
+    return client()
+
+
+@pytest.fixture
+def undelayed(dynamodb: Any) -> Any:
+    """A client for set-up and assertions. It depends on dynamodb for the reset."""
+    result = client()
+    for event in ("before-call", "after-call"):
+        result.meta.events.register(event, lambda **_: stator("EndDelays"))
+    return result

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { dynamodb, stator } from './stator.js';
+import { dynamodb, stator, undelayed } from './stator.js';
 
 test.each(['second', 'third'])('starts with the initial order before it adds the %s', async (order) => {
   await dynamodb.putItem({ TableName: 'Orders', Item: { id: { S: order } } });
-  expect((await dynamodb.scan({ TableName: 'Orders', ConsistentRead: true })).Count).toBe(2);
+  expect((await undelayed.scan({ TableName: 'Orders' })).Count).toBe(2);
 });
 
 test('retries throttling', async () => {

@@ -3,7 +3,14 @@ import { beforeEach } from 'vitest';
 
 const endpoint = process.env.DYNAMODB_ENDPOINT ?? 'http://127.0.0.1:8000';
 const accessKeyId = `vitest${process.env.VITEST_POOL_ID}`;
-export const dynamodb = new DynamoDB({ endpoint, region: 'us-east-1', credentials: { accessKeyId, secretAccessKey: 'test' } });
+const client = () => new DynamoDB({ endpoint, region: 'us-east-1', credentials: { accessKeyId, secretAccessKey: 'test' } });
+export const dynamodb = client();
+
+export const undelayed = client();
+undelayed.middlewareStack.add((next) => async (request) => {
+  await stator('EndDelays');
+  return next(request).finally(() => stator('EndDelays'));
+});
 
 export async function stator(operation, request = {}) {
   const headers = {

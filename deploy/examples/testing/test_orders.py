@@ -6,9 +6,9 @@ from conftest import stator
 
 
 @pytest.mark.parametrize("order", ["second", "third"])
-def test_starts_with_the_initial_order(dynamodb: Any, order: str) -> None:
+def test_starts_with_the_initial_order(dynamodb: Any, undelayed: Any, order: str) -> None:
     dynamodb.put_item(TableName="Orders", Item={"id": {"S": order}})
-    assert dynamodb.scan(TableName="Orders", ConsistentRead=True)["Count"] == 2
+    assert undelayed.scan(TableName="Orders")["Count"] == 2
 
 
 def test_retries_throttling(dynamodb: Any) -> None:

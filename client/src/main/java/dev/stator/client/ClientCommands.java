@@ -6,6 +6,7 @@ import dev.stator.client.data.migrate.MigrateCommand;
 import dev.stator.client.data.sql.SqlCommand;
 import dev.stator.client.experiment.bench.BenchCommand;
 import dev.stator.client.experiment.demo.DemoCommand;
+import dev.stator.client.experiment.fault.EndDelaysCommand;
 import dev.stator.client.experiment.fault.ExpireCommand;
 import dev.stator.client.experiment.fault.FaultCommand;
 import dev.stator.client.experiment.load.LoadCommand;
@@ -56,6 +57,7 @@ public final class ClientCommands {
         new DemoCommand(),
         new FaultCommand(),
         new ExpireCommand(),
+        new EndDelaysCommand(),
         new BenchCommand(),
         new WorkloadCommand(),
         new ExperimentCommand(),

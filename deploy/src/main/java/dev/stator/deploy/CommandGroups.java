@@ -17,7 +17,7 @@ final class CommandGroups {
 
   private static final List<Group> GROUPS =
       List.of(
-          new Group("Develop", "local", "sql", "load", "fault", "expire"),
+          new Group("Develop", "local", "sql", "load", "fault", "expire", "end-delays"),
           new Group("Move data", "import", "export", "migrate", "stream", "trigger"),
           new Group(
               "Deploy", "init", "server", "control-plane", "storage-node", "router", "kubernetes"),

@@ -413,9 +413,9 @@ public final class Router implements AutoCloseable {
     return LabMode.isOn(map.image());
   }
 
-  /** Whether this router's map says that the cluster was started with {@code --strict}. */
-  public boolean isStrict() {
-    return StrictMode.isOn(map.image());
+  /** Returns the start-up value of strict mode in this router's map, or null if it is off. */
+  public @Nullable String strictValue() {
+    return map.image().properties().get(StrictMode.KEY);
   }
 
   /** Makes every further response close its connection, so that clients move to other routers. */

@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -138,6 +141,65 @@ public class StatorContainer extends GenericContainer<StatorContainer> {
   }
 
   /**
+   * Turns on strict mode with some of its rules. It needs an image of version 0.5.0 or later.
+   *
+   * @param rules as for {@code --strict-rules}, such as {@code no-stale-reads} or {@code 0.4.0}
+   */
+  public StatorContainer withStrictRules(String... rules) {
+    return withStrict().withEnv("STATOR_STRICT_RULES", String.join(",", rules));
+  }
+
+  /**
+   * Ends the current delays of strict mode, so that earlier writes and table changes are visible.
+   * The container must be running.
+   *
+   * @throws IllegalStateException if the server refuses the call
+   */
+  public void endDelays() {
+    if (secure) {
+      runCommand(Stream.of("end-delays")); // It signs with the administrator's key.
+    } else {
+      endDelays(OPEN_CREDENTIAL);
+    }
+  }
+
+  /** The same for the namespace of an access key, on a server with {@code --namespaces}. */
+  public void endDelays(String accessKey) {
+    if (secure) {
+      throw new IllegalStateException("A secure server has no namespaces. Call endDelays().");
+    }
+    // An open server reads only the access key and the region from a signature.
+    String authorization =
+        "AWS4-HMAC-SHA256 Credential=%s/20260101/%s/dynamodb/aws4_request, SignedHeaders=host, Signature=0"
+            .formatted(accessKey, getRegion());
+    var request =
+        HttpRequest.newBuilder(getEndpoint())
+            .timeout(Duration.ofMinutes(1))
+            .header("Content-Type", "application/x-amz-json-1.0")
+            .header("X-Amz-Target", "Stator.EndDelays")
+            .header("X-Amz-Date", "20260101T000000Z")
+            .header("Authorization", authorization)
+            .POST(HttpRequest.BodyPublishers.ofString("{}"));
+    try {
+      var response = Http.CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      if (response.statusCode() != 200) {
+        throw new IllegalStateException("EndDelays failed: " + response.body());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("Interrupted while ending the delays.", e);
+    }
+  }
+
+  /** Starts the client's thread on first use. */
+  private static final class Http {
+    static final HttpClient CLIENT =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  }
+
+  /**
    * Sets an API fault, as in {@code setFault("throttle", "--table", "orders", "--probability",
    * "0.2")}. The container must be running, {@link #withLab with the lab}.
    *
@@ -159,7 +221,11 @@ public class StatorContainer extends GenericContainer<StatorContainer> {
   }
 
   private String runFaultCommand(Stream<String> arguments) {
-    var command = Stream.concat(Stream.of("stator", "fault"), arguments).toArray(String[]::new);
+    return runCommand(Stream.concat(Stream.of("fault"), arguments));
+  }
+
+  private String runCommand(Stream<String> arguments) {
+    var command = Stream.concat(Stream.of("stator"), arguments).toArray(String[]::new);
     try {
       var result = execInContainer(command);
       if (result.getExitCode() != 0) {
@@ -170,7 +236,7 @@ public class StatorContainer extends GenericContainer<StatorContainer> {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("Interrupted while running 'stator fault'.", e);
+      throw new IllegalStateException("Interrupted while running 'stator " + command[1] + "'.", e);
     }
   }
 

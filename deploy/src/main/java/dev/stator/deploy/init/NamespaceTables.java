@@ -5,7 +5,6 @@ import dev.stator.deploy.init.document.InitException;
 import dev.stator.model.cluster.ClusterProperties;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
-import dev.stator.model.fault.StrictMode;
 import dev.stator.router.InProcessApi;
 import dev.stator.router.security.auth.Namespace;
 import java.time.Duration;
@@ -25,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Returns the tables of one namespace to the state that {@code --init} defines.
  *
  * <p>A table whose settings are as this class left them only gets its items restored. Any other is
- * deleted and created again. So is a table with a stream, which has the previous test's records,
- * and every table in strict mode, where a stale read could return the previous test's items.
+ * deleted and created again. So is a table with a stream, which has the previous test's records.
  */
 public final class NamespaceTables implements Namespace.Contents {
   /** For all namespaces together. It bounds the memory of resets. */
@@ -128,8 +126,7 @@ public final class NamespaceTables implements Namespace.Contents {
 
   private boolean isReusable(TableState state) {
     return state.equals(initialStates.get(state.table().name()))
-        && state.table().schema().stream() == null
-        && !StrictMode.isOn(router.image());
+        && state.table().schema().stream() == null;
   }
 
   private boolean restoreItems(InitPlan.Table table) throws InterruptedException {

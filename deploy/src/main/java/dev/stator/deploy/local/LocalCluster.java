@@ -197,11 +197,11 @@ public final class LocalCluster implements AutoCloseable {
         });
     // The saved map has the previous start's flags until the control plane publishes this one's.
     boolean lab = config.control().settings().containsKey(LabMode.NAME);
-    boolean strict = config.control().settings().containsKey(StrictMode.NAME);
+    String strict = config.control().settings().get(StrictMode.NAME);
     await(
         data,
         () ->
-            router.allowsFaults() == lab && router.isStrict() == strict
+            router.allowsFaults() == lab && Objects.equals(router.strictValue(), strict)
                 ? startingPart()
                 : "the control plane has not published its settings yet");
   }

@@ -147,6 +147,7 @@ final class ControlPlaneRole implements Role {
                 StartupSettings.SET,
                 StartupSettings.LAB,
                 StartupSettings.STRICT,
+                StartupSettings.STRICT_RULES,
                 ELECTION_TIMEOUT)),
         List.of(
             "Examples:",

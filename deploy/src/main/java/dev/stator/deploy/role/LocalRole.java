@@ -33,6 +33,7 @@ import dev.stator.deploy.settings.Settings;
 import dev.stator.deploy.settings.SettingsException;
 import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.settings.BalancerSettings;
 import dev.stator.router.dax.DaxPort;
 import dev.stator.router.delivery.region.transport.RegionPort;
@@ -140,6 +141,7 @@ final class LocalRole implements Role {
                         StartupSettings.SET,
                         StartupSettings.LAB,
                         StartupSettings.STRICT,
+                        StartupSettings.STRICT_RULES,
                         EXPIRY_INTERVAL,
                         PlantedBugs.SETTING)))),
         List.of(
@@ -151,6 +153,14 @@ final class LocalRole implements Role {
             "  stator local --in-memory --init ./tables",
             "  stator local --single-node --in-memory --port 8001 --region eu-west-1",
             "  stator local --regions us-east-1,eu-west-1"));
+  }
+
+  /** An explicit {@code --lag none} also turns off the lag of strict mode. */
+  static Map<String, String> startupValues(Settings settings) {
+    boolean noLag = settings.isSet(LAG) && settings.get(LAG).equals("none");
+    return StartupSettings.of(
+        noLag ? StartupSettings.withoutStrictRule(settings, StrictRule.STALE_READS) : settings,
+        Map.of(BalancerSettings.ENABLED.name(), "false"));
   }
 
   @Override
@@ -195,7 +205,7 @@ final class LocalRole implements Role {
             new LocalConfig.Control(
                 settings.get(SPLIT_NEW_TABLES),
                 settings.get(STREAM_RETENTION),
-                StartupSettings.of(settings, Map.of(BalancerSettings.ENABLED.name(), "false"))),
+                startupValues(settings)),
             new LocalConfig.Nodes(
                 layout,
                 process.sizing.storeLimits(),

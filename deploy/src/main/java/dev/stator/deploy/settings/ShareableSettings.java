@@ -17,7 +17,7 @@ final class ShareableSettings {
           control-plane cors data dax-advertised-endpoint host id join kinesis-ca-file
           kinesis-endpoint kinesis-region lag log members memory object-store object-store-buckets
           object-store-ca-file object-store-endpoint object-store-region planted-bug reads region
-          region-address regions replaces security-dir set trusted-proxies\
+          region-address regions replaces security-dir set strict-rules trusted-proxies\
           """
               .split("\\s+"));
 

@@ -44,6 +44,10 @@ final class StatorNamespace implements BeforeEachCallback, AfterEachCallback {
     assertEquals(200, response.statusCode(), response.body());
   }
 
+  void endDelays() throws Exception {
+    call("EndDelays", "{}");
+  }
+
   @Override
   public void beforeEach(ExtensionContext context) throws Exception {
     call("ResetNamespace", "{}");

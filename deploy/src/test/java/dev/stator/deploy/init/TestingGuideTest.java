@@ -3,6 +3,7 @@ package dev.stator.deploy.init;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.stator.model.fault.StrictMode;
 import dev.stator.testing.Checkout;
 import dev.stator.testing.NodeProject;
 import dev.stator.testing.Prerequisites;
@@ -25,7 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Runs the fixtures of docs/develop/testing.md. {@code ImageTest} runs its Compose file. */
+/**
+ * Runs the fixtures of docs/develop/testing.md in strict mode. {@code ImageTest} runs its Compose
+ * file.
+ */
 @Slow
 class TestingGuideTest {
   static final Path EXAMPLES = Checkout.ROOT.resolve("deploy/examples/testing");
@@ -36,7 +40,8 @@ class TestingGuideTest {
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
-    server = LabServer.start(data, EXAMPLES.resolve("tables"), /* namespaces= */ true);
+    server =
+        LabServer.start(data, EXAMPLES.resolve("tables"), /* namespaces= */ true, StrictMode.NAME);
   }
 
   @ParameterizedTest
@@ -55,9 +60,10 @@ class TestingGuideTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"second", "third"})
-  void junit(String order) {
+  void junit(String order) throws Exception {
     stator.dynamodb.putItem(
         put -> put.tableName("Orders").item(Map.of("id", AttributeValue.fromS(order))));
+    stator.endDelays();
     assertEquals(2, stator.dynamodb.scan(scan -> scan.tableName("Orders")).count());
   }
 

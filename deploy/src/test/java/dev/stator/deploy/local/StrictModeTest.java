@@ -1,9 +1,12 @@
 package dev.stator.deploy.local;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.stator.client.experiment.fault.EndDelaysCommand;
 import dev.stator.client.experiment.fault.ExpireCommand;
 import dev.stator.model.fault.StrictMode;
 import dev.stator.model.settings.BalancerSettings;
@@ -21,23 +24,30 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Strict mode on a single node, with real storage. */
 @Slow
 class StrictModeTest {
   private static final String KEY = "'Key':{'p':{'S':'a'},'s':{'N':'1'}}";
+  private static final String STREAMS = "DynamoDBStreams_20120810.";
 
   private static LocalCluster cluster;
   private static HttpClient http;
@@ -91,7 +101,14 @@ class StrictModeTest {
     awaitActive();
   }
 
+  private static void endDelays() {
+    var command =
+        new CommandLine(new EndDelaysCommand()).setOut(new PrintWriter(new StringWriter()));
+    assertEquals(0, command.execute("--endpoint", "http://" + cluster.address()));
+  }
+
   private void awaitActive() {
+    endDelays();
     Await.until(
         "the table is active",
         () -> call("DescribeTable", "").at("/Table/TableStatus").asText().equals("ACTIVE"));
@@ -103,6 +120,12 @@ class StrictModeTest {
 
   /** All requests of a test have the same invocation ID. */
   private JsonNode send(String target, String members, int attempt) throws Exception {
+    var response = post(target, members, attempt);
+    assertEquals(200, response.statusCode(), response.body());
+    return new ObjectMapper().readTree(response.body());
+  }
+
+  private HttpResponse<String> post(String target, String members, int attempt) throws Exception {
     String body = "{'TableName':'" + table + "'" + (members.isEmpty() ? "" : ",") + members + "}";
     var request =
         HttpRequest.newBuilder(URI.create("http://" + cluster.address()))
@@ -116,9 +139,7 @@ class StrictModeTest {
             .header("amz-sdk-invocation-id", table.substring(1))
             .header("amz-sdk-request", "attempt=" + attempt + "; max=3")
             .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-    var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    assertEquals(200, response.statusCode(), response.body());
-    return new ObjectMapper().readTree(response.body());
+    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   private static String item(int sortKey, long number) {
@@ -210,7 +231,7 @@ class StrictModeTest {
         call("Scan", "'ConsistentRead':true,'ProjectionExpression':'s'").findValuesAsText("N"));
     assertEquals(
         List.of("dynamodb.amazonaws.com", "dynamodb.amazonaws.com"),
-        streamRecords().findValuesAsText("PrincipalId"));
+        records(records(iterator(1)).path("NextShardIterator")).findValuesAsText("PrincipalId"));
 
     call("PutItem", item(1, now - 60));
     var output = new StringWriter();
@@ -219,15 +240,112 @@ class StrictModeTest {
     assertEquals("Deleted 1 expired item.", output.toString().strip());
   }
 
-  private JsonNode streamRecords() throws Exception {
-    String api = "DynamoDBStreams_20120810.";
-    String stream = "'StreamArn':" + call("DescribeTable", "").findValue("LatestStreamArn");
-    var shard = send(api + "DescribeStream", stream, 1).findValue("ShardId");
-    var start =
-        send(
-            api + "GetShardIterator",
-            stream + ",'ShardIteratorType':'TRIM_HORIZON','ShardId':" + shard,
-            1);
-    return send(api + "GetRecords", "'ShardIterator':" + start.path("ShardIterator"), 1);
+  @Test
+  void overlappingTransactionsInOnePartitionConflict() throws Exception {
+    String add =
+        transaction(
+            "Update",
+            KEY + ",'UpdateExpression':'ADD n :n','ExpressionAttributeValues':{':n':{'N':'1'}}");
+    var committed = new AtomicInteger();
+    Callable<Boolean> conflicts =
+        () -> {
+          var response = post("DynamoDB_20120810.TransactWriteItems", add, 1);
+          committed.addAndGet(response.statusCode() == 200 ? 1 : 0);
+          return response.body().contains("TransactionConflict");
+        };
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Await.until(
+          "a transaction conflicts",
+          () ->
+              threads.invokeAll(Collections.nCopies(4, conflicts)).stream()
+                  .anyMatch(each -> each.resultNow()));
+    }
+    assertEquals(
+        committed.get(), call("GetItem", KEY + ",'ConsistentRead':true").at("/Item/n/N").asInt());
+  }
+
+  /** An idle table has the capacity for one request of any size. A batch may be partly done. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          PutItem            | 1  | %2$s                           | ITEM
+          TransactWriteItems | 10 | 'TransactItems':[%2$s]         | {'Put':{'TableName':'TABLE',ITEM}}
+          BatchWriteItem     | 25 | 'RequestItems':{'%s':[%s]}     | {'PutRequest':{ITEM}}
+          TransactGetItems   | 10 | 'TransactItems':[%2$s]         | {'Get':{'TableName':'TABLE','Key':KEY}}
+          BatchGetItem       | 10 | 'RequestItems':{'%s':{'Keys':[%s]}} | KEY
+          """)
+  void theLargestRequestsDoNotThrottleThemselves(
+      String operation, int items, String members, String element) throws Exception {
+    var elements = new ArrayList<String>();
+    for (int i = 0; i < items; i++) {
+      String key = "{'p':{'S':'a'},'s':{'N':'" + i + "'}}";
+      String item = "'Item':{'t':{'S':'" + "x".repeat(400_000) + "'}," + key.substring(1);
+      if (operation.contains("Get")) {
+        call("PutItem", item);
+      }
+      elements.add(element.replace("TABLE", table).replace("KEY", key).replace("ITEM", item));
+    }
+    call(
+        "TagResource",
+        "'Tags':[{'Key':'stator:enforce-capacity','Value':'true'}],'ResourceArn':"
+            + call("DescribeTable", "").findValue("TableArn"));
+    String request = members.formatted(table, String.join(",", elements));
+    Await.until(
+        "the request succeeds",
+        () -> post("DynamoDB_20120810." + operation, request, 1).statusCode() == 200);
+  }
+
+  @Test
+  void recordsAreNeitherInTheFirstShardNorInTheFirstPage() throws Exception {
+    call("PutItem", item(1, 1));
+    var idle = records(records(iterator(0)).path("NextShardIterator"));
+    assertEquals(0, idle.path("Records").size());
+    assertTrue(idle.has("NextShardIterator"));
+
+    var first = records(iterator(1));
+    assertEquals(0, first.path("Records").size());
+    assertEquals(1, records(first.path("NextShardIterator")).path("Records").size());
+
+    var ended = iterator(1);
+    endDelays();
+    assertEquals(1, records(ended).path("Records").size());
+  }
+
+  @Test
+  void theIdleShardIsPagedAndClosedLikeOthers() throws Exception {
+    var all = describeStream("").findValuesAsText("ShardId");
+    assertEquals(all.stream().sorted().toList(), all);
+    var first = describeStream(",'Limit':1");
+    assertEquals(all.subList(0, 1), first.findValuesAsText("ShardId"));
+    var rest =
+        describeStream(",'ExclusiveStartShardId':" + first.findValue("LastEvaluatedShardId"));
+    assertEquals(all.subList(1, 2), rest.findValuesAsText("ShardId"));
+
+    var idle = iterator(0);
+    call("UpdateTable", "'StreamSpecification':{'StreamEnabled':false}");
+    awaitActive();
+    assertFalse(records(idle).has("NextShardIterator"));
+    assertEquals(2, describeStream("").findValues("EndingSequenceNumber").size());
+  }
+
+  private String stream() throws Exception {
+    return "'StreamArn':" + call("DescribeTable", "").findValue("LatestStreamArn");
+  }
+
+  private JsonNode describeStream(String more) throws Exception {
+    return send(STREAMS + "DescribeStream", stream() + more, 1);
+  }
+
+  private JsonNode iterator(int shardPosition) throws Exception {
+    var shard = describeStream("").findValues("ShardId").get(shardPosition);
+    String members = stream() + ",'ShardIteratorType':'TRIM_HORIZON','ShardId':" + shard;
+    return send(STREAMS + "GetShardIterator", members, 1).path("ShardIterator");
+  }
+
+  private JsonNode records(JsonNode iterator) throws Exception {
+    return send(STREAMS + "GetRecords", "'ShardIterator':" + iterator, 1);
   }
 }

@@ -2,6 +2,7 @@ package dev.stator.storage.ttl;
 
 import dev.stator.model.clusterbackup.ReplacedProperty;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.write.Outcome;
 import dev.stator.proto.log.CommandCodec;
 import dev.stator.proto.log.LogCommand;
@@ -95,7 +96,8 @@ public final class TtlSweeper implements FeatureService {
         // In strict mode, expired items stay until a test calls DeleteExpiredItems.
         // A replaced cluster keeps its items for the operator.
         var map = node.replicas().map();
-        var due = StrictMode.isOn(map) || ReplacedProperty.isSet(map) ? null : sweep.due(itemsMax);
+        boolean keepsExpired = StrictMode.rules(map).has(StrictRule.EXPIRY);
+        var due = keepsExpired || ReplacedProperty.isSet(map) ? null : sweep.due(itemsMax);
         lags.put(replica, measured(sweep.lag()));
         boolean moreDue = due != null && step(replica, term, due) && !sweep.isExhausted();
         if (!backfilled && !moreDue) {

@@ -322,6 +322,7 @@ final class JsonSamples {
           new SampleRequest(
               target, "stator:UseLab", "ValidationException", caller -> caller.call(target, body)));
     }
+    add("Stator.EndDelays", "stator:UseLab", () -> "{}");
   }
 
   /** The certificate is invalid, so that the server does not connect to a peer. */

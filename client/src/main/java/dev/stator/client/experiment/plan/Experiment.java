@@ -4,6 +4,7 @@ import dev.stator.client.experiment.bench.BenchWorkload;
 import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.tables.InitReader;
 import dev.stator.client.experiment.workload.WorkloadPlan;
+import dev.stator.model.fault.StrictRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,7 @@ public record Experiment(
    * @param regions one, or two that are paired
    * @param init the directory or file with the initial tables and items
    * @param initParameters as for {@code --init-parameters}
-   * @param strict whether the servers run with {@code --strict}
+   * @param strict the rules of strict mode, or null if it is off
    */
   public record Cluster(
       boolean singleNode,
@@ -42,13 +43,13 @@ public record Experiment(
       Map<String, String> settings,
       @Nullable Path init,
       Map<String, String> initParameters,
-      boolean strict) {
+      @Nullable StrictRules strict) {
     /** Returns the files of {@code init}, or null. */
     public InitReader.@Nullable Source initSource() {
       return init == null ? null : new InitReader.Source(init, regions.getFirst(), initParameters);
     }
 
-    private Cluster withStrict() {
+    private Cluster withStrict(StrictRules rules) {
       return new Cluster(
           singleNode,
           controlPlanes,
@@ -58,7 +59,7 @@ public record Experiment(
           settings,
           init,
           initParameters,
-          /* strict= */ true);
+          rules);
     }
   }
 
@@ -98,7 +99,7 @@ public record Experiment(
       @Nullable String check,
       Duration commandTimeout) {}
 
-  public Experiment withStrict() {
-    return new Experiment(name, directory, cluster.withStrict(), load, timeline, expected);
+  public Experiment withStrict(StrictRules rules) {
+    return new Experiment(name, directory, cluster.withStrict(rules), load, timeline, expected);
   }
 }

@@ -9,6 +9,7 @@ import dev.stator.client.experiment.result.Expectations;
 import dev.stator.client.experiment.workload.WorkloadFile;
 import dev.stator.client.experiment.yaml.YamlSource;
 import dev.stator.client.experiment.yaml.YamlValue;
+import dev.stator.model.fault.StrictRules;
 import dev.stator.model.settings.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class ExperimentFile {
           "init",
           "init-parameters",
           "strict",
+          "strict-rules",
           "settings");
   private static final List<String> LOAD_KEYS = List.of("bench", "workload", "command", "timeout");
   private static final List<String> WRITE_CHECKS = List.of("lost", "stale", "duplicated");
@@ -154,7 +156,25 @@ public final class ExperimentFile {
         value(members, "settings", ExperimentFile::settings, Map.of()),
         optional(members, "init", init -> init.existingPath(directory)),
         value(members, "init-parameters", YamlValue::texts, Map.of()),
-        value(members, "strict", YamlValue::flag, false));
+        strictRules(members));
+  }
+
+  /** As with the server's flags, a list of rules turns strict mode on unless 'strict' is false. */
+  private static @Nullable StrictRules strictRules(Map<String, YamlValue> members) {
+    var rules = value(members, "strict-rules", ExperimentFile::ruleList, StrictRules.ALL);
+    return value(members, "strict", YamlValue::flag, members.containsKey("strict-rules"))
+        ? rules
+        : null;
+  }
+
+  private static StrictRules ruleList(YamlValue value) {
+    var names =
+        value.oneOrMore().stream().flatMap(each -> Stream.of(each.text().split(",", -1))).toList();
+    try {
+      return StrictRules.parse(names);
+    } catch (IllegalArgumentException e) {
+      throw value.error("'strict-rules' " + e.getMessage() + ".");
+    }
   }
 
   private static int controlPlanes(YamlValue value) {

@@ -6,6 +6,7 @@ import dev.stator.client.experiment.plan.Experiment;
 import dev.stator.client.experiment.plan.ExperimentFile;
 import dev.stator.client.experiment.result.ResultFile;
 import dev.stator.client.experiment.yaml.YamlSource;
+import dev.stator.client.support.cluster.StrictOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -62,10 +64,7 @@ final class RunCommand implements Callable<Integer> {
       description = "Print the report as JSON; progress goes to standard error.")
   private boolean json;
 
-  @Option(
-      names = "--strict",
-      description = "Run the servers with --strict, like 'strict: true' under 'cluster'.")
-  private boolean strict;
+  @Mixin private final StrictOptions strict = new StrictOptions();
 
   /**
    * After Ctrl-C, the servers stop while this thread still runs. What it then sees is no result.
@@ -76,10 +75,11 @@ final class RunCommand implements Callable<Integer> {
   public Integer call() {
     return Guarded.run(() -> {
       var experiment = ExperimentFile.read(file);
+      var rules = strict.rules(experiment.cluster().strict());
       Path directory = prepareOutput();
       Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted = true));
       try {
-        return run(strict ? experiment.withStrict() : experiment, directory);
+        return run(rules == null ? experiment : experiment.withStrict(rules), directory);
       } catch (IOException | RuntimeException e) {
         failIfInterrupted();
         throw e;

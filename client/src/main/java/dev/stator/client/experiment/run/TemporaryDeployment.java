@@ -51,14 +51,15 @@ final class TemporaryDeployment implements AutoCloseable {
   /** Starts the servers, and waits until they serve. */
   void start(Map<String, String> settings) throws IOException, InterruptedException {
     String first = layout.regions().getFirst();
+    var strict = layout.strict();
     if (layout.singleNode()) {
       progress.accept("starting a single-node server");
       var flags = new ArrayList<>(List.of("--region=" + first));
       if (!settings.isEmpty()) {
         flags.add("--set=" + ClusterSettings.format(settings));
       }
-      if (layout.strict()) {
-        flags.add("--strict");
+      if (strict != null) {
+        flags.addAll(List.of("--strict", "--strict-rules=" + strict));
       }
       var server = parts.add(SingleNodeServer.start(flags, process -> copyLog(first, process)));
       add(first, null, () -> List.of(server.process()));
@@ -68,8 +69,8 @@ final class TemporaryDeployment implements AutoCloseable {
         ClusterSpec.standard(layout.controlPlanes(), layout.nodes(), layout.routers(), null)
             .withSettings(settings)
             .withLab();
-    if (layout.strict()) {
-      spec = spec.withStrict();
+    if (strict != null) {
+      spec = spec.withStrict(strict);
     }
     if (layout.regions().size() == 1) {
       var cluster =

@@ -11,6 +11,7 @@ import dev.stator.client.support.cluster.RouterPort;
 import dev.stator.client.support.cluster.ServerProcess;
 import dev.stator.client.support.cluster.ServerRestarts;
 import dev.stator.client.support.cluster.StartupSettingOptions;
+import dev.stator.client.support.cluster.StrictOptions;
 import dev.stator.client.support.cluster.ThrowawayCluster;
 import dev.stator.client.support.sizing.ClusterMemory;
 import dev.stator.client.support.sizing.MemorySetting;
@@ -143,11 +144,7 @@ final class StartCommand implements Callable<Integer> {
               + " Also allows API faults.")
   private boolean lab;
 
-  @Option(
-      names = "--strict",
-      description =
-          "Be as strict as DynamoDB: retries apply again, reads lag and expired items stay.")
-  private boolean strict;
+  @Mixin private StrictOptions strict = new StrictOptions();
 
   @Spec private CommandSpec command;
   @Mixin private RegionOptions region = new RegionOptions();
@@ -176,7 +173,8 @@ final class StartCommand implements Callable<Integer> {
   }
 
   private ClusterSpec withTestModes(ClusterSpec spec) {
-    var chosen = strict ? spec.withStrict() : spec;
+    var rules = strict.rules(/* configured= */ null);
+    var chosen = rules == null ? spec : spec.withStrict(rules);
     return lab ? chosen.withLab() : chosen;
   }
 

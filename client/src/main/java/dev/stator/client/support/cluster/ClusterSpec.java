@@ -6,6 +6,7 @@ import dev.stator.client.support.sizing.MemorySetting;
 import dev.stator.client.support.sizing.ServerKind;
 import dev.stator.model.fault.LabMode;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.fault.StrictRules;
 import dev.stator.model.settings.BalancerSettings;
 import dev.stator.runtime.pki.SecurityChoice;
 import java.nio.file.Path;
@@ -122,8 +123,8 @@ public record ClusterSpec(
   }
 
   /** Returns this configuration in strict mode, which also allows API faults. */
-  public ClusterSpec withStrict() {
-    return withSettings(Map.of(StrictMode.NAME, "true"));
+  public ClusterSpec withStrict(StrictRules rules) {
+    return withSettings(Map.of(StrictMode.NAME, StrictMode.encode(rules)));
   }
 
   public ClusterSpec withSecurity(SecurityChoice choice) {

@@ -204,8 +204,10 @@ final class Layout {
     if (settings.remove(LabMode.NAME) != null) {
       flags.add("--lab");
     }
-    if (settings.remove(StrictMode.NAME) != null) {
+    String strict = settings.remove(StrictMode.NAME);
+    if (strict != null) {
       flags.add("--strict");
+      flags.add("--strict-rules=" + StrictMode.decode(strict));
     }
     if (!settings.isEmpty()) {
       flags.add("--set=" + ClusterSettings.format(settings));

@@ -1,10 +1,12 @@
 package dev.stator.client.experiment.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.client.CommandFailure;
+import dev.stator.model.fault.StrictRules;
 import dev.stator.testing.Checkout;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -59,7 +61,7 @@ class ExperimentFileTest {
             Map.of("balancer.enabled", "false"),
             null,
             Map.of(),
-            false),
+            null),
         experiment.cluster());
     assertEquals(
         List.of(
@@ -186,6 +188,21 @@ class ExperimentFileTest {
   }
 
   @Test
+  void readsStrictRules() {
+    var expected = StrictRules.parse(List.of("retries", "conflicts"));
+    assertEquals(expected, strictRules("strict-rules: [retries, conflicts]"));
+    assertEquals(expected, strictRules("strict: true, strict-rules: 'retries, conflicts'"));
+    assertEquals(StrictRules.OF_0_4_0, strictRules("strict-rules: 0.4.0"));
+    assertNull(strictRules("strict: false, strict-rules: retries"));
+    var error = assertThrows(CommandFailure.class, () -> strictRules("strict-rules: lag"));
+    assertTrue(error.getMessage().contains("has no rule 'lag'"), error.getMessage());
+  }
+
+  private static StrictRules strictRules(String members) {
+    return ExperimentFile.parse("x", BENCH + "cluster: {" + members + "}\n").cluster().strict();
+  }
+
+  @Test
   void readsStrictModeAllowedErrorsAndIoFaults() {
     var experiment =
         ExperimentFile.parse(
@@ -198,7 +215,7 @@ class ExperimentFileTest {
                   - {at: 2s, slow-link: zone A, to: r2, delay: 50ms, for: 1s}
                 expect: {allowed-errors: TransactionConflict}
                 """);
-    assertTrue(experiment.cluster().strict());
+    assertEquals(StrictRules.ALL, experiment.cluster().strict());
     assertEquals(Map.of("Stack/Table", "orders"), experiment.cluster().initParameters());
     assertEquals(Set.of("TransactionConflict"), experiment.expected().allowedErrors());
     assertEquals(

@@ -4,6 +4,7 @@ import dev.stator.control.core.reconcile.Reconciler;
 import dev.stator.model.cluster.ClusterImage;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.throughput.CapacityKey;
 import dev.stator.model.throughput.CapacityShare;
 import dev.stator.model.throughput.LimitSettings;
@@ -204,7 +205,7 @@ public final class CapacityCoordinator {
     if (tracked == null) {
       // The new table of a test stands for a deployed one, which has saved up its burst.
       double unusedSeconds =
-          StrictMode.isOn(image)
+          StrictMode.rules(image).has(StrictRule.CAPACITY)
               ? configured.burstSeconds()
               : Math.min(ageSeconds, (nowNanos - termStartNanos) / 1e9);
       tracked =

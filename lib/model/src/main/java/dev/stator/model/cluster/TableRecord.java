@@ -154,6 +154,14 @@ public record TableRecord(
   }
 
   public TableRecord withStatus(Status status) {
+    return with(status, settling);
+  }
+
+  public TableRecord withSettling(List<Integer> indexIds) {
+    return with(status, indexIds);
+  }
+
+  private TableRecord with(Status status, List<Integer> settling) {
     return new TableRecord(
         account,
         region,

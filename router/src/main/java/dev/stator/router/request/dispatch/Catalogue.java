@@ -58,6 +58,7 @@ import dev.stator.router.request.operation.stream.GetShardIterator;
 import dev.stator.router.request.operation.stream.ListStreams;
 import dev.stator.router.request.operation.stream.StreamAccess;
 import dev.stator.router.request.operation.strict.DeleteExpiredItems;
+import dev.stator.router.request.operation.strict.EndDelays;
 import dev.stator.router.request.operation.table.CreateTable;
 import dev.stator.router.request.operation.table.DeleteTable;
 import dev.stator.router.request.operation.table.DescribeEndpoints;
@@ -255,6 +256,8 @@ public final class Catalogue {
     var expire =
         new AuthorizedHandler("stator:UseLab", AccessRule.ANY_RESOURCE, new DeleteExpiredItems());
     add(new Entry("DeleteExpiredItems", Api.STATOR, stator.input("DeleteExpiredItems"), expire));
+    var end = new AuthorizedHandler("stator:UseLab", AccessRule.ANY_RESOURCE, new EndDelays());
+    add(new Entry("EndDelays", Api.STATOR, stator.input("EndDelays"), end));
     var replace = authorized("ReplaceItem", OnPlans.ITEMS, new ReplaceItem());
     add(new Entry("ReplaceItem", Api.CONSOLE, stator.input("ReplaceItem"), replace));
   }

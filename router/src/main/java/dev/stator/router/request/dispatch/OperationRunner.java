@@ -4,6 +4,8 @@ import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.LabMode;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.fault.StrictRule;
+import dev.stator.model.fault.StrictRules;
 import dev.stator.model.write.SdkAttempt;
 import dev.stator.router.request.fault.FaultInjector;
 import dev.stator.router.request.fault.RequestFaults;
@@ -47,6 +49,16 @@ public final class OperationRunner {
 
   public static final String FAILED_MESSAGE =
       "Internal server error. See the router's log for the cause.";
+
+  /** Stator's own commands rely on deduplication, and show the actual state of tables. */
+  private static final StrictRules NOT_FOR_COMMANDS =
+      StrictRules.of(
+          StrictRule.RETRIES,
+          StrictRule.TABLE_STATUS,
+          StrictRule.STALE_METADATA,
+          StrictRule.ITEM_COUNTS,
+          StrictRule.STREAM_PAGES,
+          StrictRule.STREAM_SHARDS);
 
   private final Services services;
   private final Authenticator authenticator;
@@ -348,10 +360,10 @@ public final class OperationRunner {
 
     private Call read(Catalogue.Entry entry) {
       var caller = principal != null ? principal : authenticate(entry);
-      boolean strict = mayHaveFaults && strictMode.isOn(services.properties().image());
-      var created = new RequestContext(caller, request.memory(), () -> writeId(caller, strict));
+      var rules = strictRules();
+      var created = new RequestContext(caller, request.memory(), () -> writeId(caller, rules));
       context = created;
-      created.setStrict(strict);
+      created.setStrictRules(rules);
       created.setAbandonmentCheck(() -> abandoned.check(request));
       var permit = request.memory().permit();
       if (permit != null && admission().isContended()) {
@@ -364,8 +376,16 @@ public final class OperationRunner {
       return new Call(services, request, parse(entry.input()), created);
     }
 
-    private WriteId writeId(Principal caller, boolean strict) {
-      if (strict && !RequestIds.isFromStatorCommand(request::header)) {
+    private StrictRules strictRules() {
+      var rules =
+          mayHaveFaults ? strictMode.rules(services.properties().image()) : StrictRules.NONE;
+      return !rules.equals(StrictRules.NONE) && RequestIds.isFromStatorCommand(request::header)
+          ? rules.without(NOT_FOR_COMMANDS)
+          : rules;
+    }
+
+    private WriteId writeId(Principal caller, StrictRules rules) {
+      if (rules.has(StrictRule.RETRIES)) {
         return RequestIds.ofAttempt(request::header);
       }
       var id = RequestIds.of(caller, request::header, body, body.length);

@@ -38,7 +38,7 @@ final class RequestIds {
         : new WriteId(id.requestId(), SdkHeaders.attempt(headers), true);
   }
 
-  /** Commands such as {@code sql} and {@code bench} rely on deduplication, also in strict mode. */
+  /** Whether a command such as {@code sql} or {@code bench} sent the request. */
   static boolean isFromStatorCommand(Function<String, @Nullable String> headers) {
     return "stator-cli".equals(headers.apply("user-agent"));
   }

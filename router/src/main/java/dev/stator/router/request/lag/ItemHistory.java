@@ -30,11 +30,13 @@ public final class ItemHistory {
 
   /** The state of an item before one write. */
   public final class Entry {
+    private final String account;
     private final ItemId id;
     private final @Nullable Bytes item;
     private final AtomicLong visibleUntilMillis = new AtomicLong(Long.MAX_VALUE);
 
-    private Entry(ItemId id, @Nullable Bytes item) {
+    private Entry(String account, ItemId id, @Nullable Bytes item) {
+      this.account = account;
       this.id = id;
       this.item = item;
     }
@@ -66,7 +68,7 @@ public final class ItemHistory {
   public synchronized Entry beginWrite(TableRecord table, Bytes rowKey, @Nullable Bytes item) {
     // The arguments can be slices of larger buffers.
     var id = new ItemId(table.tableUuid(), Bytes.wrap(rowKey.toArray()));
-    var entry = new Entry(id, item == null ? null : Bytes.wrap(item.toArray()));
+    var entry = new Entry(table.account(), id, item == null ? null : Bytes.wrap(item.toArray()));
     oldestFirst.add(entry);
     byItem.computeIfAbsent(id, _ -> new ArrayDeque<>(1)).add(entry);
     bytes.addAndGet(entry.bytes());
@@ -79,6 +81,15 @@ public final class ItemHistory {
     if (bytes.get() > 0) {
       synchronized (this) {
         entries(table, rowKey).forEach(entry -> entry.visibleUntilMillis.set(Long.MIN_VALUE));
+      }
+    }
+  }
+
+  /** Ends the lag of all items of an account. */
+  synchronized void forgetAll(String account) {
+    for (var entry : oldestFirst) {
+      if (entry.account.equals(account)) {
+        entry.visibleUntilMillis.set(Long.MIN_VALUE);
       }
     }
   }

@@ -1,6 +1,7 @@
 /**
- * Simulates replication lag in strict mode. {@link dev.stator.router.request.lag.ItemHistory} keeps
- * the earlier states of items, which reads return instead of the current ones.
+ * Simulates DynamoDB's delays in strict mode: stale reads, transitional table statuses and old item
+ * counts. All state is in one router's memory. Start at {@link
+ * dev.stator.router.request.lag.StrictDelays}.
  */
 @NullMarked
 package dev.stator.router.request.lag;

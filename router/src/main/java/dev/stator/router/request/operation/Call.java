@@ -2,6 +2,8 @@ package dev.stator.router.request.operation;
 
 import dev.stator.expression.Expressions;
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.fault.StrictRule;
+import dev.stator.router.request.lag.StrictDelays;
 import dev.stator.router.request.pipeline.RequestContext;
 import dev.stator.router.request.plan.Plan;
 import dev.stator.router.request.table.TableArn;
@@ -20,8 +22,18 @@ public record Call(
     return context.principal();
   }
 
+  /** Returns the tables with the statuses that this request sees. */
   public Tables tables() {
-    return services.tables();
+    return context.isStrict(StrictRule.TABLE_STATUS) ? delays().tables() : services.tables();
+  }
+
+  public StrictDelays delays() {
+    return services.pipeline().delays();
+  }
+
+  /** Whether a test has ended the caller's delays at or after this time. */
+  public boolean delaysEndedSince(long millis) {
+    return delays().endedSince(principal().account(), millis);
   }
 
   public Authorizer authorizer() {

@@ -2,6 +2,7 @@ package dev.stator.router.request.pipeline;
 
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.write.ItemWrite;
 import dev.stator.proto.item.StorageReply;
 import dev.stator.router.request.cache.ReadCache;
@@ -71,7 +72,8 @@ final class DataAccess {
 
   /** Whether a read needs neither the cache, nor lag, nor a check of capacity. */
   boolean isPlainRead(GetPlan plan, RequestContext request) {
-    return (plan.consistent() || !(request.isStrict() || isCached(plan, request)))
+    return (plan.consistent()
+            || !(request.isStrict(StrictRule.STALE_READS) || isCached(plan, request)))
         && !capacity.isEnforced(plan.table());
   }
 
@@ -87,7 +89,7 @@ final class DataAccess {
    */
   <T> T transact(TransactPlan<?> plan, RequestContext request, Supplier<T> transaction) {
     try {
-      return request.isStrict() && plan instanceof TransactPlan.Write
+      return request.isStrict(StrictRule.STALE_READS) && plan instanceof TransactPlan.Write
           ? withLag(plan.parts(), transaction)
           : transaction.get();
     } finally {
@@ -96,7 +98,7 @@ final class DataAccess {
             && !(write.operation() instanceof ItemWrite.Operation.Check)) {
           cache.invalidate(write);
           invalidateGlobalIndexes(write);
-          if (!request.isStrict()) {
+          if (!request.isStrict(StrictRule.STALE_READS)) {
             history.forget(write.table(), write.rowKey());
           }
         }
@@ -137,7 +139,8 @@ final class DataAccess {
 
   /** A lagging result must not be cached, and a hit would hide the lag and the read's cost. */
   private boolean isCached(DataPlan<?> plan, RequestContext request) {
-    return !request.isStrict() && cache.isEnabled(plan.table(), request.cachesEveryTable());
+    return !request.isStrict(StrictRule.STALE_READS)
+        && cache.isEnabled(plan.table(), request.cachesEveryTable());
   }
 
   /**
@@ -226,14 +229,15 @@ final class DataAccess {
   }
 
   private ItemReads reads(StorageClient client, boolean consistent, RequestContext request) {
-    return new ItemReads(client, request.isStrict() && !consistent ? history : null);
+    return new ItemReads(
+        client, request.isStrict(StrictRule.STALE_READS) && !consistent ? history : null);
   }
 
   private WriteResult sendWrite(
       StorageClient client, WritePlan plan, RequestContext request, int position) {
     var writes = new ItemWrites(client);
     var id = request.writeId(position);
-    if (request.isStrict()) {
+    if (request.isStrict(StrictRule.STALE_READS)) {
       return withLag(List.of(plan), () -> writes.write(plan, id, request));
     }
     history.forget(plan.table(), plan.rowKey());

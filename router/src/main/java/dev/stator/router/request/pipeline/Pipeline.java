@@ -4,13 +4,14 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.proto.cluster.IndexBuild;
 import dev.stator.proto.item.ChangePage;
 import dev.stator.router.request.cache.ReadCache;
 import dev.stator.router.request.capacity.CapacityLimiter;
 import dev.stator.router.request.history.RequestKind;
 import dev.stator.router.request.history.TrafficRecorder;
-import dev.stator.router.request.lag.ItemHistory;
+import dev.stator.router.request.lag.StrictDelays;
 import dev.stator.router.request.plan.BatchPlan;
 import dev.stator.router.request.plan.DataPlan;
 import dev.stator.router.request.plan.DataResult;
@@ -57,7 +58,7 @@ public final class Pipeline {
   private final Tables tables;
   private final PlanAuthorizer authorizer;
   private final DataAccess data;
-  private final ItemHistory history;
+  private final StrictDelays delays;
   private final ExpiredItems expired;
   private final InjectedFaults faults;
   private final BatchReader batchReader;
@@ -87,9 +88,9 @@ public final class Pipeline {
       CollectorRegistry registry) {
     this.tables = tables;
     this.authorizer = new PlanAuthorizer(authorizer);
-    this.history = new ItemHistory(authorizer.clock());
-    this.expired = new ExpiredItems(storage, history);
-    this.data = new DataAccess(storage, capacity, cache, history);
+    this.delays = new StrictDelays(tables, authorizer.clock());
+    this.expired = new ExpiredItems(storage, delays.items());
+    this.data = new DataAccess(storage, capacity, cache, delays.items());
     this.batchReader = new BatchReader(storage, data);
     this.faults = new InjectedFaults(storage, capacity);
     this.traffic = traffic;
@@ -119,6 +120,10 @@ public final class Pipeline {
     var found = tables.find(arn);
     authorizer.authorizeTable(request.access(), action, arn, found, indexName);
     var table = Tables.requireUsable(found);
+    if (request.isStrict(StrictRule.TABLE_STATUS)) {
+      Tables.requireUsable(delays.tables().shown(table));
+      table = indexName == null ? table : delays.statuses().duringBackfill(table);
+    }
     request.usage(table);
     tables.keys().requireAccessible(table);
     return table;
@@ -145,6 +150,15 @@ public final class Pipeline {
     tables.keys().requireAccessible(table);
     tables.requireWritable();
     return expired.delete(table, atMillis, request.memory());
+  }
+
+  public StrictDelays delays() {
+    return delays;
+  }
+
+  /** Brings the item counts that strict mode reports for a table up to date. */
+  public void updateItemCounts(TableRecord table) {
+    delays.counts().update(table, stats.of(table));
   }
 
   /** Authorizes a plan that is only described to the caller, as by PartiQL's EXPLAIN. */
@@ -302,9 +316,10 @@ public final class Pipeline {
       request.markThrottleCounted();
       throw faults.throttled(plan);
     }
+    boolean lags = request.isStrict(StrictRule.STALE_READS);
     var result =
         vectors.search(
-            plan, request.isStrict() ? history.findAll(plan.table()) : Map.of(), request.memory());
+            plan, lags ? delays.items().findAll(plan.table()) : Map.of(), request.memory());
     costs.observe(plan, result);
     var usage = request.usage(plan.table());
     usage.returned(result.items().size());

@@ -2,6 +2,8 @@ package dev.stator.router.request.pipeline;
 
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.OverloadCause;
+import dev.stator.model.fault.StrictRule;
+import dev.stator.model.fault.StrictRules;
 import dev.stator.router.request.fault.RequestFaults;
 import dev.stator.router.request.history.RequestKind;
 import dev.stator.router.request.plan.TableAccess;
@@ -31,7 +33,7 @@ public final class RequestContext {
   private boolean tableLookupStarted;
   private boolean admitted;
   private boolean cachesEveryTable;
-  private boolean strict;
+  private StrictRules strictRules = StrictRules.NONE;
   private volatile boolean earlierAttemptsThrottled;
   private @Nullable RequestFaults faults;
   private @Nullable UnparsedRequest unparsed;
@@ -72,12 +74,12 @@ public final class RequestContext {
   }
 
   /** Subjects the request to strict mode. Only the DynamoDB API's front end calls this. */
-  public void setStrict(boolean strict) {
-    this.strict = strict;
+  public void setStrictRules(StrictRules rules) {
+    strictRules = rules;
   }
 
-  public boolean isStrict() {
-    return strict;
+  public boolean isStrict(StrictRule rule) {
+    return strictRules.has(rule);
   }
 
   /** Subjects the request to the lab's faults. Only the DynamoDB API's front end calls this. */

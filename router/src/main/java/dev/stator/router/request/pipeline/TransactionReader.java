@@ -5,13 +5,13 @@ import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.expression.ProjectionEvaluator;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.transaction.Observation;
 import dev.stator.router.request.plan.CancellationReason;
 import dev.stator.router.request.plan.ConsumedUnits;
 import dev.stator.router.request.plan.GetPlan;
 import dev.stator.router.request.plan.TransactResult;
 import dev.stator.router.request.routing.TransactionClient;
-import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.runtime.retry.Backoff;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +33,9 @@ final class TransactionReader {
    *     count against their limits
    */
   TransactResult<GetPlan.Result> read(
-      List<GetPlan> parts, TransactionClient firstRound, RequestMemory memory) {
+      List<GetPlan> parts, TransactionClient firstRound, RequestContext request) {
+    var memory = request.memory();
+    int attemptsMax = request.isStrict(StrictRule.CONFLICTS) ? 1 : ATTEMPTS_MAX;
     var rowKeys = parts.stream().map(GetPlan::rowKey).toList();
     long deadlineNanos = client.deadlineNanos();
     var backoff = Backoff.ofMillis(2, 16);
@@ -60,7 +62,7 @@ final class TransactionReader {
                 .toList(),
             false);
       }
-      if (attempt == ATTEMPTS_MAX
+      if (attempt == attemptsMax
           || !client.pause(backoff.nextWithJitter(), deadlineNanos, memory.timeline())) {
         var reasons = new ArrayList<>(Collections.nCopies(parts.size(), CancellationReason.NONE));
         conflicts.forEach(position -> reasons.set(position, CancellationReason.CONFLICT));

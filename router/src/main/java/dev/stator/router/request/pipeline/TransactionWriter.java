@@ -11,6 +11,7 @@ import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.OverloadCause;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.transaction.LockRef;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.ItemWrite;
@@ -26,6 +27,7 @@ import dev.stator.router.request.plan.WriteResult;
 import dev.stator.router.request.routing.TransactionClient;
 import dev.stator.router.support.memory.RequestMemory;
 import dev.stator.runtime.retry.Backoff;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -54,6 +56,9 @@ final class TransactionWriter {
   private static final Bytes FIRST = Bytes.utf8("first");
 
   private static final Bytes RETRY = Bytes.utf8("retry");
+
+  /** A server without fsync would release its locks too soon for a test's requests to overlap. */
+  private static final Duration STRICT_LOCK_TIME = Duration.ofMillis(10);
 
   private final TransactionClient client;
   private final RequestContext request;
@@ -95,7 +100,7 @@ final class TransactionWriter {
     this.writes = parts.stream().map(ItemWrites::itemWrite).toList();
     this.token = plan.token();
     this.commitCondition = commitCondition;
-    this.needsLocks = plan.expected() != null;
+    this.needsLocks = plan.expected() != null || request.isStrict(StrictRule.CONFLICTS);
     this.deadlineNanos = client.deadlineNanos();
   }
 
@@ -211,6 +216,9 @@ final class TransactionWriter {
     }
     if (requests.getFirst().command() instanceof TransactionCommand.Decide decide
         && decide.commit() != null) {
+      if (request.isStrict(StrictRule.CONFLICTS)) {
+        var _ = client.pause(STRICT_LOCK_TIME, deadlineNanos, memory.timeline());
+      }
       return mayCommit() ? commit(decide) : abort(decide.id(), decide.notAfterMillis());
     }
     var outcomes = client.resolve(requests, deadlineNanos, memory);

@@ -84,7 +84,7 @@ final class Transactions {
     }
     if (result == null) {
       var firstRound = enforced ? capacity.limitedClient(storage) : client;
-      result = capacity.charge(() -> reader.read(plan.parts(), firstRound, request.memory()));
+      result = capacity.charge(() -> reader.read(plan.parts(), firstRound, request));
     }
     return record(plan.parts(), result, request);
   }

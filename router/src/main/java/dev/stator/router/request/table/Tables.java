@@ -17,10 +17,34 @@ import org.jspecify.annotations.Nullable;
 public final class Tables {
   private final Supplier<ClusterImage> map;
   private final TableKeyChecks keys;
+  private final @Nullable Overlay overlay;
+
+  /** Shows tables as CREATING or DELETING after the map has completed their change. */
+  public interface Overlay {
+    /**
+     * Returns the table as a request sees it, or null if the request sees none.
+     *
+     * @param table the map's record
+     */
+    @Nullable TableRecord show(TableArn arn, @Nullable TableRecord table);
+
+    /** Returns the names of deleted tables that are still listed, in any order. */
+    Stream<String> deletedNames(String account, String region);
+  }
 
   public Tables(Supplier<ClusterImage> map) {
+    this(map, new TableKeyChecks(map), null);
+  }
+
+  private Tables(Supplier<ClusterImage> map, TableKeyChecks keys, @Nullable Overlay overlay) {
     this.map = map;
-    this.keys = new TableKeyChecks(map);
+    this.keys = keys;
+    this.overlay = overlay;
+  }
+
+  /** Returns a view of the same tables. The overlay does not affect their streams. */
+  public Tables withOverlay(Overlay other) {
+    return new Tables(map, keys, other);
   }
 
   public TableKeyChecks keys() {
@@ -59,15 +83,35 @@ public final class Tables {
   }
 
   public @Nullable TableRecord find(TableArn arn) {
+    return overlay == null ? stored(arn) : overlay.show(arn, stored(arn));
+  }
+
+  /** Returns a record of some version of the map, with the status that this view gives it. */
+  public TableRecord shown(TableRecord table) {
+    return overlay == null
+        ? table
+        : Objects.requireNonNull(overlay.show(TableArn.of(table), table));
+  }
+
+  private @Nullable TableRecord stored(TableArn arn) {
     return map.get().table(arn.account(), arn.region(), arn.name());
   }
 
   /** Returns the names of the caller's tables that sort after {@code after}, in order. */
   public Stream<String> names(Principal principal, String after) {
-    return map.get()
-        .tables()
-        .after(principal.account(), principal.region(), after)
-        .map(TableRecord::name);
+    var names =
+        map.get()
+            .tables()
+            .after(principal.account(), principal.region(), after)
+            .map(TableRecord::name);
+    if (overlay == null) {
+      return names;
+    }
+    var deleted =
+        overlay
+            .deletedNames(principal.account(), principal.region())
+            .filter(name -> name.compareTo(after) > 0);
+    return Stream.concat(names, deleted).distinct().sorted();
   }
 
   /** Returns the stream that an ARN names, even if it is disabled or its table was deleted. */
@@ -84,7 +128,7 @@ public final class Tables {
   }
 
   public @Nullable TableStream findStream(TableArn arn, String label, long nowMillis) {
-    var table = find(arn);
+    var table = stored(arn);
     var stream = table == null ? null : TableStream.of(table);
     if (stream != null && stream.label().equals(label)) {
       return stream;
@@ -136,7 +180,7 @@ public final class Tables {
     var ended =
         image.readableStreams(nowMillis).stream()
             .filter(stream -> tableName == null || stream.table().name().equals(tableName))
-            .map(stream -> TableStream.of(stream, find(TableArn.of(stream.table()))));
+            .map(stream -> TableStream.of(stream, stored(TableArn.of(stream.table()))));
     return Stream.concat(enabled, ended)
         .filter(stream -> isOf(stream.table(), principal))
         .sorted(TableStream.NEWEST_FIRST)

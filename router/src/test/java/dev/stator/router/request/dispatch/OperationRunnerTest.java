@@ -34,6 +34,7 @@ class OperationRunnerTest {
                 "ListComparableTables",
                 "CreateRegionKey",
                 "DeleteExpiredItems",
+                "EndDelays",
                 "ExportIdentities",
                 "ImportIdentities",
                 "ListRegions",

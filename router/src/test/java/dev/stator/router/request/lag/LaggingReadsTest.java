@@ -27,7 +27,7 @@ class LaggingReadsTest {
   private final TestRouter router = new TestRouter();
 
   LaggingReadsTest() {
-    router.properties = ClusterProperties.EMPTY.with(StrictMode.KEY, "true");
+    router.properties = ClusterProperties.EMPTY.with(StrictMode.KEY, "stale-reads");
     ok(
         "CreateTable",
         """

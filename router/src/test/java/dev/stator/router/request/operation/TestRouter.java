@@ -187,8 +187,17 @@ public final class TestRouter {
 
   /** The same with an operation of DynamoDB Streams. */
   public String callStreams(String operation, String json) {
+    return callTarget("DynamoDBStreams_20120810." + operation, json);
+  }
+
+  /** The same with one of Stator's own operations. */
+  public String callStator(String operation, String json) {
+    return callTarget("Stator." + operation, json);
+  }
+
+  private String callTarget(String target, String json) {
     return call(
-        operation,
+        target,
         json,
         Map.of(
             "authorization",
@@ -196,7 +205,7 @@ public final class TestRouter {
             "x-amz-date",
             "20260101T000000Z",
             "x-amz-target",
-            "DynamoDBStreams_20120810." + operation));
+            target));
   }
 
   public String call(String operation, String json, Map<String, String> headers) {

@@ -4,6 +4,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.ConsumedCapacity;
@@ -17,9 +18,11 @@ import dev.stator.router.request.validation.Members;
 import dev.stator.router.security.access.ItemAction;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +78,18 @@ public final class BatchGetItem implements OperationHandler {
     var parts = new ArrayList<GetPlan>();
     tables.forEach(table -> table.readsByRow.values().forEach(read -> parts.add(read.plan)));
     var results = call.execute(new BatchPlan.Get(parts));
-    return groupByTable(tables, results);
+    var responses = groupByTable(tables, results);
+    if (call.context().isStrict(StrictRule.BATCH_ORDER)) {
+      responses.forEach(response -> shuffle(response.items));
+    }
+    return responses;
+  }
+
+  /** Uses Sattolo's algorithm, which leaves no item in its position. */
+  private static void shuffle(List<Bytes> items) {
+    for (int i = items.size() - 1; i > 0; i--) {
+      Collections.swap(items, i, ThreadLocalRandom.current().nextInt(i));
+    }
   }
 
   private static List<BatchGetTable> entries(Members request, Call call) {

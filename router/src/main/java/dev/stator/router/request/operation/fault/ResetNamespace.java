@@ -5,8 +5,11 @@ import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
+import dev.stator.router.request.operation.strict.EndDelays;
 
-/** ResetNamespace: clears the caller's faults, and restores the tables of {@code --init}. */
+/**
+ * ResetNamespace: clears the caller's faults and delays, and restores the tables of {@code --init}.
+ */
 final class ResetNamespace implements OperationHandler {
   @Override
   public Reply handle(Call call) {
@@ -17,6 +20,7 @@ final class ResetNamespace implements OperationHandler {
     }
     FaultOperations.clearNamespace(call);
     namespace.reset();
+    EndDelays.endFor(call);
     return Reply.ok(
         new JsonOutput().beginObject().name("Account").text(namespace.account()).endObject());
   }

@@ -3,6 +3,7 @@ package dev.stator.router.request.operation.global;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.global.GlobalTable;
 import dev.stator.router.delivery.global.Binding;
 import dev.stator.router.delivery.global.LocalReplica;
@@ -45,7 +46,7 @@ final class GlobalTableLookup {
 
   /** In DynamoDB and in strict mode, the operations of 2017 see only tables of that version. */
   static boolean isVisibleToOlderOperations(Call call, GlobalTable global) {
-    return !call.context().isStrict() || SettingKeys.isLegacy(global);
+    return !call.context().isStrict(StrictRule.REFUSALS) || SettingKeys.isLegacy(global);
   }
 
   static LocalReplica byTableName(Call call) {

@@ -27,7 +27,7 @@ record DestinationRequest(
 
   static DestinationRequest read(Call call, ClusterImage image) {
     var streamArn = streamArn(call);
-    var table = table(call, image);
+    var table = call.tables().shown(table(call, image));
     if (table.status() == TableRecord.Status.CREATING
         || table.status() == TableRecord.Status.DELETING) {
       throw new RequestException(

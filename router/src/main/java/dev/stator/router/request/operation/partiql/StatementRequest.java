@@ -3,6 +3,7 @@ package dev.stator.router.request.operation.partiql;
 import dev.stator.model.Bytes;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.item.InvalidValue;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.partiql.bind.BoundStatement;
@@ -26,7 +27,7 @@ record StatementRequest(
   static StatementRequest read(Call call, Members members) {
     var text = members.requiredText("Statement");
     var parsed =
-        call.context().isStrict()
+        call.context().isStrict(StrictRule.REFUSALS)
             ? StatementParser.parseStrictly(text)
             : call.services().statements().parse(text);
     var given = members.elements("Parameters");

@@ -24,7 +24,10 @@ public final class DescribeContinuousBackups implements OperationHandler {
     if (table == null) {
       throw ArchiveSearch.notFound(image, arn, call.nowMillis());
     }
-    return reply(table, PitrSettings.of(image, table), window(image, table, call.nowMillis()));
+    return reply(
+        call.tables().shown(table),
+        PitrSettings.of(image, table),
+        window(image, table, call.nowMillis()));
   }
 
   /** Returns the latest window that contains a whole second, or null if there is none yet. */

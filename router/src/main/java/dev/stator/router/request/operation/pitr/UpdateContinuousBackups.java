@@ -46,7 +46,7 @@ public final class UpdateContinuousBackups implements OperationHandler {
   private static PropertyStore.Edit<Updated> edit(Call call, ClusterImage image) {
     var table = PitrErrors.requireTable(image, call.tableArn());
     call.reauthorize(table, "");
-    switch (table.status()) {
+    switch (call.tables().shown(table).status()) {
       case CREATING ->
           throw new RequestException(
               ErrorCode.CONTINUOUS_BACKUPS_UNAVAILABLE,

@@ -16,13 +16,14 @@ public final class DeleteResourcePolicy implements OperationHandler {
   private static PropertyStore.Edit<Reply> edit(Call call, ClusterImage image) {
     var target = PolicyTarget.of(call, image, "DeleteResourcePolicy");
     target.reauthorize(call);
-    target.requireChangeable();
+    target.requireChangeable(call);
     var before = target.policy();
     var expected = call.members().text("ExpectedRevisionId");
     if (expected != null && (before == null || !expected.equals(before.revisionId()))) {
       return target.rejectRevision(expected);
     }
     target.requireNotRecentlyChanged(call);
+    target.beginLag(call);
     return target.replaceWith(null, PolicyTarget.revisionReply(before));
   }
 }

@@ -12,7 +12,7 @@ public final class GetResourcePolicy implements OperationHandler {
   @Override
   public Reply handle(Call call) {
     var target = PolicyTarget.of(call, call.services().properties().image(), "GetResourcePolicy");
-    var policy = target.policy();
+    var policy = target.withLag(call).policy();
     if (policy == null) {
       throw new RequestException(
           ErrorCode.POLICY_NOT_FOUND,

@@ -4,6 +4,7 @@ import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.router.request.definition.rules.InvalidParameter;
 import dev.stator.router.request.definition.rules.TagRules;
 import dev.stator.router.request.operation.Call;
@@ -61,7 +62,8 @@ public final class PolicyDocuments {
           "The following action names are invalid: "
               + actions.stream().map(PolicyText::quote).collect(Collectors.joining(",")));
     }
-    if (StrictMode.isOn(call.services().properties().image()) && policy.grantsPublicAccess()) {
+    if (StrictMode.rules(call.services().properties().image()).has(StrictRule.REFUSALS)
+        && policy.grantsPublicAccess()) {
       throw RequestException.validation(
           "Resource-based policy grants unbounded access in one or more elements. Please revise the policy to ensure least-privilege form of access");
     }

@@ -6,6 +6,7 @@ import dev.stator.model.cluster.ResourcePolicyKeys;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.router.request.definition.update.TableInUseErrors;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;
@@ -66,24 +67,27 @@ record PolicyTarget(TableRecord table, String streamLabel, @Nullable String valu
     return value == null ? null : StoredResourcePolicy.decode(value);
   }
 
-  void requireChangeable() {
-    var status = table.status();
+  void requireChangeable(Call call) {
+    var shown = call.tables().shown(table);
+    var status = shown.status();
     if (streamLabel.isEmpty()
         && (status == TableRecord.Status.CREATING || status == TableRecord.Status.DELETING)) {
-      throw TableInUseErrors.creatingOrDeleting(table);
+      throw TableInUseErrors.creatingOrDeleting(shown);
     }
   }
 
   /** In strict mode, refuses to change a recent policy. Its revision ID is the time of its put. */
   void requireNotRecentlyChanged(Call call) {
     var current = policy();
-    if (current == null || !call.context().isStrict()) {
+    if (current == null || !call.context().isStrict(StrictRule.REFUSALS)) {
       return;
     }
     long setMillis = Long.parseLong(current.revisionId());
     long nextMillis = setMillis + CHANGE_INTERVAL_MILLIS;
     // DynamoDB is not known to restrict changes of a policy that CreateTable has set.
-    if (setMillis > table.createdMillis() && call.nowMillis() < nextMillis) {
+    if (setMillis > table.createdMillis()
+        && call.nowMillis() < nextMillis
+        && !call.delaysEndedSince(setMillis)) {
       var target = streamLabel.isEmpty() ? "table " + table.name() : "stream " + streamLabel;
       call.context().markThrottleCounted(); // This is not overload.
       throw new RequestException(
@@ -91,6 +95,21 @@ record PolicyTarget(TableRecord table, String streamLabel, @Nullable String valu
           "Resource-based policy for %s modified within the previous %d milliseconds. Please try again after %s."
               .formatted(target, CHANGE_INTERVAL_MILLIS, Instant.ofEpochMilli(nextMillis)));
     }
+  }
+
+  /** In strict mode, keeps the current policy for the reads that follow its change. */
+  void beginLag(Call call) {
+    if (call.context().isStrict(StrictRule.STALE_METADATA)) {
+      call.delays().metadata().policyChanged(table, streamLabel, value);
+    }
+  }
+
+  /** Returns the target with the policy that GetResourcePolicy sees. */
+  PolicyTarget withLag(Call call) {
+    return call.context().isStrict(StrictRule.STALE_METADATA)
+        ? new PolicyTarget(
+            table, streamLabel, call.delays().metadata().policy(table, streamLabel, value))
+        : this;
   }
 
   /**

@@ -21,7 +21,7 @@ public final class PutResourcePolicy implements OperationHandler {
     var given =
         PolicyDocuments.validate(
             call, request.requiredText("Policy"), !target.streamLabel().isEmpty());
-    target.requireChangeable();
+    target.requireChangeable(call);
     if (!request.flag("ConfirmRemoveSelfResourceAccess")) {
       PolicyDocuments.requireNoLockout(call, target.resource(call), given);
     }
@@ -34,6 +34,7 @@ public final class PutResourcePolicy implements OperationHandler {
     var after = given.replacing(before);
     if (!after.equals(before)) {
       target.requireNotRecentlyChanged(call);
+      target.beginLag(call);
     }
     return target.replaceWith(after, PolicyTarget.revisionReply(after));
   }

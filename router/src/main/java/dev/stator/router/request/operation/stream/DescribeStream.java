@@ -12,6 +12,7 @@ import dev.stator.router.request.table.TableStream;
 import dev.stator.router.request.validation.Members;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** DescribeStream: describes a stream and a page of its shards. */
@@ -32,6 +33,10 @@ public final class DescribeStream implements OperationHandler {
     var stream = StreamMembers.stream(call);
     var page = new StreamPlan.ShardPage(after, parent, limit);
     var shards = call.execute(new StreamPlan.ListShards(stream, page));
+    var idle = IdleShard.of(call, stream);
+    if (idle != null) {
+      shards = Stream.concat(page.select(List.of(idle)).stream(), shards.stream()).toList();
+    }
     boolean more = shards.size() > limit;
     var out = new JsonOutput(1024).beginObject().name("StreamDescription").beginObject();
     describe(out, stream);

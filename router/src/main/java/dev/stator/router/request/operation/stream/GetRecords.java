@@ -9,6 +9,7 @@ import dev.stator.router.request.operation.Reply;
 import dev.stator.router.request.plan.StreamPlan;
 import dev.stator.router.request.table.StreamArn;
 import dev.stator.router.request.table.TableStream;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -28,10 +29,28 @@ public final class GetRecords implements OperationHandler {
     int limit = StreamMembers.limit(call, RECORDS_MAX, "should be less than or equal to ");
     var arn = StreamArn.of(call.principal(), iterator.streamArn());
     var stream = call.tables().stream(arn, call.nowMillis());
+    var idle = IdleShard.find(call, stream, iterator.shard());
+    if (idle != null) {
+      var empty = new ChangePage(idle, List.of(), idle.start(), /* more= */ false);
+      return render(stream, iterator, empty, nowMillis);
+    }
     var plan =
         new StreamPlan.ReadRecords(
             arn, iterator.shard(), iterator.from(), iterator.trimHorizon(), limit, BYTES_MAX);
-    return render(stream, iterator, call.execute(plan), nowMillis);
+    var page = call.execute(plan);
+    boolean withheld =
+        iterator.startsEmpty()
+            && !page.changes().isEmpty()
+            && !call.delaysEndedSince(iterator.issuedMillis());
+    return withheld ? emptyPage(iterator, nowMillis) : render(stream, iterator, page, nowMillis);
+  }
+
+  /** Returns no records, and an iterator for the same position. */
+  private static Reply emptyPage(ShardIterator iterator, long nowMillis) {
+    var next = iterator.afterEmptyPage(nowMillis);
+    var out = new JsonOutput().beginObject().name("Records").beginArray().endArray();
+    out.name("NextShardIterator").text(next.text());
+    return new Reply(null, out.endObject(), MORE_RECORDS);
   }
 
   private static Reply render(
@@ -47,7 +66,14 @@ public final class GetRecords implements OperationHandler {
     out.endArray();
     boolean drained = shard.end() != null && page.next().compareTo(shard.end()) >= 0;
     if (!drained) {
-      var next = new ShardIterator(iterator.streamArn(), shard.id(), page.next(), false, nowMillis);
+      var next =
+          new ShardIterator(
+              iterator.streamArn(),
+              shard.id(),
+              page.next(),
+              /* trimHorizon= */ false,
+              /* startsEmpty= */ false,
+              nowMillis);
       out.name("NextShardIterator").text(next.text());
     }
     return new Reply(null, out.endObject(), page.more() ? MORE_RECORDS : Map.of());

@@ -2,7 +2,9 @@ package dev.stator.router.request.operation.stream;
 
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.stream.Shard;
+import dev.stator.model.stream.ShardId;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
@@ -26,13 +28,16 @@ public final class GetShardIterator implements OperationHandler {
     if (stream == null) {
       throw absent("Stream");
     }
-    var shard = shard(call, stream);
+    var id = ShardId.parse(call.members().requiredText("ShardId"));
+    var idle = id == null ? null : IdleShard.find(call, stream, id);
+    var shard = idle == null ? shard(call, stream) : idle;
     var iterator =
         new ShardIterator(
             stream.arn(),
             shard.id(),
-            start.position(stream, shard),
+            idle == null ? start.position(stream, shard) : idle.start(),
             start.trimHorizon(),
+            /* startsEmpty= */ call.context().isStrict(StrictRule.STREAM_PAGES),
             call.nowMillis());
     var out = new JsonOutput().beginObject();
     out.name("ShardIterator").text(iterator.text()).endObject();

@@ -15,14 +15,28 @@ import java.util.concurrent.TimeUnit;
  * continue from it.
  *
  * @param trimHorizon start at the oldest record that exists when the iterator is used
+ * @param startsEmpty in strict mode, the next page has no records
  * @param issuedMillis since 1970
  */
 record ShardIterator(
-    String streamArn, ShardId shard, SequenceNumber from, boolean trimHorizon, long issuedMillis) {
+    String streamArn,
+    ShardId shard,
+    SequenceNumber from,
+    boolean trimHorizon,
+    boolean startsEmpty,
+    long issuedMillis) {
   private static final long VALID_MILLIS = TimeUnit.MINUTES.toMillis(15);
   private static final int BYTES = 46;
   private static final byte FORMAT = 1;
+  private static final int TRIM_HORIZON_FLAG = 1;
+  private static final int STARTS_EMPTY_FLAG = 2;
   private static final String SEPARATOR = "|1|";
+
+  /** Returns the iterator that follows the empty first page. */
+  ShardIterator afterEmptyPage(long nowMillis) {
+    return new ShardIterator(
+        streamArn, shard, from, trimHorizon, /* startsEmpty= */ false, nowMillis);
+  }
 
   String text() {
     return streamArn + SEPARATOR + Base64.getEncoder().encodeToString(fields());
@@ -32,7 +46,9 @@ record ShardIterator(
     var fields =
         ByteBuffer.allocate(BYTES)
             .put(FORMAT)
-            .put((byte) (trimHorizon ? 1 : 0))
+            .put(
+                (byte)
+                    ((trimHorizon ? TRIM_HORIZON_FLAG : 0) | (startsEmpty ? STARTS_EMPTY_FLAG : 0)))
             .putLong(issuedMillis)
             .putLong(shard.number())
             .putLong(shard.partitionId())
@@ -72,11 +88,17 @@ record ShardIterator(
         || read.getLong(BYTES - Long.BYTES) != checksum(fields, streamArn)) {
       throw malformed();
     }
-    boolean trimHorizon = read.get() == 1;
+    byte flags = read.get();
     long issuedMillis = read.getLong();
     var shard = new ShardId(read.getLong(), read.getLong());
     var from = new SequenceNumber(read.getLong(), read.getInt());
-    return new ShardIterator(streamArn, shard, from, trimHorizon, issuedMillis);
+    return new ShardIterator(
+        streamArn,
+        shard,
+        from,
+        (flags & TRIM_HORIZON_FLAG) != 0,
+        (flags & STARTS_EMPTY_FLAG) != 0,
+        issuedMillis);
   }
 
   private static RequestException malformed() {

@@ -2,6 +2,7 @@ package dev.stator.router.request.operation.strict;
 
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.router.request.json.JsonOutput;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
@@ -14,9 +15,9 @@ public final class DeleteExpiredItems implements OperationHandler {
   @Override
   public Reply handle(Call call) {
     boolean oneTable = call.members().text("TableName") != null;
-    if (!call.context().isStrict()) {
+    if (!call.context().isStrict(StrictRule.EXPIRY)) {
       throw RequestException.validation(
-          "This server deletes expired items by itself. Start it with --strict to delete them on request.");
+          "This server deletes expired items by itself. Start it with --strict, including the rule expiry, to delete them on request.");
     }
     long nowMillis = call.nowMillis();
     long deleted = 0;

@@ -3,6 +3,7 @@ package dev.stator.router.request.operation.strict;
 import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.definition.BillingMode;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.global.GlobalTable;
 import dev.stator.model.scaling.ScalableResource.Access;
 import dev.stator.router.delivery.global.settings.RecordEditor;
@@ -20,7 +21,7 @@ public final class StrictReplicaRules {
   private StrictReplicaRules() {}
 
   public static void checkActionCount(Call call, int createsAndDeletes) {
-    if (createsAndDeletes > 1 && call.context().isStrict()) {
+    if (createsAndDeletes > 1 && call.context().isStrict(StrictRule.REFUSALS)) {
       throw RequestException.validation(
           "Update table operation with more than one create or delete replica actions not allowed");
     }
@@ -28,7 +29,7 @@ public final class StrictReplicaRules {
 
   /** Checks a table that is about to get a replica. */
   public static void checkWriteScaling(Call call, TableRecord table) {
-    if (call.context().isStrict()
+    if (call.context().isStrict(StrictRule.REFUSALS)
         && TableSettings.latest(table).billing() == BillingMode.PROVISIONED) {
       var settings = TableSettings.of(call.services().properties().image(), table);
       requireScalingPolicy(settings, null);
@@ -47,7 +48,7 @@ public final class StrictReplicaRules {
 
   /** Records the local region as the source of a new replica. */
   public static void recordSource(Call call, RecordEditor editor, String addedRegion) {
-    if (call.context().isStrict()) {
+    if (call.context().isStrict(StrictRule.REFUSALS)) {
       editor.override(addedRegion, SettingKeys.SOURCE, "true");
     }
   }
@@ -57,10 +58,11 @@ public final class StrictReplicaRules {
     for (var peer : global.peersOf(region)) {
       var source = peer.overrides().get(SettingKeys.SOURCE);
       if (source != null
-          && call.context().isStrict()
+          && call.context().isStrict(StrictRule.REFUSALS)
           && peer.status().isStaying()
           && source.region().equals(region)
-          && call.nowMillis() < source.clock() + SOURCE_RETENTION.toMillis()) {
+          && call.nowMillis() < source.clock() + SOURCE_RETENTION.toMillis()
+          && !call.delaysEndedSince(source.clock())) {
         throw RequestException.validation(
             "Replica cannot be deleted because it has acted as a source region for new replica(s) being added to the table in the last 24 hours.");
       }

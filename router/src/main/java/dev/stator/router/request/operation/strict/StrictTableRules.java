@@ -9,6 +9,7 @@ import dev.stator.model.definition.Throughput;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
 import dev.stator.model.fault.StrictMode;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.proto.definition.TableDefinitionCodec;
 import dev.stator.router.request.definition.rules.InvalidParameter;
 import dev.stator.router.request.operation.Call;
@@ -57,11 +58,11 @@ public final class StrictTableRules {
       return;
     }
     checkQuotas(call, table.name(), after);
-    checkDecrease(before.throughput(), after.throughput(), call.nowMillis());
+    checkDecrease(call, before.throughput(), after.throughput());
     for (var index : after.globalIndexes()) {
       var earlier = before.globalIndex(index.name());
       if (earlier != null) {
-        checkDecrease(earlier.ownThroughput(), index.ownThroughput(), call.nowMillis());
+        checkDecrease(call, earlier.ownThroughput(), index.ownThroughput());
       }
     }
   }
@@ -86,7 +87,7 @@ public final class StrictTableRules {
   }
 
   private static boolean isOn(Call call) {
-    return StrictMode.isOn(call.services().properties().image());
+    return StrictMode.rules(call.services().properties().image()).has(StrictRule.REFUSALS);
   }
 
   private static void checkVectorIndex(Members index) {
@@ -119,12 +120,14 @@ public final class StrictTableRules {
     }
   }
 
-  private static void checkDecrease(Throughput before, Throughput after, long nowMillis) {
+  private static void checkDecrease(Call call, Throughput before, Throughput after) {
+    long nowMillis = call.nowMillis();
     int decreases = before.decreasesToday(nowMillis);
     long nextMillis = before.decreasedMillis() + DECREASE_INTERVAL.toMillis();
     if (after.decreasesToday(nowMillis) > decreases
         && decreases >= UNRESTRICTED_DECREASES
-        && nowMillis < nextMillis) {
+        && nowMillis < nextMillis
+        && !call.delaysEndedSince(before.decreasedMillis())) {
       throw limitExceeded(
           "After %d decreases in a UTC day, provisioned throughput can be decreased once an hour. Try again after %s."
               .formatted(UNRESTRICTED_DECREASES, Instant.ofEpochMilli(nextMillis)));

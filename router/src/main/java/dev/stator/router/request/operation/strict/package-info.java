@@ -1,4 +1,4 @@
-/** The operation that only strict mode has, and its additional rules for tables and replicas. */
+/** The operations of strict mode, and its additional rules for tables and replicas. */
 @NullMarked
 package dev.stator.router.request.operation.strict;
 

@@ -14,6 +14,7 @@ import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
 import dev.stator.router.request.operation.policy.PolicyDocuments;
+import dev.stator.router.request.operation.strict.StrictStatusRules;
 import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.router.request.table.TableArn;
 
@@ -38,7 +39,12 @@ public final class CreateTable implements OperationHandler {
                 creation.definition(),
                 ThroughputRules.partitions(creation.definition(), call.members()))
             .withProperties(PolicyDocuments.ofNewTable(call, arn));
-    return switch (call.services().changes().create(table)) {
+    var known = call.tables().find(arn);
+    if (known != null && StrictStatusRules.isInUse(call, known)) {
+      throw exists(arn, known);
+    }
+    var changes = call.services().changes();
+    return switch (StrictStatusRules.change(call, arn, () -> changes.create(table))) {
       case TableChange.Accepted(var created, _) -> TableReplies.description(call, created);
       case TableChange.Exists(var existing) -> throw exists(arn, existing);
       case TableChange.InUse other -> throw new IllegalStateException(other.toString());

@@ -10,6 +10,7 @@ import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
 import dev.stator.router.request.operation.global.ReplicaRemoval;
+import dev.stator.router.request.operation.strict.StrictStatusRules;
 import dev.stator.router.request.table.Tables;
 import dev.stator.router.request.tablebackup.Backups;
 
@@ -25,15 +26,17 @@ public final class DeleteTable implements OperationHandler {
       if (known != null) {
         call.reauthorize(known, "");
         checkUnprotected(known);
+        checkStatus(call, known);
         awaitBackups(call, known);
         var global = ReplicaRemoval.deleteTable(call, known);
         if (global != null) {
           return TableReplies.description(call, known, global);
         }
       }
-      switch (call.services()
-          .changes()
-          .delete(arn, known == null ? 0 : known.revision(), /* tableId= */ 0)) {
+      long revision = known == null ? 0 : known.revision();
+      var changes = call.services().changes();
+      switch (StrictStatusRules.change(
+          call, arn, () -> changes.delete(arn, revision, /* tableId= */ 0))) {
         case TableChange.Accepted(var table, _) -> {
           // A retry that arrives after the table is gone gets only its summary.
           return TableReplies.description(
@@ -44,6 +47,14 @@ public final class DeleteTable implements OperationHandler {
         case TableChange.InUse(var table) -> throw TableInUseErrors.forDeleteTable(table);
         case TableChange.Exists(var table) -> throw new IllegalStateException(table.toString());
       }
+    }
+  }
+
+  /** The control plane checks the actual status. */
+  private static void checkStatus(Call call, TableRecord table) {
+    var described = StrictStatusRules.described(call, table);
+    if (StrictStatusRules.isInUse(call, described)) {
+      throw TableInUseErrors.forDeleteTable(described);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.stator.router.request.definition.update.TableTransition;
 import dev.stator.router.request.operation.Call;
 import dev.stator.router.request.operation.OperationHandler;
 import dev.stator.router.request.operation.Reply;
+import dev.stator.router.request.operation.strict.StrictStatusRules;
 
 /** DescribeTable: describes a table from the cluster map. */
 public final class DescribeTable implements OperationHandler {
@@ -14,6 +15,7 @@ public final class DescribeTable implements OperationHandler {
     if (table == null) {
       throw LoadedTables.absent(call.services().properties().image(), arn, call.nowMillis());
     }
-    return TableReplies.table("Table", call, table, TableTransition.of(table));
+    var described = StrictStatusRules.described(call, table);
+    return TableReplies.table("Table", call, described, TableTransition.of(described));
   }
 }

@@ -1,6 +1,7 @@
 package dev.stator.router.request.operation.table;
 
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.global.GlobalTable;
 import dev.stator.model.load.RestoreSummary;
 import dev.stator.router.request.definition.update.TableTransition;
@@ -40,6 +41,9 @@ final class TableReplies {
       TableTransition transition,
       @Nullable ReplicaDescriptions replicas) {
     var stats = call.execute(new TableStatsPlan(table));
+    if (call.context().isStrict(StrictRule.ITEM_COUNTS)) {
+      stats = call.delays().counts().reported(table, stats);
+    }
     var out = new JsonOutput(1024).beginObject().name(member);
     TableDescription.write(
         out,

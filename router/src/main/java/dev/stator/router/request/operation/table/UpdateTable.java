@@ -14,6 +14,7 @@ import dev.stator.router.request.operation.global.ReplicaActions;
 import dev.stator.router.request.operation.global.ReplicaDisassociation;
 import dev.stator.router.request.operation.global.ReplicaRules;
 import dev.stator.router.request.operation.global.ReplicaUpdates;
+import dev.stator.router.request.operation.strict.StrictStatusRules;
 import dev.stator.router.request.operation.strict.StrictTableRules;
 import dev.stator.router.request.table.TableArn;
 import dev.stator.router.request.table.Tables;
@@ -45,6 +46,10 @@ public final class UpdateTable implements OperationHandler {
       }
       call.reauthorize(table, "");
       long nowMillis = call.nowMillis();
+      var described = StrictStatusRules.described(call, table);
+      if (StrictStatusRules.isInUse(call, described)) {
+        var _ = update.applyTo(described, nowMillis); // Throws if the two updates conflict.
+      }
       var result = update.applyTo(table, nowMillis);
       if (!result.effective()) {
         return TableReplies.description(call, table, result.reported());
@@ -61,7 +66,7 @@ public final class UpdateTable implements OperationHandler {
               result.now(),
               result.next(),
               ThroughputRules.partitions(result.last(), call.members()));
-      switch (call.services().changes().update(change)) {
+      switch (send(call, change, result.reported())) {
         case TableChange.Accepted(var changed, _) -> {
           return TableReplies.description(call, changed, result.reported());
         }
@@ -71,6 +76,15 @@ public final class UpdateTable implements OperationHandler {
         case TableChange.Exists(var other) -> throw new IllegalStateException(other.toString());
       }
     }
+  }
+
+  /** A waiter cannot see an update that leaves the table ACTIVE, so strict mode adds no delay. */
+  private static TableChange send(Call call, ChangedTable change, TableTransition reported) {
+    var changes = call.services().changes();
+    return reported.tableStatus().equals(TableRecord.Status.ACTIVE.name())
+        ? changes.update(change)
+        : StrictStatusRules.change(
+            call, TableArn.of(change.before()), () -> changes.update(change));
   }
 
   private static Reply updateReplicas(Call call) {

@@ -75,7 +75,10 @@ public final class CreateBackup implements OperationHandler {
           return earlier != null
               ? new PropertyStore.Edit<>(List.of(), earlier)
               : withRequest(
-                  image, BackupRequests.create(image, table, name, "", call.nowMillis()), id);
+                  image,
+                  BackupRequests.create(
+                      image, call.tables().shown(table), name, "", call.nowMillis()),
+                  id);
         });
   }
 

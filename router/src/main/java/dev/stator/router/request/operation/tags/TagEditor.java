@@ -1,6 +1,7 @@
 package dev.stator.router.request.operation.tags;
 
 import dev.stator.model.cluster.TableRecord;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.proto.cluster.ChangedTable;
 import dev.stator.proto.cluster.TableChange;
 import dev.stator.proto.definition.TableDefinitionCodec;
@@ -50,6 +51,7 @@ final class TagEditor {
       }
       switch (call.services().changes().update(change)) {
         case TableChange.Accepted _ -> {
+          beginLag(table);
           return done();
         }
         case TableChange.Changed(var now) -> table = now;
@@ -59,6 +61,14 @@ final class TagEditor {
       }
     }
     throw resource.absent();
+  }
+
+  private void beginLag(TableRecord before) {
+    if (call.context().isStrict(StrictRule.STALE_METADATA)) {
+      var stream = resource.streamLabel();
+      var tags = TableDefinitionCodec.current(before).tags(stream);
+      call.delays().metadata().tagsChanged(before, stream, tags);
+    }
   }
 
   private ChangedTable change(TableRecord table, Consumer<NavigableMap<String, String>> edit) {

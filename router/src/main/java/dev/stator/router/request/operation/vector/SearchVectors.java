@@ -2,6 +2,7 @@ package dev.stator.router.request.operation.vector;
 
 import dev.stator.model.Bytes;
 import dev.stator.model.error.RequestException;
+import dev.stator.model.fault.StrictRule;
 import dev.stator.model.item.ItemReader;
 import dev.stator.model.item.NumberCodec;
 import dev.stator.model.item.ValueType;
@@ -37,7 +38,7 @@ public final class SearchVectors implements OperationHandler {
     String indexName = request.requiredText("IndexName");
     var table = call.table(request.requiredText("TableName"), ItemAction.SEARCH_VECTORS, indexName);
     var plan = SearchCompiler.compile(table, indexName, vector, topK, condition, projection);
-    if (condition != null && call.context().isStrict()) {
+    if (condition != null && call.context().isStrict(StrictRule.REFUSALS)) {
       OrderedComparisons.requireNumbers(condition);
     }
     return render(request, call.execute(plan));

@@ -26,7 +26,7 @@ class StrictRefusalsTest {
   private final TestRouter lenient = new TestRouter().withMusic();
 
   StrictRefusalsTest() {
-    strict.properties = ClusterProperties.EMPTY.with(StrictMode.KEY, "true");
+    strict.properties = ClusterProperties.EMPTY.with(StrictMode.KEY, "refusals");
     strict.cluster.clusterVersion(ClusterVersion.LATEST);
     lenient.cluster.clusterVersion(ClusterVersion.LATEST);
   }
@@ -122,6 +122,9 @@ class StrictRefusalsTest {
     refused("UpdateTable", decrease, "once an hour");
     strict.nowMillis += Duration.ofHours(1).toMillis();
     assertAccepted(strict.call("UpdateTable", decrease));
+    refused("UpdateTable", "{'TableName':'Items'," + units(4) + "}", "once an hour");
+    assertAccepted(strict.callStator("EndDelays", "{}"));
+    assertAccepted(strict.call("UpdateTable", "{'TableName':'Items'," + units(4) + "}"));
   }
 
   @Test
@@ -175,6 +178,8 @@ class StrictRefusalsTest {
     assertTrue(deletePolicy(1, 14_999).contains("ThrottlingException"));
     assertTrue(deletePolicy(1, 15_000).contains("reached the control plane"));
     assertTrue(deletePolicy(0, 1).contains("reached the control plane"), "set by CreateTable");
+    assertAccepted(strict.callStator("EndDelays", "{}"));
+    assertTrue(deletePolicy(1, 1).contains("reached the control plane"), "delays have ended");
   }
 
   private String deletePolicy(long setAfterCreationMillis, long ageMillis) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.model.error.ErrorCode;
+import dev.stator.model.fault.StrictMode;
 import dev.stator.model.transaction.Observation;
 import dev.stator.model.transaction.TransactionId;
 import dev.stator.model.write.Outcome;
@@ -245,6 +246,22 @@ class TransactionFailuresTest {
   void readIsRetriedAfterAConflict() {
     scriptLockedReads(2);
     assertEquals("{'Responses':[{},{}]}", router.call("TransactGetItems", READ));
+  }
+
+  @Test
+  void inStrictModeAReadIsCancelledByItsFirstConflict() {
+    router.properties = router.properties.with(StrictMode.KEY, "conflicts");
+    scriptLockedReads(1);
+    String reply = router.call("TransactGetItems", READ);
+    assertTrue(reply.contains("[None, TransactionConflict]"), reply);
+  }
+
+  @Test
+  void aReadIgnoresPlaceholdersWithoutAProjection() {
+    scriptLockedReads(0);
+    String read = READ.replace("'Key':", "'ExpressionAttributeNames':{'#v':'v'},'Key':");
+    assertTrue(read.contains("#v"), read);
+    assertEquals("{'Responses':[{},{}]}", router.call("TransactGetItems", read));
   }
 
   /** Returns the number of observations of a read whose second item has this version. */
