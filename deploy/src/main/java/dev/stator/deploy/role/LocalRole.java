@@ -35,6 +35,7 @@ import dev.stator.deploy.settings.SettingsSchema;
 import dev.stator.deploy.settings.Values;
 import dev.stator.model.fault.StrictRule;
 import dev.stator.model.settings.BalancerSettings;
+import dev.stator.model.settings.ClockSettings;
 import dev.stator.router.dax.DaxPort;
 import dev.stator.router.delivery.region.transport.RegionPort;
 import dev.stator.router.support.tracing.TraceConfig;
@@ -58,6 +59,10 @@ final class LocalRole implements Role {
 
   /** Stands for the temporary directory, which does not exist while the settings are checked. */
   private static final Path NO_DATA = Path.of("/dev/null");
+
+  /** A laptop's sleep and a cached data directory look like a jump of the clock. */
+  private static final Map<String, String> STARTUP_DEFAULTS =
+      Map.of(BalancerSettings.ENABLED.name(), "false", ClockSettings.HOLD_EXPIRY.name(), "false");
 
   private static final Setting<Boolean> IN_MEMORY =
       Setting.ofSwitch(
@@ -160,7 +165,7 @@ final class LocalRole implements Role {
     boolean noLag = settings.isSet(LAG) && settings.get(LAG).equals("none");
     return StartupSettings.of(
         noLag ? StartupSettings.withoutStrictRule(settings, StrictRule.STALE_READS) : settings,
-        Map.of(BalancerSettings.ENABLED.name(), "false"));
+        STARTUP_DEFAULTS);
   }
 
   @Override

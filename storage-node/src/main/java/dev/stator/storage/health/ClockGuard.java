@@ -211,6 +211,11 @@ public final class ClockGuard {
     return retention.deletionMillis(trustedMillis());
   }
 
+  /** Lets deletion by age use the current time, provided that the clock is trusted. */
+  void endHold() {
+    retention.endHold(trustedMillis());
+  }
+
   /** Returns how much longer deletion by age is held back after a jump, or 0. */
   public long holdRemainingMillis() {
     return Math.max(0, retention.hold().remainingMillis());

@@ -1,5 +1,6 @@
 package dev.stator.storage.health;
 
+import dev.stator.model.settings.ClockSettings;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.storage.read.ReplicaEmptyException;
 import dev.stator.storage.replica.OpenReplica;
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * Checks the node twice a second. It measures free disk space, reopens replicas that ran out of it
  * or had an I/O error, frees the space of dropped tables, and transfers leaderships away while the
- * clock is not trusted or the disk is exhausted.
+ * clock is not trusted or the disk is exhausted. It also ends a deletion hold that is turned off.
  */
 public final class NodeMonitor implements AutoCloseable {
 
@@ -55,6 +56,9 @@ public final class NodeMonitor implements AutoCloseable {
 
   private Duration check() {
     disk.measure();
+    if (clock.holdRemainingMillis() > 0 && !ClockSettings.HOLD_EXPIRY.get(replicas.map())) {
+      clock.endHold();
+    }
     boolean leadsUntrusted =
         !clock.trusted()
             && replicas.all().stream().anyMatch(each -> each.partition().log().servingTerm() != 0);

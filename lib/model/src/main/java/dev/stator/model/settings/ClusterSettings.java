@@ -22,6 +22,7 @@ public final class ClusterSettings {
               ReplicationSettings.ALL,
               BackupSettings.ALL,
               ScrubSettings.ALL,
+              ClockSettings.ALL,
               RoutingSettings.ALL,
               SlowRequestSettings.ALL,
               AuditSettings.ALL)

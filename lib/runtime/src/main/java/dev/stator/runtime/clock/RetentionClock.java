@@ -184,6 +184,13 @@ public final class RetentionClock {
     return expectedMillis;
   }
 
+  /** Ends a hold at once, if there is one at this time. */
+  public synchronized void endHold(long nowMillis) {
+    if (deletionMillis(nowMillis) < nowMillis) {
+      accept(nowMillis, "the hold is turned off");
+    }
+  }
+
   /** Accepts a time at once. Call it when the times given earlier are known to have been wrong. */
   public synchronized void reset(long nowMillis) {
     advance();

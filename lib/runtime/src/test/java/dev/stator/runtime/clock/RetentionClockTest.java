@@ -40,6 +40,21 @@ class RetentionClockTest {
   }
 
   @Test
+  void aHoldCanBeEndedButABackwardJumpIsNotAccepted() {
+    start(now);
+    reboot(ofDays(30));
+    var clock = start(now);
+    clock.endHold(0);
+    assertEquals(ofDays(30).toMillis(), clock.hold().jumpMillis());
+
+    clock.endHold(now);
+    assertEquals(now, clock.deletionMillis(now));
+
+    clock.endHold(now - YEAR);
+    assertEquals(now, clock.deletionMillis(now));
+  }
+
+  @Test
   void doesNotHoldTheCorrectionOfABackwardJump() {
     var clock = start(now);
     assertEquals(now - YEAR, clock.deletionMillis(now - YEAR));
