@@ -46,6 +46,19 @@ final class StoreOptions implements AutoCloseable {
   /** RocksDB would reserve 4 MB of disk for each store's manifest. */
   private static final long MANIFEST_PREALLOCATION_BYTES = 64L << 10;
 
+  /**
+   * A manifest records every flush and compaction, and RocksDB would rewrite it only at 1 GiB. Each
+   * open replays it, and each split copies it. RocksDB raises this limit for a store with many
+   * files.
+   */
+  private static final long MANIFEST_BYTES_MAX = 2L << 20;
+
+  /**
+   * Acknowledgements of queues and feeds each add a range tombstone, and the next read processes
+   * all that the memtable has. A quiet store would not flush them for hours.
+   */
+  static final int RANGE_TOMBSTONES_IN_MEMTABLE = 1_000;
+
   private static final int BLOOM_BITS_PER_KEY = 10;
 
   /**
@@ -107,6 +120,7 @@ final class StoreOptions implements AutoCloseable {
             .setBytesPerSync(temporary ? 0 : BYTES_PER_SYNC)
             .setMaxFileOpeningThreads(OPENING_THREADS)
             .setManifestPreallocationSize(MANIFEST_PREALLOCATION_BYTES)
+            .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
             .setMaxBackgroundJobs(sizes.compactionThreads() + 1)
             .setKeepLogFileNum(1)
             .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
@@ -169,6 +183,7 @@ final class StoreOptions implements AutoCloseable {
         .setWriteBufferSize(sizes.memtableBytes())
         .setArenaBlockSize(arenaBlockBytes(sizes))
         .setMaxWriteBufferNumber(3)
+        .setMemtableMaxRangeDeletions(RANGE_TOMBSTONES_IN_MEMTABLE)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setLevelCompactionDynamicLevelBytes(true)
         .setLevel0FileNumCompactionTrigger(FLUSHED_FILES_MAX)
