@@ -60,7 +60,12 @@ public final class InProcessApi {
     if (!(operations.authenticator() instanceof SignatureV4 open)) {
       throw new IllegalStateException("A secure router has no namespaces");
     }
-    open.use(new Namespaces(account(), account -> contentsOf.apply(inAccount(account))));
+    open.use(
+        new Namespaces(
+            account(),
+            account -> contentsOf.apply(inAccount(account)),
+            () -> image().tables().size(),
+            System::nanoTime));
   }
 
   private InProcessApi inAccount(String account) {

@@ -7,6 +7,7 @@ import dev.stator.model.cluster.TableRecord;
 import dev.stator.model.error.RequestException;
 import dev.stator.router.InProcessApi;
 import dev.stator.router.security.auth.Namespace;
+import dev.stator.runtime.concurrent.Parallel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,6 +106,23 @@ public final class NamespaceTables implements Namespace.Contents {
                 + cause.text());
       }
       throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void clear() throws InterruptedException {
+    router.removeTriggers();
+    initialStates.clear();
+    var names = new ArrayList<String>();
+    router
+        .image()
+        .tables()
+        .after(router.account(), router.region(), "")
+        .forEach(table -> names.add(table.name()));
+    try {
+      Parallel.run(names.size(), names.size(), i -> new TableCalls(api, names.get(i)).delete());
+    } catch (InitException e) {
+      throw RequestException.validation(e.text());
     }
   }
 

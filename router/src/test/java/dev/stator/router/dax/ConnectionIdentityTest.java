@@ -107,13 +107,21 @@ class ConnectionIdentityTest {
     identity = new ConnectionIdentity(open, null, () -> now, RequestOrigin.UNKNOWN);
     authorize("dax.amazonaws.com", SCOPE, "secret");
     var restores = new AtomicInteger();
-    Namespace.Contents failsOnce =
-        () -> {
-          if (restores.incrementAndGet() == 1) {
-            throw RequestException.validation("An item file is invalid.");
+    var failsOnce =
+        new Namespace.Contents() {
+          @Override
+          public void restore() {
+            if (restores.incrementAndGet() == 1) {
+              throw RequestException.validation("An item file is invalid.");
+            }
+          }
+
+          @Override
+          public void clear() {
+            throw new AssertionError("No namespace is idle");
           }
         };
-    open.use(new Namespaces("000000000000", _ -> failsOnce));
+    open.use(new Namespaces("000000000000", _ -> failsOnce, () -> 0, () -> 0));
     assertThrows(AuthenticationException.class, identity::caller);
     assertEquals(NamespaceAccounts.of("KEY"), identity.caller().principal().account());
   }

@@ -17,18 +17,24 @@ public final class Namespace {
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicLong resets = new AtomicLong();
   private volatile boolean ready;
+  private volatile long usedNanos;
+  private volatile boolean evicted;
 
   /** The tables of a namespace. One thread calls it at a time. */
   public interface Contents {
     /** Restores the initial tables and items, or throws a {@link RequestException}. */
     void restore() throws InterruptedException;
+
+    /** Deletes all tables, or throws a {@link RequestException}. */
+    void clear() throws InterruptedException;
   }
 
-  Namespace(Namespaces all, String account, Contents contents, boolean ready) {
+  Namespace(Namespaces all, String account, Contents contents, boolean ready, long nowNanos) {
     this.all = all;
     this.account = account;
     this.contents = contents;
     this.ready = ready;
+    this.usedNanos = nowNanos;
   }
 
   public String account() {
@@ -45,9 +51,40 @@ public final class Namespace {
     return account + ":" + resets.get();
   }
 
-  void awaitReady() {
+  long usedNanos() {
+    return usedNanos;
+  }
+
+  /** Records a request, and waits for the tables. Returns false if the namespace was evicted. */
+  boolean use(long nowNanos) {
+    usedNanos = nowNanos;
     if (!ready) {
       restore(/* evenIfReady= */ false);
+    }
+    return !evicted;
+  }
+
+  /**
+   * Deletes the tables, unless a request has arrived since an instant. Returns whether it did.
+   * After a failure, the next request restores the initial tables.
+   */
+  boolean evict(long idleSinceNanos) throws InterruptedException {
+    if (!lock.tryLock()) {
+      return false;
+    }
+    try {
+      // A request writes usedNanos and then reads ready, so one side sees the other.
+      boolean wasReady = ready;
+      ready = false;
+      if (evicted || usedNanos - idleSinceNanos > 0) {
+        ready = wasReady;
+        return false;
+      }
+      contents.clear();
+      evicted = true;
+      return true;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -59,7 +96,7 @@ public final class Namespace {
   private void restore(boolean evenIfReady) {
     lock.lock();
     try {
-      if (evenIfReady || !ready) {
+      if (!evicted && (evenIfReady || !ready)) {
         ready = false;
         resets.incrementAndGet();
         contents.restore();
