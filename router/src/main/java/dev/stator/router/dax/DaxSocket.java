@@ -46,7 +46,7 @@ final class DaxSocket implements CallReader.Source, ReplyBuffer.Sink {
       throws IOException {
     socket.setTcpNoDelay(true);
     var in = new LookaheadInput(socket);
-    client.setCloseCheck(in::hasEnded, /* blocks= */ true);
+    client.setBlockingCloseCheck(in::hasEnded);
     int first = in.peek();
     boolean startsTls = TlsStream.startsRecord(first);
     if (first < 0 || (startsTls && processTls == null)) {

@@ -17,7 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Acceptor {
   private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The pause after a failure. */
+  public static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A call that has not failed for this long is waiting for a client. */
   private static final long RECOVERED_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -71,29 +73,40 @@ public final class Acceptor {
    * @throws IOException only if the listener is closed
    */
   public <T> T accept(Call<T> call) throws IOException {
-    for (long failures = 1; ; failures++) {
+    while (true) {
       try {
         T connection = call.accept();
-        failuresInARow = 0;
+        recordSuccess();
         return connection;
       } catch (IOException e) {
         if (closed.getAsBoolean()) {
           throw e;
         }
-        if (hasRecovered()) {
-          failures = 1;
-          recentFailures = 0;
-        }
-        failuresInARow = failures;
-        failedNanos = System.nanoTime();
-        if (recentFailures++ % FAILURES_PER_LOG_LINE == 0) {
-          LOG.warn(
-              "Cannot accept a connection on port {}, and will try again. Check the open file limit: {}",
-              port,
-              e.toString());
-        }
+        recordFailure(e);
         LockSupport.parkNanos(RETRY_NANOS);
       }
+    }
+  }
+
+  /** Records a connection that was accepted without {@link #accept}. */
+  public void recordSuccess() {
+    failuresInARow = 0;
+  }
+
+  /** Records a failure. The caller tries again after {@link #RETRY_NANOS}. */
+  public void recordFailure(Throwable failure) {
+    long failures = failuresInARow + 1;
+    if (hasRecovered()) {
+      failures = 1;
+      recentFailures = 0;
+    }
+    failuresInARow = failures;
+    failedNanos = System.nanoTime();
+    if (recentFailures++ % FAILURES_PER_LOG_LINE == 0) {
+      LOG.warn(
+          "Cannot accept a connection on port {}, and will try again. Check the open file limit: {}",
+          port,
+          failure.toString());
     }
   }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client connection: which phase of a request it is in, and when it last made progress. The
- * connection's thread updates it, and {@link ClientConnections} closes it when a deadline passes.
+ * threads that serve it update it, and {@link ClientConnections} closes it when a deadline passes.
  */
 public final class ClientConnection {
   /** Headers up to this size are part of the fixed cost of a connection. */
@@ -47,6 +47,7 @@ public final class ClientConnection {
 
   private volatile boolean keepAlive = true;
   private volatile BooleanSupplier closedByClient = () -> false;
+  private volatile BooleanSupplier closeSeen = () -> false;
   private volatile boolean closeCheckBlocks;
   private @Nullable RequestPermit permit;
   private Phase phase = Phase.IDLE;
@@ -58,7 +59,7 @@ public final class ClientConnection {
   private boolean awaitingClient;
   private long awaitingSinceNanos;
   private long clientWaitNanos;
-  private int bytesSincePause; // of the connection's thread
+  private int bytesSincePause; // of the request's thread
   private @Nullable RequestMemory request;
   private RequestTimeline timeline = RequestTimeline.NONE;
 
@@ -85,10 +86,18 @@ public final class ClientConnection {
     return excess;
   }
 
-  /** Sets how to tell that the client has closed its side, while nothing else uses the socket. */
-  public void setCloseCheck(BooleanSupplier check, boolean blocks) {
-    closeCheckBlocks = blocks;
-    closedByClient = check;
+  /**
+   * Sets a blocking check of whether the client has closed its side of an otherwise unused socket.
+   */
+  public void setBlockingCloseCheck(BooleanSupplier check) {
+    closeCheckBlocks = true;
+    setCloseChecks(check, check);
+  }
+
+  /** Sets the checks of whether the client has closed its side; see {@link RequestPermit}. */
+  void setCloseChecks(BooleanSupplier closedByClient, BooleanSupplier closeSeen) {
+    this.closedByClient = closedByClient;
+    this.closeSeen = closeSeen;
   }
 
   /** See {@link RouterAdmission#awaitHandshake}. */
@@ -139,10 +148,7 @@ public final class ClientConnection {
       enter(Phase.HEADERS);
     }
     progress(bytes);
-    if (awaitingClient) {
-      awaitingClient = false;
-      clientWaitNanos += progressNanos - awaitingSinceNanos;
-    }
+    clientResponded();
     if (phase == Phase.HEADERS && phaseBytes > UNCOUNTED_HEADER_BYTES) {
       if (!account.tryReserve(bytes)) {
         return false;
@@ -162,7 +168,7 @@ public final class ClientConnection {
     used = true;
     enter(Phase.PROCESSING);
     timeline = new RequestTimeline(phaseStartNanos);
-    permit = new RequestPermit(admission, closedByClient, closeCheckBlocks, timeline);
+    permit = new RequestPermit(admission, closedByClient, closeSeen, closeCheckBlocks, timeline);
     var memory = new RequestMemory(account, limits.memoryWait(), timeline, permit);
     request = memory;
     clientWaitNanos = 0;
@@ -198,10 +204,18 @@ public final class ClientConnection {
     return used;
   }
 
-  /** Records that the connection's thread is about to read from the socket. */
+  /** Records that the request's thread is about to wait for input. */
   public synchronized void awaitingClient() {
     awaitingClient = true;
     awaitingSinceNanos = nanoClock.getAsLong();
+  }
+
+  /** Ends the wait that {@link #awaitingClient} began, if there is one. */
+  synchronized void clientResponded() {
+    if (awaitingClient) {
+      awaitingClient = false;
+      clientWaitNanos += nanoClock.getAsLong() - awaitingSinceNanos;
+    }
   }
 
   /** Takes unused memory from an upload that keeps the router waiting. */
@@ -247,7 +261,7 @@ public final class ClientConnection {
     };
   }
 
-  /** Closes the socket, which makes the connection's thread fail and release its memory. */
+  /** Closes the socket, which makes its request fail and release its memory. */
   public void close() {
     closeSocket.run();
   }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Enforces {@link HttpLimits} on all client connections, including those of the DAX port. Their
- * blocking reads and writes have no timeout, so {@link #enforceDeadlines} must be called
- * periodically. Thread-safe.
+ * reads and writes have no timeout, so {@link #enforceDeadlines} must be called periodically.
+ * Thread-safe.
  *
  * <p>At the connection limit, a new connection replaces the one that has been idle longest. If all
  * are in use, the new one gets a throttling error.

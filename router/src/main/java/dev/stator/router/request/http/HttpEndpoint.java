@@ -4,19 +4,18 @@ import dev.stator.router.request.dispatch.OperationRunner;
 import dev.stator.router.request.http.socket.BufferPool;
 import dev.stator.router.request.http.socket.Listener;
 import dev.stator.runtime.diagnostics.MachineFacts;
-import dev.stator.runtime.health.UnexpectedExceptions;
 import dev.stator.runtime.lifecycle.BackgroundLoop;
 import dev.stator.runtime.memory.MemoryAccount;
 import dev.stator.runtime.observe.Health;
-import dev.stator.runtime.security.connection.ThrottledWarning;
 import dev.stator.runtime.security.tls.ProcessTls;
+import io.netty.channel.socket.SocketChannel;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -45,12 +44,13 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(200);
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
-  private static final ThrottledWarning SERVER_FAULT = new ThrottledWarning(LOG);
 
-  private final @Nullable ProcessTls tls;
-  private final RequestHandler handler;
-  private final BufferPool buffers;
+  private final HttpConnection.Port shared;
   private final ClientConnections connections;
+
+  /** The connections that are open, or whose handler is still running. */
+  private final Set<HttpConnection> served = ConcurrentHashMap.newKeySet();
+
   private final BackgroundLoop deadlines =
       new BackgroundLoop("http-deadlines", this::enforceDeadlines).withoutRetries();
   private final BackgroundLoop fileCount = BackgroundLoop.virtual("open-files", this::countFiles);
@@ -89,37 +89,21 @@ public final class HttpEndpoint implements AutoCloseable {
       ClientConnections connections,
       BufferPool buffers)
       throws IOException {
-    this.buffers = buffers;
-    this.tls = tls;
-    this.handler = handler;
+    this.shared = new HttpConnection.Port(handler, connections, buffers, tls, served::remove);
     this.connections = connections;
-    this.listener = Listener.start(host, port, connections::socketsMax, connections, this::serve);
+    this.listener = new Listener(host, port, connections::socketsMax, connections, this::serve);
     deadlines.start();
     fileCount.start();
   }
 
   private void serve(SocketChannel channel) {
-    var client = connections.opened(() -> closeQuietly(channel));
-    try {
-      if (!aborting) {
-        new HttpConnection(channel, client, tls, buffers).serve(handler);
-      }
-    } catch (IOException | UncheckedIOException e) {
-      LOG.debug("A connection ended: {}", e.toString());
-    } catch (RuntimeException | Error e) {
-      UnexpectedExceptions.check("http-connection", e);
-      SERVER_FAULT.warn("Cannot read a request. If this repeats, restart the router: " + e);
-    } finally {
-      connections.closed(client);
+    if (aborting || channel.remoteAddress() == null) {
+      var _ = channel.close();
+      return;
     }
-  }
-
-  private static void closeQuietly(SocketChannel channel) {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      LOG.debug("Cannot close a socket: {}", e.toString());
-    }
+    var connection = new HttpConnection(channel, shared);
+    served.add(connection);
+    connection.start();
   }
 
   private Duration countFiles() {
@@ -196,7 +180,7 @@ public final class HttpEndpoint implements AutoCloseable {
   public void stopAccepting() {
     stopping = true;
     disableKeepAlive();
-    listener.close();
+    listener.stopAccepting();
   }
 
   /**
@@ -221,12 +205,13 @@ public final class HttpEndpoint implements AutoCloseable {
       LOG.warn("Aborted {} requests that did not finish before the shutdown timeout", aborted);
     }
     awaitConnections(CLOSE_TIMEOUT, Duration.ZERO);
-    listener.interruptAll();
+    served.forEach(HttpConnection::interrupt);
+    listener.close();
   }
 
   private void awaitConnections(Duration timeout, Duration idleMin) {
     long startNanos = System.nanoTime();
-    while (!listener.isDrained()
+    while ((listener.hasConnections() || !served.isEmpty())
         && System.nanoTime() - startNanos < timeout.toNanos()
         && !Thread.currentThread().isInterrupted()) {
       connections.closeIdle(idleMin);

@@ -19,10 +19,7 @@ public record HttpLimits(
     Duration stallTimeout,
     long bytesPerSecondMin,
     Duration memoryWait) {
-  /**
-   * A connection's buffers and thread take about 24 KB, so connections can fill a quarter of the
-   * heap.
-   */
+  /** A connection's buffers take about 24 KB, so connections can fill a quarter of the heap. */
   private static final long HEAP_BYTES_PER_CONNECTION = 96 << 10;
 
   /** Returns the limits for a process with this heap. */

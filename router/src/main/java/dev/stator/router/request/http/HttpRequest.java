@@ -1,7 +1,5 @@
 package dev.stator.router.request.http;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import dev.stator.model.capacity.Limits;
 import dev.stator.model.error.ErrorCode;
 import dev.stator.model.error.RequestException;
@@ -10,12 +8,15 @@ import dev.stator.router.request.http.socket.BufferPool;
 import dev.stator.router.security.auth.RequestOrigin;
 import dev.stator.router.security.origin.TrustedProxies;
 import dev.stator.router.support.memory.RequestMemory;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,12 +29,12 @@ final class HttpRequest implements ApiRequest {
   static final String JSON = "application/json";
   static final String FORM = "application/x-www-form-urlencoded";
 
-  private static final byte[] CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n".getBytes(US_ASCII);
-
   /** The limit on reading a rejected body, which lets the client receive the error. */
   private static final long DISCARDED_BYTES_MAX = 128L << 20;
 
-  private final RequestReader.Head head;
+  private static final int DISCARDED_BYTES_PER_READ = 128 << 10;
+
+  private final RequestDecoder.Head head;
   private final HttpHeaders headers;
   private final HttpConnection http;
   private final ClientConnection connection;
@@ -52,7 +53,7 @@ final class HttpRequest implements ApiRequest {
   private boolean corsDisabled;
 
   HttpRequest(
-      RequestReader.Head head, HttpConnection http, RequestMemory memory, HttpAccess access) {
+      RequestDecoder.Head head, HttpConnection http, RequestMemory memory, HttpAccess access) {
     this.access = access;
     this.head = head;
     this.headers = head.headers();
@@ -247,11 +248,14 @@ final class HttpRequest implements ApiRequest {
     }
   }
 
-  private InputStream content() throws IOException {
+  private InputStream content() {
     if (content == null) {
       content = new Content();
       if (expectsContinue()) {
-        http.write(ByteBuffer.wrap(CONTINUE));
+        http.output()
+            .send(
+                new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
       }
     }
     return content;
@@ -261,10 +265,10 @@ final class HttpRequest implements ApiRequest {
   boolean discardBody() {
     memory.resize(0);
     connection.enter(ClientConnection.Phase.BODY);
-    byte[] buffer = new byte[8 << 10];
+    var _ = content();
     try {
       for (long total = 0; total < DISCARDED_BYTES_MAX; ) {
-        int count = content().read(buffer);
+        int count = http.readBody(null, 0, DISCARDED_BYTES_PER_READ);
         if (count < 0) {
           return true;
         }
@@ -309,7 +313,7 @@ final class HttpRequest implements ApiRequest {
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      return http.readBody(bytes, offset, length);
+      return length == 0 ? 0 : http.readBody(bytes, offset, length);
     }
   }
 }

@@ -1,9 +1,19 @@
 package dev.stator.router.request.http;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import dev.stator.router.request.http.socket.BufferPool;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,14 +28,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one HTTP/1.1 response, whose length is known in advance. A failed write is an {@link
- * UncheckedIOException}. Not thread-safe.
+ * Builds and sends one HTTP/1.1 response, whose length is known in advance. A failed write is an
+ * {@link UncheckedIOException}. Not thread-safe.
  */
 final class HttpResponse {
-  private static final int HEAD_BYTES_EXPECTED = 288;
-
-  /** Copying a body of this size behind its headers costs less than a gathering write. */
+  /** A body of up to this size is copied, so that the handler need not wait until it is sent. */
   private static final int COPIED_BYTES_MAX = 8 << 10;
+
+  /** {@link Header} has validated the names and values. */
+  private static final HttpHeadersFactory HEADERS =
+      DefaultHttpHeadersFactory.headersFactory().withValidation(false);
+
+  // Netty's own constants are in lower case.
+  private static final AsciiString SERVER = AsciiString.cached("Server");
+  private static final AsciiString DATE = AsciiString.cached("Date");
+  private static final AsciiString CONNECTION = AsciiString.cached("Connection");
+  private static final AsciiString REQUEST_ID = AsciiString.cached("x-amzn-RequestId");
+  private static final AsciiString CRC = AsciiString.cached("x-amz-crc32");
+  private static final AsciiString CONTENT_LENGTH = AsciiString.cached("Content-Length");
 
   /** The CRC of a response that has no such header. */
   static final long NO_CRC = -1;
@@ -40,9 +60,17 @@ final class HttpResponse {
   private boolean closesConnection;
   private boolean started;
 
-  /** Blocks until all parts are sent. None is much larger than {@link BufferPool#BUFFER_BYTES}. */
+  /** The connection of a response. */
   interface Output {
-    void write(ByteBuffer... parts) throws IOException;
+    /** Sends a small response without waiting. */
+    void send(FullHttpResponse response);
+
+    /**
+     * Sends a part of a body without copying it, and blocks until it is sent.
+     *
+     * @param head null except for the first part
+     */
+    void write(@Nullable HttpMessage head, ByteBuf content, boolean last) throws IOException;
   }
 
   /**
@@ -83,71 +111,70 @@ final class HttpResponse {
 
   /** Sends a response without its body. */
   void send(Head head) {
-    write(ByteBuffer.wrap(encode(head)));
+    sendSmall(head, Unpooled.EMPTY_BUFFER);
   }
 
   /** Sends a response whose body is at the start of {@code body}. */
   void send(Head head, byte[] body) {
     int length = Math.toIntExact(head.length);
     if (length > COPIED_BYTES_MAX) {
-      send(head, slices(body, 0, length));
-      return;
+      sendLarge(head, Unpooled.wrappedBuffer(body, 0, length));
+    } else {
+      sendSmall(head, Unpooled.wrappedBuffer(Arrays.copyOf(body, length)));
     }
-    byte[] encoded = encode(head);
-    byte[] whole = Arrays.copyOf(encoded, encoded.length + length);
-    System.arraycopy(body, 0, whole, encoded.length, length);
-    write(ByteBuffer.wrap(whole));
   }
 
-  /** Sends a response with a gathering write. */
+  /** Sends a response with gathering writes. */
   void send(Head head, List<ByteBuffer> body) {
-    var parts = new ByteBuffer[1 + body.size()];
-    parts[0] = ByteBuffer.wrap(encode(head));
-    for (int i = 0; i < body.size(); i++) {
-      parts[1 + i] = body.get(i);
-    }
-    write(parts);
+    sendLarge(head, Unpooled.wrappedBuffer(body.toArray(ByteBuffer[]::new)));
   }
 
-  private static List<ByteBuffer> slices(byte[] bytes, int offset, int count) {
-    var slices = new ArrayList<ByteBuffer>();
-    for (int done = 0; done < count; done += BufferPool.BUFFER_BYTES) {
-      slices.add(
-          ByteBuffer.wrap(bytes, offset + done, Math.min(count - done, BufferPool.BUFFER_BYTES)));
-    }
-    return slices;
-  }
-
-  /** Returns the stream for the body of a response. The caller must write all of it and flush. */
-  OutputStream open(Head head) throws IOException {
-    var out = new BufferedOutputStream(new BodyOutput());
-    out.write(encode(head));
+  private void sendSmall(Head head, ByteBuf body) {
     started = true;
-    return out;
+    output.send(
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(head.status),
+            body,
+            allHeaders(head),
+            EmptyHttpHeaders.INSTANCE));
   }
 
-  private byte[] encode(Head head) {
-    var text = new StringBuilder(HEAD_BYTES_EXPECTED).append("HTTP/1.1 ").append(head.status);
-    text.append(' ').append(HttpResponseStatus.valueOf(head.status).reasonPhrase());
-    text.append("\r\nServer: Stator\r\nDate: ").append(date());
+  private void sendLarge(Head head, ByteBuf body) {
+    started = true;
+    try {
+      output.write(message(head), body, /* last= */ true);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the stream for a body that is not empty. The caller must write all of it and flush. */
+  OutputStream open(Head head) {
+    started = true;
+    return new BufferedOutputStream(new BodyOutput(head));
+  }
+
+  private HttpMessage message(Head head) {
+    return new DefaultHttpResponse(
+        HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(head.status), allHeaders(head));
+  }
+
+  private HttpHeaders allHeaders(Head head) {
+    var all = HEADERS.newHeaders().add(SERVER, "Stator").add(DATE, date());
     // HTTP/1.0 clients need keep-alive to reuse a connection.
-    text.append(closesConnection ? "\r\nConnection: close" : "\r\nConnection: keep-alive");
+    all.add(CONNECTION, closesConnection ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE);
     if (head.type != null) {
-      append(head.type, text);
+      all.add(head.type.name(), head.type.value());
     }
     for (var header : headers) {
-      append(header, text);
+      all.add(header.name(), header.value());
     }
-    text.append("\r\nx-amzn-RequestId: ").append(requestId);
+    all.add(REQUEST_ID, requestId);
     if (head.crc != NO_CRC) {
-      text.append("\r\nx-amz-crc32: ").append(head.crc);
+      all.add(CRC, Long.toString(head.crc));
     }
-    text.append("\r\nContent-Length: ").append(head.length).append("\r\n\r\n");
-    return text.toString().getBytes(ISO_8859_1);
-  }
-
-  private static void append(Header header, StringBuilder text) {
-    text.append("\r\n").append(header.name()).append(": ").append(header.value());
+    return all.add(CONTENT_LENGTH, Long.toString(head.length));
   }
 
   private static String date() {
@@ -167,16 +194,15 @@ final class HttpResponse {
     return time.getDayOfMonth() < 10 ? text.replace(", ", ", 0") : text;
   }
 
-  private void write(ByteBuffer... parts) {
-    started = true;
-    try {
-      output.write(parts);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private final class BodyOutput extends OutputStream {
+    private @Nullable HttpMessage unsentHead;
+    private long remaining;
+
+    BodyOutput(Head head) {
+      this.unsentHead = message(head);
+      this.remaining = head.length;
+    }
+
     @Override
     public void write(int oneByte) throws IOException {
       write(new byte[] {(byte) oneByte}, 0, 1);
@@ -184,7 +210,10 @@ final class HttpResponse {
 
     @Override
     public void write(byte[] bytes, int offset, int count) throws IOException {
-      output.write(slices(bytes, offset, count).toArray(ByteBuffer[]::new));
+      var head = unsentHead;
+      unsentHead = null;
+      remaining -= count;
+      output.write(head, Unpooled.wrappedBuffer(bytes, offset, count), remaining == 0);
     }
   }
 }

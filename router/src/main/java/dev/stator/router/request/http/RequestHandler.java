@@ -4,6 +4,7 @@ import dev.stator.router.request.dispatch.OperationRunner;
 import dev.stator.router.request.dispatch.QueryRunner;
 import dev.stator.router.request.http.HttpEndpoint.Page;
 import dev.stator.router.security.iam.QueryReply;
+import dev.stator.router.support.memory.RequestMemory;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -37,18 +38,13 @@ final class RequestHandler {
   }
 
   /** Answers a request. Returns whether the connection may serve another. */
-  boolean handle(HttpConnection connection, RequestReader.Head head) {
-    var client = connection.client();
-    try (var memory = client.beginRequest()) {
-      var request = new HttpRequest(head, connection, memory, access);
-      var response = new HttpResponse(connection::write, request.requestId());
-      if (client.isExcess() || request.asksToClose()) {
-        response.closeConnection();
-      }
-      return handle(request, response);
-    } finally {
-      client.endRequest();
+  boolean handle(HttpConnection connection, RequestDecoder.Head head, RequestMemory memory) {
+    var request = new HttpRequest(head, connection, memory, access);
+    var response = new HttpResponse(connection.output(), request.requestId());
+    if (connection.client().isExcess() || request.asksToClose()) {
+      response.closeConnection();
     }
+    return handle(request, response);
   }
 
   private boolean handle(HttpRequest request, HttpResponse response) {

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RequestPermit implements AutoCloseable {
-  /** Looking at the socket takes system calls, so a fast request does it only under overload. */
+  /** Looking at the socket takes time, so a fast request does it only under overload. */
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final RouterAdmission admission;
   private final BooleanSupplier closedByClient;
+  private final BooleanSupplier closeSeen;
   private final boolean checkBlocks;
   private final RequestTimeline timeline;
   private AdmissionController.@Nullable Ticket ticket;
@@ -29,15 +30,28 @@ public final class RequestPermit implements AutoCloseable {
   private boolean resubmitted;
   private volatile boolean retry;
 
-  /**
-   * @param closedByClient is not called after {@link #close}
-   * @param checkBlocks whether that call waits, so that only {@link #acquire} may make it
-   */
+  /** Creates a permit whose two checks of the client are the same. */
   public RequestPermit(
       RouterAdmission admission,
       BooleanSupplier closedByClient,
       boolean checkBlocks,
       RequestTimeline timeline) {
+    this(admission, closedByClient, closedByClient, checkBlocks, timeline);
+  }
+
+  /**
+   * @param closedByClient looks at the socket, and is not called after {@link #close}
+   * @param closeSeen replaces it in {@link #isAbandoned}, and may notice a close slightly later
+   * @param checkBlocks whether both calls wait for the client, so that only {@link #acquire} may
+   *     make one
+   */
+  public RequestPermit(
+      RouterAdmission admission,
+      BooleanSupplier closedByClient,
+      BooleanSupplier closeSeen,
+      boolean checkBlocks,
+      RequestTimeline timeline) {
+    this.closeSeen = closeSeen;
     this.checkBlocks = checkBlocks;
     this.admission = admission;
     this.closedByClient = closedByClient;
@@ -61,7 +75,7 @@ public final class RequestPermit implements AutoCloseable {
       return;
     }
     // It may have waited in the kernel or the scheduler for longer than its client.
-    if (!checkBlocks && admission.mayReadLate() && checkClient()) {
+    if (!checkBlocks && admission.mayReadLate() && checkClient(closedByClient)) {
       throw throttled();
     }
     var submitted = admission.controller.submit(tableId, cost, retry);
@@ -74,7 +88,7 @@ public final class RequestPermit implements AutoCloseable {
     if (waits) {
       timeline.addWait(Stage.ADMISSION, startNanos);
     }
-    if ((waits || isUnderLoad()) && hasClientLeft()) {
+    if ((waits || isUnderLoad()) && hasClientLeft(closedByClient)) {
       submitted.abandon();
       throw throttled();
     }
@@ -123,7 +137,7 @@ public final class RequestPermit implements AutoCloseable {
    * waits for the socket.
    */
   public boolean isAbandoned() {
-    return !checkBlocks && isUnderLoad() && hasClientLeft();
+    return !checkBlocks && isUnderLoad() && hasClientLeft(closeSeen);
   }
 
   /** Whether requests wait for admission, or some were throttled recently. */
@@ -131,17 +145,17 @@ public final class RequestPermit implements AutoCloseable {
     return admission.isContended() || admission.isOverloaded();
   }
 
-  private synchronized boolean hasClientLeft() {
+  private synchronized boolean hasClientLeft(BooleanSupplier check) {
     return abandoned
         || (admission.nanoClock.getAsLong() - checkedNanos >= CHECK_INTERVAL_NANOS
-            && checkClient());
+            && checkClient(check));
   }
 
   /** Looks at the socket, and returns whether the client has left. */
-  private synchronized boolean checkClient() {
+  private synchronized boolean checkClient(BooleanSupplier check) {
     if (!abandoned && !closed) {
       checkedNanos = admission.nanoClock.getAsLong();
-      abandoned = closedByClient.getAsBoolean();
+      abandoned = check.getAsBoolean();
       if (abandoned) {
         admission.abandoned.increment();
         if (ticket != null) {

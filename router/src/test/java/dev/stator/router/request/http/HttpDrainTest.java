@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 class HttpDrainTest {
   private final CompletableFuture<Void> slowPageStarted = new CompletableFuture<>();
   private final CompletableFuture<String> slowPage = new CompletableFuture<>();
+  private final CollectorRegistry metrics = new CollectorRegistry();
   private HttpEndpoint endpoint;
   private int port;
 
@@ -45,7 +46,7 @@ class HttpDrainTest {
             HttpAccess.OPEN,
             HttpLimits.forHeap(384 << 20),
             new MemoryAccount(148 << 20),
-            new CollectorRegistry());
+            metrics);
     port = endpoint.port();
   }
 
@@ -91,6 +92,38 @@ class HttpDrainTest {
       endpoint.drain(Duration.ofMillis(1));
       assertEquals("", readAll(busy));
       Await.until("the handler is interrupted", slowPage::isDone);
+    }
+  }
+
+  @Test
+  void aRefusedClientThatStaysConnectedDoesNotDelayADrain() throws Exception {
+    try (var refused = get("/%zz")) {
+      assertTrue(readAll(refused).startsWith("HTTP/1.1 400"));
+      Await.until(
+          "the connection counts as idle",
+          () -> {
+            endpoint.closeConnections();
+            return metrics.getSampleValue("stator_router_connections") == 0;
+          });
+      assertEquals(
+          0,
+          metrics.getSampleValue(
+              "stator_router_connections_dropped_total",
+              new String[] {"reason"},
+              new String[] {"timeout"}));
+    }
+  }
+
+  @Test
+  void pipelinedRequestsAreAnsweredAfterTheClientHasClosedItsOutput() throws Exception {
+    try (var socket = get("/slow")) {
+      var request = "GET /ready HTTP/1.1\r\nHost: x\r\n\r\n";
+      socket.getOutputStream().write(request.repeat(500).getBytes(UTF_8));
+      socket.shutdownOutput();
+      slowPage.complete("finished");
+      String responses = readAll(socket);
+      assertTrue(responses.startsWith("HTTP/1.1 200"), responses);
+      assertEquals(501, responses.split("HTTP/1.1 503", -1).length);
     }
   }
 

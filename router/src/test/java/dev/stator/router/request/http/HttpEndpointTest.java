@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What goes over the wire. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -300,13 +302,18 @@ class HttpEndpointTest {
     }
   }
 
-  @Test
-  void theSenderOfALongInvalidRequestReceivesItsError() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "GET / HTTP/1.1~A: , 400",
+    "POST / HTTP/1.1~Host: a~Content-Type: application/json~Transfer-Encoding: chunked~~zz~, 400",
+    "PUT / HTTP/1.1~Host: a~Expect: 100-continue~Content-Length: 16777216~~, 404"
+  })
+  void theSenderOfALongRefusedRequestReceivesItsError(String start, int status) throws Exception {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
       socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
-      socket.getOutputStream().write(bytes("GET / HTTP/1.1\r\nA: " + "x".repeat(16 << 20)));
+      socket.getOutputStream().write(bytes(start.replace("~", "\r\n") + "x".repeat(16 << 20)));
       var answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      assertTrue(answer.startsWith("HTTP/1.1 400"), answer);
+      assertTrue(answer.startsWith("HTTP/1.1 " + status), answer);
     }
   }
 

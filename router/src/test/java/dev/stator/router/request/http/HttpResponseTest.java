@@ -7,8 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.router.request.http.HttpResponse.Head;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,14 +22,31 @@ class HttpResponseTest {
   /** The text of each write, with | for a line break and without the date. */
   private final List<String> writes = new ArrayList<>();
 
-  private final HttpResponse response = new HttpResponse(this::record, "ID");
+  private final List<Boolean> lastFlags = new ArrayList<>();
+  private final EmbeddedChannel channel = new EmbeddedChannel(new HttpResponseEncoder());
+  private final HttpResponse response = new HttpResponse(new RecordingOutput(), "ID");
 
-  private void record(ByteBuffer... parts) {
-    var text = new StringBuilder();
-    for (var part : parts) {
-      text.append(US_ASCII.decode(part));
+  private final class RecordingOutput implements HttpResponse.Output {
+    @Override
+    public void send(FullHttpResponse whole) {
+      record(whole);
     }
-    writes.add(text.toString().replace("\r\n", "|").replaceFirst("Date: [^|]+ GMT", "Date"));
+
+    @Override
+    public void write(HttpMessage head, ByteBuf content, boolean last) {
+      var part = last ? new DefaultLastHttpContent(content) : content;
+      record(head == null ? new Object[] {part} : new Object[] {head, part});
+      lastFlags.add(last);
+    }
+
+    private void record(Object... messages) {
+      channel.writeOutbound(messages);
+      var text = new StringBuilder();
+      for (ByteBuf part; (part = channel.readOutbound()) != null; part.release()) {
+        text.append(part.toString(US_ASCII));
+      }
+      writes.add(text.toString().replace("\r\n", "|").replaceFirst("Date: [^|]+ GMT", "Date"));
+    }
   }
 
   @Test
@@ -82,5 +104,6 @@ class HttpResponseTest {
     out.flush();
     assertTrue(writes.getFirst().endsWith("Content-Length: 20002||ab"), writes.getFirst());
     assertEquals(List.of(large), writes.subList(1, writes.size()));
+    assertEquals(List.of(false, true), lastFlags);
   }
 }

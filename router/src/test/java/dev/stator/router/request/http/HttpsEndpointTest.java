@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -81,11 +82,15 @@ class HttpsEndpointTest {
   }
 
   private SSLSocket connect(X509Certificate ca, String protocol) throws IOException {
+    return secure(connect(), ca, protocol);
+  }
+
+  private SSLSocket secure(Socket plain, X509Certificate ca, String protocol) throws IOException {
     var context =
         ((JdkSslContext) SslContextBuilder.forClient().trustManager(ca).build()).context();
     var socket =
         (SSLSocket)
-            context.getSocketFactory().createSocket(connect(), "localhost", endpoint.port(), true);
+            context.getSocketFactory().createSocket(plain, "localhost", endpoint.port(), true);
     var parameters = socket.getSSLParameters();
     parameters.setProtocols(new String[] {protocol});
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -155,6 +160,36 @@ class HttpsEndpointTest {
     assertTrue(
         response.contains("#ValidationException\",\"message\":\"This port serves HTTPS."),
         response);
+  }
+
+  @Test
+  void anInvalidHandshakeGetsAnAlert() throws IOException {
+    start(100, Await.TIMEOUT);
+    var socket = connect();
+    socket.getOutputStream().write(new byte[] {22, 3, 3, 0, 5, 1, 0, 0, 1, 0});
+
+    assertEquals(21, socket.getInputStream().readAllBytes()[0], "the type of an alert record");
+  }
+
+  @Test
+  void anInvalidRecordAfterTheHandshakeGetsAnAlert() throws IOException {
+    start(100, Await.TIMEOUT);
+    var plain = connect();
+    var socket = secure(plain, directory.authority().certificate(), "TLSv1.3");
+    plain.getOutputStream().write(Arrays.copyOf(new byte[] {23, 3, 3, 0, 32}, 5 + 32));
+
+    // Without an alert, this is the end of the stream.
+    assertThrows(SSLException.class, () -> socket.getInputStream().read());
+  }
+
+  @Test
+  void anOversizedRecordIsNotBuffered() throws IOException {
+    start(100, Await.TIMEOUT);
+    var socket = connect();
+    socket.getOutputStream().write(new byte[] {22, 3, 3, -1, -1});
+
+    var _ = socket.getInputStream().readAllBytes();
+    assertEquals(0, dropped("timeout"));
   }
 
   @Test

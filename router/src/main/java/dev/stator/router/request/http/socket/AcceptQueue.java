@@ -1,32 +1,31 @@
 package dev.stator.router.request.http.socket;
 
-import java.io.IOException;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
+import dev.stator.runtime.net.Acceptor;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Passes new connections on in batches, and the newest first when they have to wait.
+ * The handler of a server channel. It passes new connections on in batches, and the newest first
+ * when they have to wait.
  *
  * <p>A carrier of virtual threads serves one queue until it is empty. If clients time out and
- * reconnect faster than their threads start, the listener's queue never is, and no request
- * finishes. So each batch must have started before the next follows. Other connections wait here,
- * because the kernel would return the oldest first, whose clients have left.
- *
- * <p>Only the listener's thread calls {@link #next}.
+ * reconnect faster than their requests start, that queue never is, and no request finishes. So each
+ * batch must have started before the next follows. Other connections wait here, because the kernel
+ * would return the oldest first, whose clients have left.
  */
-public final class AcceptQueue {
+public final class AcceptQueue extends ChannelInboundHandlerAdapter {
   static final int BATCH = 256;
   static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** If waiting connections fill the limit, a new one replaces one that has waited this long. */
   static final long REPLACEABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long ROOM_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** Learns of overload. */
   public interface Observer {
@@ -36,98 +35,111 @@ public final class AcceptQueue {
     void droppedUnread();
   }
 
-  private record Waiting(SocketChannel socket, long sinceNanos) {}
+  /** The server that receives the connections. */
+  interface Server {
+    /** Returns how many sockets may be open besides those that were passed on. */
+    int room();
 
-  private final ServerSocketChannel listener;
-  private final IntSupplier room;
-  private final Executor scheduler;
+    /** Runs a task after the requests of the connections so far have started. */
+    void afterStarted(Runnable task);
+
+    /** Closes a connection that was not passed on. */
+    void drop(Channel connection);
+  }
+
+  private record Waiting(Channel connection, long sinceNanos) {}
+
+  private final Server server;
+  private final Acceptor acceptor;
   private final LongSupplier nanoClock;
   private final Observer observer;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
   private int passedInBatch;
-  private volatile boolean batchStarted = true;
+  private boolean paused;
 
-  /**
-   * @param room how many sockets may be open besides those that were passed on
-   * @param scheduler runs a task after the threads of the connections so far have started
-   */
-  public AcceptQueue(
-      ServerSocketChannel listener,
-      IntSupplier room,
-      Executor scheduler,
-      LongSupplier nanoClock,
-      Observer observer) {
-    this.listener = listener;
-    this.room = room;
-    this.scheduler = scheduler;
+  AcceptQueue(Server server, Acceptor acceptor, LongSupplier nanoClock, Observer observer) {
+    this.server = server;
+    this.acceptor = acceptor;
     this.nanoClock = nanoClock;
     this.observer = observer;
   }
 
-  /** Blocks for a connection. Returns null if none may start now; call again after a pause. */
-  public @Nullable SocketChannel next() throws IOException {
-    if (passedInBatch == BATCH) {
-      passedInBatch = 0;
-      batchStarted = false;
-      scheduler.execute(() -> batchStarted = true);
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object connection) {
+    acceptor.recordSuccess();
+    waiting.add(new Waiting((Channel) connection, nanoClock.getAsLong()));
+    if (waiting.size() > server.room() && oldestHasWaited(REPLACEABLE_NANOS)) {
+      observer.droppedUnread();
+      server.drop(waiting.removeFirst().connection());
     }
-    if (passedInBatch == 0) {
-      takeFromKernel();
-    }
-    if (!batchStarted) {
-      return null;
-    }
-    var socket = takeWaiting();
-    if (socket == null && room.getAsInt() > 0) {
-      socket = listener.accept();
-    }
-    if (socket != null) {
-      passedInBatch++;
-    }
-    return socket;
+    passOn(context);
   }
 
-  private synchronized @Nullable SocketChannel takeWaiting() {
+  private void passOn(ChannelHandlerContext context) {
+    while (!waiting.isEmpty() && passedInBatch < BATCH) {
+      context.fireChannelRead(takeWaiting());
+      if (++passedInBatch == BATCH) {
+        server.afterStarted(
+            () -> EventLoops.tryExecute(context.executor(), () -> startBatch(context)));
+      }
+    }
+    if (!hasRoom()) {
+      pause(context, ROOM_CHECK_NANOS);
+    }
+  }
+
+  private void startBatch(ChannelHandlerContext context) {
+    passedInBatch = 0;
+    passOn(context);
+  }
+
+  private Channel takeWaiting() {
     if (oldestHasWaited(LATE_NANOS)) {
       observer.acceptedLate();
-      return waiting.removeLast().socket();
+      return waiting.removeLast().connection();
     }
-    return waiting.isEmpty() ? null : waiting.removeFirst().socket();
+    return waiting.removeFirst().connection();
   }
 
-  private synchronized void takeFromKernel() throws IOException {
-    listener.configureBlocking(false);
-    try {
-      while (waiting.size() < room.getAsInt() || oldestHasWaited(REPLACEABLE_NANOS)) {
-        var socket = listener.accept();
-        if (socket == null) {
-          break;
-        }
-        waiting.add(new Waiting(socket, nanoClock.getAsLong()));
-        if (waiting.size() > room.getAsInt() && oldestHasWaited(REPLACEABLE_NANOS)) {
-          observer.droppedUnread();
-          waiting.removeFirst().socket().close();
-        }
-      }
-    } catch (IOException e) {
-      // Serving the waiting connections frees files. A lasting error recurs once none waits.
-      if (waiting.isEmpty()) {
-        throw e;
-      }
-    } finally {
-      listener.configureBlocking(true);
-    }
+  private boolean hasRoom() {
+    return waiting.size() < server.room() || oldestHasWaited(REPLACEABLE_NANOS);
   }
 
   private boolean oldestHasWaited(long nanos) {
     return !waiting.isEmpty() && nanoClock.getAsLong() - waiting.getFirst().sinceNanos() >= nanos;
   }
 
+  /** Leaves new connections in the kernel's backlog for a while, and until there is room. */
+  private void pause(ChannelHandlerContext context, long nanos) {
+    if (!paused && context.channel().isOpen()) {
+      paused = true;
+      context.channel().config().setAutoRead(false);
+      var _ = context.executor().schedule(() -> resume(context), nanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void resume(ChannelHandlerContext context) {
+    paused = false;
+    if (hasRoom()) {
+      context.channel().config().setAutoRead(true);
+    } else {
+      pause(context, ROOM_CHECK_NANOS);
+    }
+  }
+
+  /** Retries after an error such as a lack of open files. */
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+    acceptor.recordFailure(failure);
+    pause(context, Acceptor.RETRY_NANOS);
+  }
+
   /** Closes the waiting connections, as the kernel does with those of a closed listener. */
-  public synchronized void closeWaiting() throws IOException {
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
     while (!waiting.isEmpty()) {
-      waiting.remove().socket().close();
+      server.drop(waiting.remove().connection());
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.stator.router.request.http.socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +16,16 @@ public final class BufferPool {
   /** Last in, first out, because the most recent buffer is still in the CPU's cache. */
   private final Deque<ByteBuffer> free = new ArrayDeque<>();
 
+  private final IntFunction<ByteBuffer> allocator;
   private int unallocated;
 
   /** Creates a pool that allocates its buffers when they are first needed. */
   public BufferPool(int bytesMax) {
+    this(bytesMax, ByteBuffer::allocateDirect);
+  }
+
+  BufferPool(int bytesMax, IntFunction<ByteBuffer> allocator) {
+    this.allocator = allocator;
     this.unallocated = bytesMax / BUFFER_BYTES;
   }
 
@@ -31,7 +38,7 @@ public final class BufferPool {
       unallocated--;
     }
     try {
-      return ByteBuffer.allocateDirect(BUFFER_BYTES);
+      return allocator.apply(BUFFER_BYTES);
     } catch (OutOfMemoryError e) {
       synchronized (this) {
         unallocated = 0; // Each attempt would wait for a collection.

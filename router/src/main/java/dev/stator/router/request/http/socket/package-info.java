@@ -1,4 +1,4 @@
-/** Accepts, reads and writes the sockets of clients, below HTTP and TLS. */
+/** Netty's server below HTTP: accepting, flow control, TLS and buffers. */
 @NullMarked
 package dev.stator.router.request.http.socket;
 

@@ -1,105 +1,133 @@
 package dev.stator.router.request.http.socket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.stator.runtime.lifecycle.Closing;
-import dev.stator.testing.Await;
+import dev.stator.runtime.net.Acceptor;
+import io.netty.channel.Channel;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each test begins with a full batch whose threads have not started. */
-class AcceptQueueTest implements AcceptQueue.Observer {
-  private final Closing closing = new Closing();
+/** Each test begins with a full batch whose requests have not started, and room for two sockets. */
+class AcceptQueueTest implements AcceptQueue.Observer, AcceptQueue.Server {
   private final List<Runnable> scheduled = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
-  private ServerSocketChannel listener;
-  private AcceptQueue queue;
+  private final Queue<Channel> backlog = new ArrayDeque<>();
+  private final EmbeddedChannel listener = new EmbeddedChannel();
   private long nowNanos;
 
   @BeforeEach
-  void fillBatch() throws IOException {
-    listener = closing.add(ServerSocketChannel.open());
-    listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    queue = new AcceptQueue(listener, () -> 2, scheduled::add, () -> nowNanos, this);
+  void fillBatch() {
+    listener.freezeTime();
+    listener
+        .pipeline()
+        .addLast(new AcceptQueue(this, new Acceptor(0, () -> false), () -> nowNanos, this));
     for (int i = 0; i < AcceptQueue.BATCH; i++) {
       assertServed(connect());
     }
   }
 
-  @AfterEach
-  void stop() {
-    closing.close();
-  }
-
   @Test
-  void aShortWaitKeepsTheOrderAndDropsNothing() throws IOException {
+  void aShortWaitKeepsTheOrderAndDropsNothing() {
     var clients = List.of(enqueue(), enqueue(), enqueue());
-    scheduled.forEach(Runnable::run);
+    assertEquals(List.of(clients.getLast()), List.copyOf(backlog));
+    startBatch();
 
-    for (var client : clients) {
-      assertServed(client);
-    }
+    clients.forEach(this::assertServed);
     assertEquals(List.of(), events);
   }
 
   @Test
-  void afterALongWaitTheNewestIsFirstAndReplacesTheOldest() throws IOException {
+  void afterALongWaitTheNewestIsFirstAndReplacesTheOldest() {
     var oldest = enqueue();
     var old = enqueue();
-    nowNanos += AcceptQueue.REPLACEABLE_NANOS;
+    pass(AcceptQueue.REPLACEABLE_NANOS);
     var newest = enqueue();
-    scheduled.forEach(Runnable::run);
+    startBatch();
 
     assertServed(newest);
     assertServed(old);
-    assertEquals(-1, oldest.getInputStream().read());
+    assertFalse(oldest.isOpen());
     assertEquals(List.of("dropped", "late", "late"), events);
   }
 
   @Test
-  void closingEndsTheWaitingConnections() throws IOException {
+  void closingEndsTheWaitingConnections() {
     var client = enqueue();
 
-    queue.closeWaiting();
+    listener.finish();
 
-    assertEquals(-1, client.getInputStream().read());
+    assertFalse(client.isOpen());
   }
 
-  private Socket connect() throws IOException {
-    var client = closing.add(new Socket());
-    client.setSoTimeout((int) Await.TIMEOUT.toMillis());
-    client.connect(listener.getLocalAddress());
+  @Test
+  void acceptingPausesAfterAnError() {
+    startBatch();
+    listener.pipeline().fireExceptionCaught(new IOException("Too many open files"));
+    var client = enqueue();
+
+    pass(Acceptor.RETRY_NANOS);
+
+    assertServed(client);
+  }
+
+  private Channel connect() {
+    var client = new EmbeddedChannel();
+    backlog.add(client);
+    pass(0);
     return client;
   }
 
-  private Socket enqueue() throws IOException {
+  private Channel enqueue() {
     var client = connect();
-    try (var selector = Selector.open()) {
-      listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
-      assertEquals(1, selector.select(Await.TIMEOUT.toMillis()));
-    }
-    assertNull(queue.next());
+    assertNull(listener.readInbound());
     return client;
   }
 
-  private void assertServed(Socket client) throws IOException {
-    try (client;
-        var accepted = queue.next()) {
-      assertEquals(client.getLocalPort(), accepted.socket().getPort());
-      assertTrue(accepted.isBlocking());
+  private void startBatch() {
+    scheduled.forEach(Runnable::run);
+    listener.runPendingTasks();
+    pass(TimeUnit.MILLISECONDS.toNanos(10));
+  }
+
+  /** Advances the time, and accepts from the backlog as Netty does. */
+  private void pass(long nanos) {
+    nowNanos += nanos;
+    listener.advanceTimeBy(nanos, TimeUnit.NANOSECONDS);
+    listener.runPendingTasks();
+    while (listener.config().isAutoRead() && !backlog.isEmpty()) {
+      listener.writeInbound(backlog.remove());
     }
+  }
+
+  private void assertServed(Channel client) {
+    assertSame(client, listener.readInbound());
+    assertTrue(client.isOpen());
+  }
+
+  @Override
+  public int room() {
+    return 2;
+  }
+
+  @Override
+  public void afterStarted(Runnable task) {
+    scheduled.add(task);
+  }
+
+  @Override
+  public void drop(Channel connection) {
+    var _ = connection.close();
   }
 
   @Override

@@ -7,31 +7,117 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The framing rules of RFC 9112. In the inputs, ~ is CRLF, and LONG is 70,000 characters. */
-class RequestReaderTest {
+class RequestDecoderTest {
   private static final String POST = "POST / HTTP/1.1~Host: a~";
   private static final String CHUNKED = POST + "Transfer-Encoding: chunked~~";
   private static final List<Integer> READ_SIZES = List.of(1, 7, 1 << 20);
 
-  private static RequestReader reader(String input, int readBytes) {
+  private static Reader reader(String input, int readBytes) {
     var text = input.replace("~", "\r\n").replace("LONG", "x".repeat(70_000));
-    var in = new ByteArrayInputStream(text.getBytes(ISO_8859_1));
     int limit = text.length() > 10_000 ? Math.max(readBytes, 1_000) : readBytes;
-    return new RequestReader(
-        (bytes, offset, length) -> in.read(bytes, offset, Math.min(length, limit)));
+    return new Reader(Unpooled.wrappedBuffer(text.getBytes(ISO_8859_1)), limit);
   }
 
-  private static String body(RequestReader reader) throws IOException {
+  /** Reads requests as a connection does, with the event loop's work on the caller's thread. */
+  private static final class Reader implements RequestDecoder.Receiver {
+    private final ByteBuf input;
+    private final int readBytes;
+    private RequestDecoder decoder = new RequestDecoder(this);
+    private final EmbeddedChannel channel = new EmbeddedChannel(decoder);
+    private RequestDecoder.Head head;
+    private RequestBody body;
+    private IOException failure;
+    private boolean ended;
+    private int headBytes;
+
+    Reader(ByteBuf input, int readBytes) {
+      this.input = input;
+      this.readBytes = readBytes;
+    }
+
+    RequestDecoder.Head readHead() throws IOException {
+      head = null;
+      body = null;
+      receiveWhile(() -> head == null);
+      if (head == null && failure instanceof MalformedRequestException) {
+        throw failure;
+      }
+      return head;
+    }
+
+    int readBody(byte[] bytes, int offset, int length) throws IOException {
+      return body.read(bytes, offset, length, () -> receiveWhile(this::wantsInput));
+    }
+
+    boolean isInBody() {
+      return !body.isComplete();
+    }
+
+    private void receiveWhile(BooleanSupplier condition) {
+      decoder = decoder.resume(channel.pipeline());
+      while (failure == null && condition.getAsBoolean()) {
+        if (input.isReadable()) {
+          channel.writeInbound(input.readBytes(Math.min(readBytes, input.readableBytes())));
+        } else {
+          ended = true;
+          decoder = decoder.resume(channel.pipeline());
+        }
+      }
+    }
+
+    @Override
+    public boolean wantsInput() {
+      return body == null || body.wantsInput();
+    }
+
+    @Override
+    public boolean hasInputEnded() {
+      return ended;
+    }
+
+    @Override
+    public void onHeadBytes(int count) {
+      headBytes += count;
+    }
+
+    @Override
+    public void onHead(RequestDecoder.Head next) {
+      head = next;
+      body = new RequestBody(next.contentLength());
+    }
+
+    @Override
+    public void onContent(ByteBuf content, boolean last) {
+      body.add(content, last);
+    }
+
+    @Override
+    public void onFailure(IOException cause) {
+      failure = cause;
+      if (body != null) {
+        body.fail(cause);
+      }
+    }
+
+    @Override
+    public void onStopped(int bufferedBytes) {}
+  }
+
+  private static String body(Reader reader) throws IOException {
     var body = new StringBuilder();
     byte[] bytes = new byte[3];
     for (int count; (count = reader.readBody(bytes, 0, bytes.length)) >= 0; ) {
@@ -54,8 +140,8 @@ class RequestReaderTest {
     for (int size : READ_SIZES) {
       var reader = reader(request + "GET /next HTTP/1.0~~", size);
       var head = reader.readHead();
-      assertTrue(reader.isInBody());
       assertEquals("hello", body(reader));
+      assertFalse(reader.isInBody());
       assertEquals(List.of("a"), head.headers().getAll("host"));
       assertEquals("/next", reader.readHead().target().path());
       assertFalse(reader.isInBody());
@@ -142,6 +228,28 @@ class RequestReaderTest {
     assertEquals(256, reader.readHead().headers().size());
     assertThrows(MalformedRequestException.class, reader::readHead);
     assertThrows(MalformedRequestException.class, reader("~".repeat(60_000), 1_000)::readHead);
+  }
+
+  @Test
+  void onlyTheBytesOfAHeadAreReportedAsSuch() throws IOException {
+    var head = POST + "Content-Length: 5~~";
+    for (int size : READ_SIZES) {
+      var reader = reader(head + "hello~", size);
+      reader.readHead();
+      assertEquals("hello", body(reader));
+      assertNull(reader.readHead());
+      // A line break that arrives in two parts cannot be told from the start of a request.
+      assertEquals(head.replace("~", "\r\n").length(), reader.headBytes, 1);
+    }
+  }
+
+  @Test
+  void aLargeBodyIsDecodedOnlyAsItIsReadAndOutlastsTheEndOfTheInput() throws IOException {
+    var reader = reader(POST + "Content-Length: 70000~~LONG", 1 << 20);
+    reader.readHead();
+    reader.ended = true;
+    assertTrue(reader.isInBody());
+    assertEquals("x".repeat(70_000), body(reader));
   }
 
   @Test
