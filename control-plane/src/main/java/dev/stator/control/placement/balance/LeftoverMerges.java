@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Plans the merges that remove the boundaries of deleted tables, one at a time. It also runs while
  * the balancer is disabled, because pre-splitting does. Belongs to one term and one thread.
  *
- * <p>A boundary is left over if a merge may remove it and it divides no table. The partition that
- * starts there is merged if it holds no table. If it holds other tables, the policy's merge rule
- * decides; with the balancer disabled, it is merged here if it is small and cold.
+ * <p>A boundary is left over if a merge may remove it and no table starts at it or is divided by
+ * it. The partition that starts there is merged if it holds no table. If it holds other tables, the
+ * policy's merge rule decides; with the balancer disabled, it is merged here if it is small and
+ * cold.
  */
 final class LeftoverMerges {
   private static final long RETRY_MILLIS = Duration.ofMinutes(10).toMillis();
@@ -60,7 +61,7 @@ final class LeftoverMerges {
     Action action = null;
     for (int i = 1; i < partitions.size(); i++) {
       var right = partitions.get(i);
-      if (!right.startMadeByBalancer() || dividesTable(image, right.record().start())) {
+      if (!right.startMadeByBalancer() || startsOrDividesTable(image, right.record().start())) {
         continue;
       }
       boolean empty = !hasSliceStart(image, right.record().range());
@@ -89,8 +90,8 @@ final class LeftoverMerges {
     return action;
   }
 
-  private boolean dividesTable(ClusterImage image, Bytes boundary) {
-    var start = sliceStarts(image).lower(boundary);
+  private boolean startsOrDividesTable(ClusterImage image, Bytes boundary) {
+    var start = sliceStarts(image).floor(boundary);
     return start != null && Keyspace.sliceRange(Keyspace.sliceId(start)).contains(boundary);
   }
 

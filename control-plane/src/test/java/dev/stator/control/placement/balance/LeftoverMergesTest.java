@@ -72,6 +72,23 @@ class LeftoverMergesTest extends BalancerFixture {
   }
 
   @Test
+  void aDisabledBalancerKeepsTheBoundaryAtTheStartOfATable() throws InterruptedException {
+    startDisabled();
+    create("Left", TABLE_ID);
+    create("Right", TABLE_ID + 5);
+    control.settle();
+    var start = Keyspace.tableStart(TABLE_ID + 5);
+    submitAutomatic(new JobSpec.Split(image().partitionOf(start).partitionId(), start, 0));
+    control.settle();
+
+    run(60);
+    assertTrue(boundaries().contains(start));
+
+    delete("Right");
+    runUntil("the partitions are merged", () -> !boundaries().contains(start));
+  }
+
+  @Test
   void aPauseAndASilentNodeDelayTheMerges() throws InterruptedException {
     startDisabled();
     createSplit("Load", TABLE_ID, 2);
