@@ -142,14 +142,11 @@ public final class MetadataArchiver implements ControlService {
         added.add(rest.next());
         chars += added.getLast().chars();
       }
-      ended =
+      ended |=
           !needed
               || chars > PERIOD_CHARS_MAX
               || writes >= PERIOD_WRITES_MAX
-              || nowMillis < observedMillis - ClusterTime.TOLERANCE_MILLIS
-              || (waiting.isEmpty()
-                  && failure.isEmpty()
-                  && nowMillis - startMillis > PERIOD_MAX.toMillis());
+              || nowMillis < observedMillis - ClusterTime.TOLERANCE_MILLIS;
       if (!ended) {
         waiting.addAll(added);
         observedMillis = Math.max(observedMillis, nowMillis);
@@ -161,9 +158,16 @@ public final class MetadataArchiver implements ControlService {
       return new Batch(List.copyOf(waiting), observedMillis, ended);
     }
 
-    private synchronized void stored(Batch batch) {
+    /**
+     * Returns whether the period is complete. An old period ends only here, when it needs no
+     * further write, because no change is observed until the last write has succeeded.
+     */
+    private synchronized boolean stored(Batch batch) {
       waiting.subList(0, batch.entries().size()).clear();
       writes += batch.entries().isEmpty() ? 0 : 1;
+      boolean old = waiting.isEmpty() && batch.closedMillis() - startMillis > PERIOD_MAX.toMillis();
+      ended |= old;
+      return old || batch.last();
     }
 
     void store() throws InterruptedException {
@@ -175,15 +179,16 @@ public final class MetadataArchiver implements ControlService {
             head = storeFirstState();
           }
           var batch = peek();
+          boolean complete = false;
           if (batch.last()
               || !batch.entries().isEmpty()
               || batch.closedMillis() - head.closedMillis()
                   >= MetadataHistory.HEAD_INTERVAL.toMillis()) {
             head = append(head.pages(), batch.entries().stream(), batch.closedMillis());
-            stored(batch);
+            complete = stored(batch);
           }
           failure = "";
-          if (batch.last()) {
+          if (complete) {
             return;
           }
         } catch (IOException e) {

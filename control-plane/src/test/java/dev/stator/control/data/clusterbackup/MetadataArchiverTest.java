@@ -16,6 +16,7 @@ import dev.stator.proto.pitr.PitrProperties;
 import dev.stator.runtime.clock.RetentionClock;
 import dev.stator.runtime.security.Security;
 import dev.stator.testing.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +51,39 @@ class MetadataArchiverTest {
             "another period is stored",
             () -> !history.before(Long.MAX_VALUE).pages().prefix().equals(first));
         assertTrue(history.before(later + 1).covers(later + 1));
+      } finally {
+        running.cancel(true);
+      }
+    }
+  }
+
+  @Test
+  void anOutageOfTheStoreAtTheEndOfADayLeavesNoGap(@TempDir Path directory) throws Exception {
+    var root = Files.createDirectory(directory.resolve("store"));
+    var services = services(root);
+    var history = new MetadataHistory(services.stores().archive(), "cluster");
+    var archiver = new MetadataArchiver(Security.NONE);
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var running =
+          threads.submit(() -> {
+            archiver.run(services);
+            return true;
+          });
+      try {
+        Await.until("a period is stored", () -> history.before(Long.MAX_VALUE) != null);
+        var away = Files.move(root, directory.resolve("away"));
+        Files.createFile(root);
+        now.addAndGet(Duration.ofHours(25).toMillis());
+        Await.until("the outage is noticed", () -> !archiver.findings(services).isEmpty());
+        long duringOutage = now.addAndGet(Duration.ofMinutes(10).toMillis());
+        now.addAndGet(Duration.ofMinutes(10).toMillis());
+
+        Files.delete(root);
+        Files.move(away, root);
+
+        Await.until(
+            "the history covers the outage",
+            () -> history.before(duringOutage).covers(duringOutage));
       } finally {
         running.cancel(true);
       }
