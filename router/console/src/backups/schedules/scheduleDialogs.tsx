@@ -121,7 +121,7 @@ export function ScheduleDialog(props: ScheduleDialogProps): JSX.Element {
             label="Keep at most"
             min={1}
             placeholder="No limit"
-            hint="Backups of each table, or of the cluster. A backup is deleted when it exceeds either limit, but the newest one stays."
+            hint="Backups of each table, or of the cluster. A backup is deleted when it exceeds either limit, except the newest of an existing table or of the cluster."
             value={draft.keepCount}
             onChange={(keepCount) => set({ keepCount })}
           />
