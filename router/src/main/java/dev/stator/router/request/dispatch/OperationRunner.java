@@ -50,6 +50,8 @@ public final class OperationRunner {
   public static final String FAILED_MESSAGE =
       "Internal server error. See the router's log for the cause.";
 
+  private static final byte[] NO_BODY = new byte[0];
+
   /** Stator's own commands rely on deduplication, and show the actual state of tables. */
   private static final StrictRules NOT_FOR_COMMANDS =
       StrictRules.of(
@@ -252,7 +254,7 @@ public final class OperationRunner {
     private final boolean mayHaveFaults;
 
     private ThrottledCalls.@Nullable Attempt attempt;
-    private byte[] body = new byte[0];
+    private byte[] body = NO_BODY;
     private @Nullable Principal principal;
     private @Nullable RequestContext context;
     private @Nullable Call call;
@@ -360,10 +362,9 @@ public final class OperationRunner {
 
     private Call read(Catalogue.Entry entry) {
       var caller = principal != null ? principal : authenticate(entry);
-      var rules = strictRules();
-      var created = new RequestContext(caller, request.memory(), () -> writeId(caller, rules));
+      var created = new RequestContext(caller, request.memory(), this::writeId);
       context = created;
-      created.setStrictRules(rules);
+      created.setStrictRules(strictRules());
       created.setAbandonmentCheck(() -> abandoned.check(request));
       var permit = request.memory().permit();
       if (permit != null && admission().isContended()) {
@@ -384,13 +385,14 @@ public final class OperationRunner {
           : rules;
     }
 
-    private WriteId writeId(Principal caller, StrictRules rules) {
-      if (rules.has(StrictRule.RETRIES)) {
+    private WriteId writeId() {
+      var current = Objects.requireNonNull(context);
+      if (current.isStrict(StrictRule.RETRIES)) {
         return RequestIds.ofAttempt(request::header);
       }
-      var id = RequestIds.of(caller, request::header, body, body.length);
+      var id = RequestIds.of(current.principal(), request::header, body, body.length);
       if (!id.isNew() && attempt().hasNoEarlierEffect()) {
-        Objects.requireNonNull(context).markEarlierAttemptsThrottled();
+        current.markEarlierAttemptsThrottled();
       }
       return id;
     }
